@@ -16,6 +16,7 @@ from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
+from tests.support.lending import AGGREGATES, lending_component
 from tests.support.messages import UPDATE, read
 from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
@@ -453,3 +454,37 @@ def test_what_a_form_is_refused_for_stands_beside_the_field(
     page.get_by_role("button", name="Replay 40 letters").click()
     expect(page.locator("[name=rate] + .wrong")).to_contain_text("'fast' is not a valid float")
     expect(rate).to_have_value("fast")
+
+
+def test_the_browser_rounds_no_id_and_takes_no_id_for_markup(
+    browser: Browser, sqlite: Database
+) -> None:
+    large = 2**53 + 1
+    with lending_component(sqlite) as lending:
+        lending.apply("invoice.IssueInvoice", invoice_id=large, amount=large + 2)
+        lending.apply("article.AddArticle", sku="<b>a/b?x=1")
+        state = console_of(lending.component.settings, AGGREGATES)
+        with serving(state) as address, browser.new_page(base_url=address) as page:
+            for aggregate_id in (large, "<b>a/b?x=1"):
+                page.goto("/events")
+                expect(page.locator("#events")).to_contain_text(f"amount {large + 2}")
+                page.get_by_role("link", name=f"{aggregate_id} v1").click()
+                expect(page.locator("dl.card dd").first).to_have_text(str(aggregate_id))
+
+
+def test_the_send_form_shows_a_command_that_changed_nothing_as_applied(
+    browser: Browser, sqlite: Database, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with lending_component(sqlite) as lending:
+        lending.apply("loan.Lend", loan_id=7)
+        monkeypatch.setattr(
+            "worker.console.pages.send._publish_and_confirm",
+            lambda _, draft: lending.apply(draft.type, **draft.content),
+        )
+        state = console_of(lending.component.settings, AGGREGATES)
+        with serving(state) as address, browser.new_page(base_url=address) as page:
+            page.goto("/send?type=loan.Confirm")
+            page.get_by_label("loan_id").fill("7")
+            page.get_by_role("button", name="Send 1 command").first.click()
+            result = page.locator("[data-result].good")
+            expect(result).to_contain_text("Applied: there was nothing to change.")

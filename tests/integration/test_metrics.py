@@ -2,7 +2,9 @@
 
 from uuid import uuid4
 
-from tests.support.foreign import create, update
+from persistence.engine.database import Database
+from tests.sample import tickets
+from tests.support.foreign import SentCommand, create, update
 from tests.support.health import metric
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -32,3 +34,15 @@ def test_a_relay_shows_what_it_has_sent_and_what_nobody_took(system: System) -> 
     wait_for(lambda: metric(port, "returned_total", 'kind="reply"') == 1, "a reply for nobody")
     assert metric(port, "returned_total", 'kind="event"') == 0
     assert metric(port, "relay_leader") == 1
+
+
+def test_a_consumer_counts_an_internal_command_under_its_type(system: System) -> None:
+    port = find_free_port()
+    with Database(system.database_url) as database:
+        tickets.make_table(database.engine)
+    system.start("consume", AGGREGATES=tickets.__name__, HTTP_PORT=str(port))
+    body = {"command_id": str(uuid4()), "ticket_id": str(uuid4()), "seconds": 0}
+    system.sender().send([SentCommand("ticket.Reserve", body)])
+    labels = 'ending="applied",type="ticket.Expire"'
+    wait_for(lambda: metric(port, "commands_total", labels) == 1, "the deadline")
+    assert metric(port, "published_total", 'kind="retry"') == 0

@@ -44,6 +44,7 @@ def console(
     tokens_file: str = "",
     url: str = "",
     public: bool = False,
+    aggregates: Sequence[Aggregate] = (THING,),
     **changes: Any,
 ) -> Iterator[TestClient]:
     """Give a client, whose requests have the host and the origin of the console's own pages.
@@ -59,7 +60,7 @@ def console(
         url=url,
         has_public_catalogue=public,
     )
-    state = ConsoleState(own, told, [THING])
+    state = ConsoleState(own, told, aggregates)
     headers = {"origin": ORIGIN, "accept": "application/json"}
     client = TestClient(
         make_console_asgi_app(state),

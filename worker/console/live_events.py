@@ -3,8 +3,8 @@
 from collections import deque
 from dataclasses import dataclass, field
 from threading import Event, Lock, Thread
-from uuid import UUID
 
+from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.operations.waiting import MAX_LISTED_BODY_BYTES
 from worker.amqp.listening import listen_to_exchange
@@ -27,14 +27,16 @@ class LiveEventPageBuffer:
         types: The event types to keep. Empty for all types.
         aggregate: If given, keep only the events of the aggregate with this id.
         correlation: If given, keep only the events with this correlation id.
+        aggregate_type: If given, that aggregate must be of this type.
         events: The latest events that have not been sent to the page yet.
         dropped_count: The number of events that were dropped because the buffer was full.
         broker_error: A message for the user while the broker is unavailable, otherwise None.
     """
 
     types: tuple[str, ...] = ()
-    aggregate: UUID | None = None
+    aggregate: AggregateId | None = None
     correlation: str | None = None
+    aggregate_type: str | None = None
     events: deque[events_module.ReceivedOrStoredEvent] = field(
         default_factory=lambda: deque(maxlen=MAX_BUFFERED_EVENTS_PER_BROWSER_TAB)
     )
@@ -44,7 +46,7 @@ class LiveEventPageBuffer:
     def buffer_if_matching(self, event: events_module.ReceivedOrStoredEvent) -> None:
         """Buffer an event if it matches the filter. A large body is replaced by `null`."""
         if not events_module.event_matches_filters(
-            event, self.types, self.aggregate, self.correlation
+            event, self.types, self.aggregate, self.correlation, self.aggregate_type
         ):
             return
         if len(self.events) == MAX_BUFFERED_EVENTS_PER_BROWSER_TAB:

@@ -16,8 +16,15 @@ from worker.operations.letters import describe_dead_letter
 # The parts of dead letters and events that every user may see.
 UNREDACTED_DEAD_LETTER_FIELDS = frozenset(
     {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
+    | {"cause_id", "is_internal"}  # The component writes these for a follow-up; senders cannot.
 )
-UNREDACTED_EVENT_HEADERS = ("aggregate-type", "aggregate-id", "aggregate-version", "causation-id")
+UNREDACTED_EVENT_HEADERS = (
+    "aggregate-type",
+    "aggregate-id",
+    "aggregate-version",
+    "causation-id",
+    "new-version",
+)
 # These hold search terms, failure reasons, or bodies that an earlier release recorded.
 REDACTED_AUDIT_PARAMETERS = ("text", "old", "new", "cause")
 

@@ -259,11 +259,12 @@ class ConsoleRequest(Request):
             JINJA_ENVIRONMENT, column
         )  # Works for objects and for dictionaries.
 
-        def none_last(row: T) -> tuple[bool, Any]:
+        def sort_key(row: T) -> tuple[bool, str, Any]:
+            # Empty cells come last. Ids of different Python types cannot be compared directly.
             cell = get_cell(row)
-            return cell is None, cell
+            return cell is None, type(cell).__name__, cell
 
-        return sorted(rows, key=none_last, reverse=sort.startswith("-"))
+        return sorted(rows, key=sort_key, reverse=sort.startswith("-"))
 
     def render(
         self, template: str, data: dict[str, Any], status: int = 200, **html_only: Any

@@ -16,6 +16,7 @@ from persistence.operations.activity import (
     DEAD_LETTER_TIME_AND_KIND_COLUMNS,
     count_per_interval,
 )
+from persistence.operations.aggregates import AggregateFinder
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.waiting import WaitingCommands
 from persistence.operations.work_status import WorkStatus, read_work_status
@@ -61,7 +62,8 @@ class MetricsSample:
 
     Attributes:
         at: The time of the measurement.
-        rates: Commands per second, by result (such as `applied`).
+        rates: Commands per second, by result (such as `applied`). Commands that were stored to
+            wait for a date, such as deadlines, are `scheduled`.
         work: The backlog and the processes, as the database records them.
         dead: The number of dead letters.
         oldest_waiting: The age of the oldest waiting command, in seconds.
@@ -99,8 +101,10 @@ class MetricsSampler(Thread):
         database_down_since: The start of the current database outage, if there is one.
     """
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, find_aggregate: AggregateFinder | None = None) -> None:
+        """Create the sampler. With `find_aggregate`, lock reports name integer and text ids too."""
         super().__init__(name="samples", daemon=True)
+        self._find_aggregate = find_aggregate
         self._settings = settings
         self._database = Database(settings.database_url, QUERY_TIMEOUT_SECONDS, read_only=True)
         self._broker: Broker | None = None
@@ -216,7 +220,7 @@ class MetricsSampler(Thread):
                 self._database, name, COMMAND_TIME_AND_STATUS_COLUMNS, interval, 1
             )[0]
             report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
-            work = read_work_status(self._database, name)
+            work = read_work_status(self._database, name, self._find_aggregate)
             report.add_findings(
                 BACKLOG_CHECK_SUBJECT,
                 check_processes_and_backlogs(work, report.queue_status, groups, self._settings),

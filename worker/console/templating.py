@@ -2,7 +2,10 @@
 
 import re
 from datetime import UTC, datetime
+from urllib.parse import urlencode
+from uuid import UUID
 
+from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.messages.causes import innermost_project_frame
@@ -25,6 +28,19 @@ def add_proxy_prefix_to_links(path_prefix: str, html: str) -> str:
     if not path_prefix:
         return html
     return re.sub(r'( (?:href|src|action|formaction)=")/', rf"\g<1>{path_prefix}/", html)
+
+
+def aggregate_page_url(aggregate_type: str | None, aggregate_id: AggregateId) -> str:
+    """Return the address of an aggregate's page. Without a type, that page looks for one."""
+    query = {"type": aggregate_type} if aggregate_type else {}
+    query["id"] = str(aggregate_id)
+    return f"/aggregate?{urlencode(query)}"
+
+
+def abbreviate_uuid(aggregate_id: AggregateId) -> str:
+    """Shorten a UUID to its first digits. Other ids stay whole, since they often begin alike."""
+    text = str(aggregate_id)
+    return f"{text[:8]}…" if isinstance(aggregate_id, UUID) else text
 
 
 def split_at_project_frame(traceback: str) -> list[str]:
@@ -63,9 +79,11 @@ def format_time_until(time: datetime) -> str:
 
 JINJA_ENVIRONMENT = create_template_environment("worker.console")
 JINJA_ENVIRONMENT.globals["program"] = cli_program_name
+JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
 # The names are spelled out, so that renaming a function cannot break a template.
 JINJA_ENVIRONMENT.filters.update(
     {
+        "abbreviate_uuid": abbreviate_uuid,
         "consumer_states": describe_consumer_states,
         "count_of": format_count_with_noun,
         "duration": format_duration,

@@ -3,14 +3,18 @@
 Each check yields findings. A finding that reports a problem also names its remedy.
 """
 
+from functools import partial
 from time import sleep
 
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import MappingError, PersistenceError
+from persistence.operations.aggregates import AggregateFinder
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.processes import STATUS_OVERDUE_SECONDS
 from persistence.operations.work_status import read_work_status
+from schemas.errors import CatalogueError
 from worker.amqp.declarations import queue_and_exchange_declarations
+from worker.composition import compose
 from worker.doctor import stored_aggregates
 from worker.doctor.broker import (
     check_broker_version_and_permissions,
@@ -43,7 +47,8 @@ from worker.doctor.readiness import check_readiness_endpoints
 from worker.doctor.report import DoctorReport
 from worker.doctor.topology import check_queue_or_exchange_arguments, read_queue_or_exchange_state
 from worker.doctor.work import check_processes_and_backlogs
-from worker.runtime.exceptions import BrokerUnavailable
+from worker.operations.aggregate_lookup import find_aggregate
+from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.settings import Settings
 
 
@@ -103,7 +108,7 @@ def _run_database_checks(
         return
     with settings.open_database() as writer:
         yield check_database_write_access(writer)
-    work = read_work_status(reader, settings.component_name)
+    work = read_work_status(reader, settings.component_name, _aggregate_finder(settings))
     groups = DeadLetterGroups(reader, settings.component_name)
     yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
     if report_unknown_queue_consumers(report.queue_status, work.processes, settings):
@@ -112,6 +117,15 @@ def _run_database_checks(
         yield from check_audit_and_schema_privileges(reader)
         yield from check_postgres_maintenance_needs(reader)
     yield from stored_aggregates.check_stored_aggregates_can_load(settings, reader)
+
+
+def _aggregate_finder(settings: Settings) -> AggregateFinder | None:
+    """Return the function that tells a stored command's aggregate; None if none can be loaded."""
+    try:
+        component = compose(settings)
+    except (SettingsError, CatalogueError, MappingError):
+        return None  # `examine_settings` reports this error.
+    return partial(find_aggregate, component)
 
 
 def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> FindingIterator:

@@ -21,6 +21,15 @@ def _describe_lock_holder(holder: LockHolder, work: WorkStatus) -> str:
     return f"Session {holder.pid} ({identity}) has locks on {tables}{duration}."
 
 
+def _name_most_affected_aggregate(work: WorkStatus) -> str:
+    """Return a sentence that names the aggregate with the longest wait list, if it is known."""
+    longest = work.locked[0]
+    if longest.aggregate_id is None:
+        return ""
+    aggregate_type = longest.aggregate_type or "the aggregate"
+    return f" The longest wait list is that of {aggregate_type} {longest.aggregate_id}."
+
+
 def build_lock_blocked_commands_warning(work: WorkStatus) -> CheckFinding:
     """Create the `doctor` warning about commands blocked by a database lock. One must exist."""
     command_count = sum(wait_list.commands for wait_list in work.locked)
@@ -29,7 +38,7 @@ def build_lock_blocked_commands_warning(work: WorkStatus) -> CheckFinding:
         f"{format_count_with_noun(command_count, 'command')} of"
         f" {format_count_with_noun(len(work.locked), 'aggregate')} cannot be"
         f" applied because of a lock, the first for {format_duration(work.age(blocked_since))}."
-        f" {describe_lock_holders(work)}"
+        f"{_name_most_affected_aggregate(work)} {describe_lock_holders(work)}"
     )
     remedy = "The commands go on by themselves when the lock is free."
     if work.holders:

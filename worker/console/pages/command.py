@@ -31,7 +31,9 @@ def _search_commands_audit_and_redact(request: ConsoleRequest, search_text: str)
     if uuid_or_none(search_text) is None:
         # The text cannot be a command id, so this searches text that senders have written.
         request.require_roles(ROLE_VIEW_MESSAGE_BODIES)
-    result = history.build_command_status_report(state.component, state.read_database, search_text)
+    result = history.build_command_status_report(
+        state.component, state.read_database, search_text, request.field("aggregate_type")
+    )
     found_ids = [command["id"] for command in (result, *result["commands"]) if command["at"]]
     request.audit_body_access(commands=found_ids)
     if request.has_role(ROLE_VIEW_MESSAGE_BODIES):

@@ -9,6 +9,7 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
+from persistence.messages.models import StoredCommand
 from persistence.operations.selection import DeadLetterSelection
 from worker.console.pages.letter_filters import (
     parse_dead_letter_filter,
@@ -16,7 +17,7 @@ from worker.console.pages.letter_filters import (
 )
 from worker.console.request import ConsoleRequest
 from worker.console.roles import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
-from worker.operations.decoding import aggregate_key_of_dead_letter
+from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.letters import find_letter
 
 DEAD_LETTERS_PER_PAGE = 100
@@ -67,10 +68,9 @@ def show_dead_letter(request: ConsoleRequest) -> Response:
         "may": permissions,
         "error": None,
     }
-    # A tuple is the aggregate's type and id. The id comes from the body.
-    aggregate = aggregate_key_of_dead_letter(state.component, letter)
-    if not isinstance(aggregate, tuple) or not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
-        aggregate = None
+    aggregate = None
+    if request.has_role(ROLE_VIEW_MESSAGE_BODIES):  # The id comes from the body.
+        aggregate = find_aggregate(state.component, StoredCommand(letter.body, letter.properties))
     neighbours: dict[str, Any] = {"previous": [], "next": []}
     if letter.fingerprint:
         # Lists show the newest letter first, so "previous" is the next newer one.

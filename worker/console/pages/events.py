@@ -1,5 +1,6 @@
 """The page of live events, and the stream of server-sent events that feeds it."""
 
+import json
 from asyncio import sleep
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
@@ -9,10 +10,18 @@ import click
 from sse_starlette import EventSourceResponse
 from starlette.responses import Response
 
+from domain.ids import AggregateId
 from persistence.engine.errors import PersistenceError
+from persistence.messages.models import OutgoingMessage
 from persistence.operations.commands import CommandReader
 from worker.console.errors import RequestError
+from worker.console.event_summary import summarise_event_body
 from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
+from worker.console.pages.aggregate_field import (
+    TYPE_WITHOUT_ID_FIELD,
+    AggregateIdField,
+    FieldParser,
+)
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.roles import ROLE_READ, ROLE_VIEW_MESSAGE_BODIES
@@ -24,12 +33,13 @@ from worker.runtime.showing import json_text
 STREAM_UPDATE_INTERVAL_SECONDS = 0.5
 # A new stream begins with the outcomes of this many recent commands.
 RECENT_OUTCOMES_TO_PRELOAD = 100
+FILTER_FIELDS = ("type", "aggregate", "aggregate_type", "correlation")
 
 
 def show_live_events(request: ConsoleRequest) -> Response:
     """Show the page of live events. Its script fetches the events from `stream_events`."""
-    request.parse_filter_field("aggregate", click.UUID)  # Only to report an invalid id.
-    filters = {name: request.field(name) or "" for name in ("type", "aggregate", "correlation")}
+    _parse_aggregate_filter(request, request.parse_filter_field)  # Only to report an invalid id.
+    filters = {name: request.field(name) or "" for name in FILTER_FIELDS}
     return request.render("events.html", {"given": filters})
 
 
@@ -38,15 +48,30 @@ def stream_events(request: ConsoleRequest) -> Response:
     state = request.app_state
     listener = LiveEventPageBuffer(
         types=tuple(request.parse_field_list("type", click.STRING)),
-        aggregate=request.parse_field("aggregate", click.UUID),
+        aggregate=_parse_aggregate_filter(request, request.parse_field),
+        aggregate_type=request.field("aggregate_type"),
         correlation=request.field("correlation"),
     )
     _preload_recent_outcomes(state, listener)
     if not state.event_feed.add_listener(listener):
         raise RequestError(503, "Too many pages look at events.")
-    request.audit_body_access(events=[*listener.types, listener.aggregate or "all"])
+    watched_aggregate = "all" if listener.aggregate is None else listener.aggregate
+    request.audit_body_access(events=[*listener.types, watched_aggregate])
     updates = _generate_server_sent_events(state.event_feed, listener, request.state.reauthenticate)
     return EventSourceResponse(updates)
+
+
+def _parse_aggregate_filter(request: ConsoleRequest, parse: FieldParser) -> AggregateId | None:
+    """Return the id of the aggregate whose events are wanted, or None for those of all."""
+    id_text = request.field("aggregate")
+    if id_text is None:
+        parse("aggregate_type", TYPE_WITHOUT_ID_FIELD)
+        return None
+    field_type = AggregateIdField(request.app_state.component, request.field("aggregate_type"))
+    ids: list[AggregateId] = [aggregate.id for aggregate in parse("aggregate", field_type) or ()]
+    # Types may read one text differently, as with a UUID in capitals. The exact spelling wins.
+    exact_ids = [aggregate_id for aggregate_id in ids if str(aggregate_id) == id_text]
+    return next(iter(exact_ids or ids), None)
 
 
 def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer) -> None:
@@ -54,9 +79,17 @@ def _preload_recent_outcomes(state: ConsoleState, listener: LiveEventPageBuffer)
     commands = CommandReader(state.read_database, state.component_name)
     with suppress(PersistenceError):  # Live events need only the broker.
         for command in reversed(commands.newest(RECENT_OUTCOMES_TO_PRELOAD)):
-            if command.outcome:
+            if command.outcome and not _is_unpublished_outcome(state, command.outcome):
                 listener.buffer_if_matching(command.outcome)
     listener.dropped_count = 0
+
+
+def _is_unpublished_outcome(state: ConsoleState, outcome: OutgoingMessage) -> bool:
+    """Tell whether an outcome only reports how an internal command ended. None is published."""
+    internal_types = state.component.codec.internal_command_types
+    if not internal_types or "aggregate-id" in outcome.headers:
+        return False
+    return json.loads(outcome.body).get("command_type") in internal_types
 
 
 async def _generate_server_sent_events(
@@ -98,4 +131,6 @@ def _drain_events_into_browser_update(
         return {}
     if not may_see_bodies:
         events = [redact_event(event) for event in events]
+    for event in events:
+        event["summary"] = summarise_event_body(event["body"], event["headers"])
     return {"events": events, "missed": dropped_count, "trouble": listener.broker_error}

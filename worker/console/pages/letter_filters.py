@@ -5,8 +5,14 @@ from typing import Any, NamedTuple
 import click
 
 from persistence.operations.selection import DeadLetterSelection
+from worker.console.pages.aggregate_field import (
+    TYPE_WITHOUT_ID_FIELD,
+    AggregateIdField,
+    FieldParser,
+)
 from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
 from worker.operations.actions import dead_letter_selection_from_options
+from worker.operations.aggregate_lookup import restrict_to_aggregate
 from worker.runtime.time_options import DURATION_OR_TIME_CLICK_TYPE
 
 FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
@@ -14,10 +20,11 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "type": click.STRING,
     "group": click.STRING,
     "text": click.STRING,
-    "aggregate": click.UUID,
     "since": DURATION_OR_TIME_CLICK_TYPE,
     "until": DURATION_OR_TIME_CLICK_TYPE,
 }
+# The type of the aggregate's id depends on the component, so these two are parsed apart.
+AGGREGATE_FIELDS = ("aggregate", "aggregate_type")
 
 
 class DeadLetterFilter(NamedTuple):
@@ -36,28 +43,37 @@ class DeadLetterFilter(NamedTuple):
 
 def parse_dead_letter_filter(request: ConsoleRequest) -> DeadLetterFilter:
     """Parse a request's dead-letter filter. Raises `RequestError` if a field is invalid."""
-    values = {
-        name: request.parse_field(name, field_type)
-        for name, field_type in FILTER_FIELD_TYPES.items()
-    }
-    return _build_dead_letter_filter(request, values)
+    return _build_dead_letter_filter(request, request.parse_field)
 
 
 def parse_dead_letter_filter_form(request: ConsoleRequest) -> DeadLetterFilter:
     """Parse the dead-letter filter of a list page, which shows errors beside the form's fields."""
-    values = {
-        name: request.parse_filter_field(name, field_type)
-        for name, field_type in FILTER_FIELD_TYPES.items()
-    }
-    return _build_dead_letter_filter(request, values)
+    return _build_dead_letter_filter(request, request.parse_filter_field)
 
 
-def _build_dead_letter_filter(request: ConsoleRequest, values: dict[str, Any]) -> DeadLetterFilter:
+def _build_dead_letter_filter(request: ConsoleRequest, parse: FieldParser) -> DeadLetterFilter:
+    values = {name: parse(name, field_type) for name, field_type in FILTER_FIELD_TYPES.items()}
     letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
     selection = dead_letter_selection_from_options(
         request.app_state.read_database, letter_ids, **values
     )
-    texts = {name: request.field(name) or "" for name in FILTER_FIELD_TYPES}
+    selection = _apply_aggregate_fields(request, parse, selection)
+    texts = {name: request.field(name) or "" for name in (*FILTER_FIELD_TYPES, *AGGREGATE_FIELDS)}
     fields = [(name, text) for name, text in texts.items() if text]
     fields += [("id", str(letter_id)) for letter_id in letter_ids]
     return DeadLetterFilter(selection, texts, fields)
+
+
+def _apply_aggregate_fields(
+    request: ConsoleRequest, parse: FieldParser, selection: DeadLetterSelection
+) -> DeadLetterSelection:
+    """Restrict a selection to the aggregate that the request names, if it names a valid one."""
+    component = request.app_state.component
+    id_text = request.field("aggregate")
+    aggregate_type = request.field("aggregate_type")
+    if id_text is None:
+        parse("aggregate_type", TYPE_WITHOUT_ID_FIELD)
+        return selection
+    if not parse("aggregate", AggregateIdField(component, aggregate_type)):
+        return selection
+    return restrict_to_aggregate(selection, component, id_text, aggregate_type)

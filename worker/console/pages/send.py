@@ -96,6 +96,8 @@ def _find_command_type_description(
     request: ConsoleRequest, command_type: str
 ) -> CommandTypeDescription:
     """Return the AsyncAPI description of a command type, or raise `RequestError` if unknown."""
+    if command_type in request.app_state.component.codec.internal_command_types:
+        raise RequestError(422, f"{command_type} is internal: only the component itself sends it.")
     entry = _command_descriptions_by_type(request).get(command_type)
     if not entry:
         raise RequestError(422, "There is no command of this type.")
@@ -103,10 +105,16 @@ def _find_command_type_description(
 
 
 def _command_descriptions_by_type(request: ConsoleRequest) -> dict[str, CommandTypeDescription]:
-    """Return the AsyncAPI description of schema version 1 of each command, by command type."""
+    """Return the AsyncAPI description of schema version 1 of each command, by command type.
+
+    Internal commands are left out, because only the component itself may send them.
+    """
     catalogue = request.app_state.catalogue
+    internal_types = request.app_state.component.codec.internal_command_types
     return {
         entry["name"]: entry
         for key, entry in catalogue["components"]["messages"].items()
-        if key in catalogue["operations"] and entry["x-schema-version"] == 1
+        if key in catalogue["operations"]
+        and entry["x-schema-version"] == 1
+        and entry["name"] not in internal_types
     }

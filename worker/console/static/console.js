@@ -90,6 +90,12 @@ function describeSuccess(reply) {
   return reply.fits ? "It fits the schema." : reply.command_id ? "Sent. Waiting for the outcome…" : "Sent.";
 }
 
+function describeApplied(outcome) {
+  if (!outcome) return "Applied.";
+  if (outcome.type === "CommandAccepted") return "Applied: there was nothing to change.";
+  return `Applied: ${outcome.type}, version ${outcome.headers["aggregate-version"]}.`;
+}
+
 const OUTCOME_TIMEOUT_MILLISECONDS = 15_000;
 async function pollAndShowOutcome(result, id) {
   const commandUrl = document.querySelector(".find").action + `?id=${id}`;
@@ -97,7 +103,7 @@ async function pollAndShowOutcome(result, id) {
   for (const deadline = Date.now() + OUTCOME_TIMEOUT_MILLISECONDS; Date.now() < deadline; ) {
     const { state, outcome, waiting } = await (await fetch(commandUrl, { headers: { accept: "application/json" } })).json();
     const reason = waiting?.error ?? outcome?.body?.reason ?? "";
-    if (state === "applied") text = `Applied: ${outcome?.type}, version ${outcome?.headers["aggregate-version"]}.`;
+    if (state === "applied") text = describeApplied(outcome);
     else if (state === "rejected" || state === "failed") text = `The command was ${state === "failed" ? "given up" : state}: ${reason}`;
     else if (waiting?.error) text = `Failed, and will be tried again: ${reason}`;
     else {

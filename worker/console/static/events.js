@@ -1,6 +1,5 @@
 // The list of live events, newest first. The stream is closed while the page is hidden.
 const MAX_EVENTS_SHOWN = 300;
-const COMMON_EVENT_FIELDS = ["event_id", "command_id", "timestamp"]; // Left out of the one-line summaries.
 
 export function streamEvents(list, statusLine) {
   let source = null;
@@ -38,7 +37,7 @@ function renderEvent(event) {
   item.className = "row";
   const cause = createElement("span", "cause", "");
   const id = event.headers["aggregate-id"];
-  cause.append(createElement("b", "type", event.type ?? "–"), ...renderBodyFields(event.body, id));
+  cause.append(createElement("b", "type", event.type ?? "–"), ...event.summary.map(renderSummaryField));
   const version = event.headers["aggregate-version"];
   const facts = createElement("span", "facts", "");
   if (event.body?.timestamp) facts.append(new Date(event.body.timestamp).toLocaleString("sv", { timeZone: "UTC" }), " UTC ");
@@ -51,15 +50,11 @@ function renderEvent(event) {
   return item;
 }
 
-function renderBodyFields(body, id) {
-  if (body === null) return [];
-  if (typeof body !== "object" || Array.isArray(body)) return [createElement("code", "pair", JSON.stringify(body))];
-  const specificFields = Object.entries(body).filter(([name, value]) => !COMMON_EVENT_FIELDS.includes(name) && value !== id);
-  return specificFields.map(([name, value]) => {
-    const pair = createElement("span", "pair", "");
-    pair.append(createElement("span", "sub", name), " ", createElement("code", "", typeof value === "string" ? value : JSON.stringify(value)));
-    return pair;
-  });
+// The server sends the values as text, because JSON.parse rounds integers above 2**53.
+function renderSummaryField([name, text]) {
+  const pair = createElement("span", "pair", "");
+  pair.append(createElement("span", "sub", name), " ", createElement("code", "", text));
+  return pair;
 }
 
 function createElement(tag, className, text) {

@@ -314,10 +314,10 @@ def test_a_filter_that_nobody_can_mean_is_told_in_a_sentence(filter, client, dat
     ("path", "said"),
     [
         ("/groups?until=soon&text=price", "&#39;soon&#39; is not a time"),
-        ("/letters?aggregate=7&text=price", "&#39;7&#39; is not a valid UUID."),
+        ("/letters?aggregate=7&text=price", "&#39;7&#39; is not a valid thing id."),
         ("/waiting?since=soon&type=price", "&#39;soon&#39; is not a time"),
-        ("/events?aggregate=7&type=price", "&#39;7&#39; is not a valid UUID."),
-        ("/aggregate?id=price", "&#39;price&#39; is not a valid UUID."),
+        ("/events?aggregate=7&type=price", "&#39;7&#39; is not a valid thing id."),
+        ("/aggregate?id=price", "&#39;price&#39; is not a valid thing id."),
     ],
 )
 def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(

@@ -23,12 +23,12 @@ ATTRIBUTES_BY_CLASS = {
     DeadLetterView: "id",
     DeadLetterGroup: "id count kind type reason first_at last_at trend on_hold hold owner note",
     HandoverIncident: "kind page what reason at",
-    LockBlockedWaitList: "aggregate_id commands since",
+    LockBlockedWaitList: "aggregate_id aggregate_type commands since",
     Operation: "id state selection reason actor began_at asked sent applied rejected failed_again"
     " waiting skipped cancelled",
     ProcessStatus: "name role state is_active held trouble",
     ProcessConditionPeriod: "what",
-    WaitingCommandGroup: "id commands type error reason since",
+    WaitingCommandGroup: "id commands follow_ups type error reason since",
     WaitingCommand: "id error reason attempt since due_at",
     WorkStatus: "outbox oldest_event retries overdue dead_letters alerting new_letters"
     " newest_dead_letter failing locked processes",
