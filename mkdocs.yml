@@ -42,6 +42,7 @@ nav:
   - Build your own:
       - Tutorial: tutorial.md
       - Recipes: recipes.md
+      - Ids of aggregates: ids.md
       - Follow-ups: follow-ups.md
       - Test your aggregate: testing.md
       - Debug a handler: debugging.md
