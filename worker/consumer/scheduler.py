@@ -7,6 +7,8 @@ that moment, so the list goes to the back: all lists that are ready take turns.
 
 Lists must empty even while new commands keep joining them. So for each command that joins a ready
 list, the scheduler owes that list two rows, which are applied before more is taken from the queue.
+It never owes a list more rows than that has: follow-ups could otherwise refill the list, and the
+queue would wait for a transaction of each of them.
 """
 
 from collections import Counter
@@ -125,11 +127,17 @@ class WaitingCommandScheduler:
         self._append_due_delayed_to_wait_lists(set(keys), self._database.now())
         now = self._database.now()  # A first row that was just placed is due from now on.
         most_owed = max(self._rows_owed[key] for key in keys)
-        lines = self._commands.first_in_lines(keys, min(most_owed, limit // len(keys)), now)
+        rows_per_list = min(most_owed, limit // len(keys))
+        # One more row shows whether the list goes on.
+        lines = self._commands.first_in_lines(keys, rows_per_list + 1, now)
         chosen = []
         for key in keys:
             line = [] if self._is_wait_list_skipped(key) else lines.get(key, [])
-            turn = list(leading_ready_rows_of_wait_list(line[: self._rows_owed[key]], now))
+            may_have_unplaced_rows = len(line) >= _dated_rows_placed_per_list(len(keys))
+            if len(line) <= rows_per_list and not may_have_unplaced_rows:
+                self._rows_owed[key] = min(self._rows_owed[key], len(line))
+            owed_rows = line[: min(self._rows_owed[key], rows_per_list)]
+            turn = list(leading_ready_rows_of_wait_list(owed_rows, now))
             chosen += turn
             if not turn:
                 del self._rows_owed[key]
@@ -168,7 +176,7 @@ class WaitingCommandScheduler:
         self._look_at = monotonic() + (wake_at - self._database.now()).total_seconds()
 
     def _append_due_delayed_to_wait_lists(self, keys: set[UUID], now: datetime) -> int:
-        rows_per_list = max(2, DATED_ROWS_PLACED_PER_STEP // len(keys))
+        rows_per_list = _dated_rows_placed_per_list(len(keys))
         placement = self._commands.place_dated_rows(keys, rows_per_list, now)
         for key in placement.blocked_keys:
             self._skip_locked_list_briefly(key)
@@ -195,6 +203,10 @@ class WaitingCommandScheduler:
         return [
             self._decoder.decode_row(row, messages[row.id]) for row in rows if row.id in messages
         ]
+
+
+def _dated_rows_placed_per_list(list_count: int) -> int:
+    return max(2, DATED_ROWS_PLACED_PER_STEP // list_count)
 
 
 def choose_waiting_rows_for_batch(
