@@ -232,7 +232,11 @@ class BatchProcessor:
         )
         settings = self._settings
         context = BatchContext(
-            now, settings.max_attempts, settings.keeps_order, self._component.why_not_allowed
+            now,
+            settings.max_attempts,
+            settings.keeps_order,
+            self._component.why_not_allowed,
+            self._component.codec.internal_command_types,
         )
 
         def decide_and_act(item: DecodedMessage) -> CommandResult:

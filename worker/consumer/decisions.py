@@ -34,7 +34,7 @@ A lock uses up none of a command's attempts, so it never fails the command. Ther
   wait (see `recovery.py`).
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NamedTuple
@@ -139,12 +139,14 @@ class BatchContext(NamedTuple):
         max_attempts: The setting `MAX_ATTEMPTS`.
         keeps_order: False if consumers work in parallel (`SINGLE_ACTIVE_CONSUMER=false`).
         why_not_allowed: Takes a type and a user, and returns the reason for a refusal, or None.
+        internal_command_types: The types that no sender may send.
     """
 
     now: datetime
     max_attempts: int
     keeps_order: bool
     why_not_allowed: Callable[[str, str | None], str | None]
+    internal_command_types: Set[str] = frozenset()
 
 
 _RUN_HANDLER_DECISION = Run()
@@ -259,7 +261,11 @@ def _why_sender_is_refused(
     if not message.is_stored and item.command_id and is_derived_command_id(item.command_id):
         return RESERVED_COMMAND_ID_REASON
     # Only a message that a sender publishes is checked; a stored one was checked when it came.
-    if entry is not None and (message.is_stored or older_releases.is_legacy_retry_message(message)):
+    if entry is not None and message.is_stored:
+        return None
+    # The releases that published retries had no internal commands.
+    is_public = message.type not in context.internal_command_types
+    if entry is not None and is_public and older_releases.is_legacy_retry_message(message):
         return None
     return context.why_not_allowed(message.type or "", message.user_id)
 

@@ -19,7 +19,9 @@ from worker.amqp.correlation import select_correlation_headers
 from worker.component import Component
 from worker.consumer.attempts import CommandAttempt
 from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.headers import DELIVER_AT_HEADER
 from worker.consumer.origin import origin_headers
+from worker.consumer.read_back import find_changed_field
 from worker.consumer.trace_headers import valid_trace_headers
 
 _FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
@@ -95,8 +97,8 @@ class FollowUpEncoder:
         subject = f"The follow-up {type(command).__qualname__}"
         if self._component.aggregate_for(command) is None:
             raise InvalidFollowUp(f"{subject} is not a command of any aggregate in AGGREGATES.")
-        due_at = follow_up.due_at(now)
-        if due_at >= NEVER_DUE_TIMESTAMP:
+        due_at = _storable_due_time(follow_up, now)
+        if due_at is None:
             raise InvalidFollowUp(f"{subject} must be due before {NEVER_DUE_TIMESTAMP:%Y}.")
 
         codec = self._component.codec
@@ -121,6 +123,12 @@ class FollowUpEncoder:
         if decoded.command is None or decoded.command_id != command_id:
             problem = decoded.error or "it has another command_id then"
             raise InvalidFollowUp(f"{subject} cannot be read back: {problem}") from decoded.error
+        changed_field = find_changed_field(command, decoded.command)
+        if changed_field:
+            raise InvalidFollowUp(
+                f"{subject} cannot be read back: its message loses or changes the value of"
+                f" `{changed_field}`. Check the type of that value, and the command's schema."
+            )
         return EncodedFollowUp(decoded.command, command_id, decoded.digest, message, due_at)
 
     def _inherited_headers(
@@ -130,13 +138,22 @@ class FollowUpEncoder:
         headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
         # `CORRELATION_HEADERS` may name these, but they apply to the cause alone.
         headers.pop(wire.EXPECTED_VERSION_HEADER, None)
-        headers.pop("deliver-at", None)
+        headers.pop(DELIVER_AT_HEADER, None)
         headers |= valid_trace_headers(cause.headers)
         tracing = self._component.tracing
         if tracing.is_enabled:
             queue = self._settings.command_queue
             headers |= tracing.trace_outgoing_message(queue, type_, str(command_id))
         return headers
+
+
+def _storable_due_time(follow_up: FollowUp, now: datetime) -> datetime | None:
+    """Return the time at which a follow-up is due; None if it is too far away to be stored."""
+    try:
+        due_at = follow_up.due_at(now)
+    except OverflowError:
+        return None
+    return due_at if due_at < NEVER_DUE_TIMESTAMP else None
 
 
 def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFollowUp) -> None:
