@@ -8,6 +8,8 @@ from uuid import uuid4
 
 import pytest
 
+from persistence.engine.database import Database
+from tests.sample import tickets
 from tests.support.foreign import SentCommand, Subscriber, create, update
 from tests.support.project import ROOT
 from tests.support.system import System
@@ -89,6 +91,28 @@ def test_a_restored_database_lacks_what_came_since_and_doubles_nothing(
     assert len(scenario.known()) == len(scenario.all()) == system.count("inbox")
     assert system.query("SELECT version FROM sample_things ORDER BY version") == [(1,), (5,)]
     assert system.count("dead_letters") == 0
+
+
+@pytest.mark.long
+def test_a_command_that_is_applied_again_after_a_restore_has_the_same_deadline_id(
+    system: System, tmp_path: Path
+) -> None:
+    reserve = SentCommand("ticket.Reserve", {"command_id": str(uuid4()), "ticket_id": str(uuid4())})
+
+    def reserve_and_read_deadline_ids() -> list[tuple[object, ...]]:
+        assert system.count("retries") == 0
+        system.sender().send([reserve])
+        system.start("consume", AGGREGATES=tickets.__name__)
+        wait_for(lambda: system.count("retries"), "the deadline")
+        system.stop("consume")
+        return system.query("SELECT command_id FROM retries")
+
+    with Database(system.database_url) as database:
+        tickets.make_table(database.engine)
+    _run("pg_dump", system, tmp_path)
+    first_ids = reserve_and_read_deadline_ids()
+    _run("pg_restore", system, tmp_path)
+    assert reserve_and_read_deadline_ids() == first_ids
 
 
 def ids(journal: Subscriber) -> set[str]:
