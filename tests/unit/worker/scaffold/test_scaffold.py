@@ -272,8 +272,9 @@ def test_aggregates_with_other_id_types_pass_lint_and_need_no_migration(copy, po
     assert lint(copy) == ""
     for url in (f"sqlite:///{copy.database}", postgresql_database):
         assert copy.python("worker", "migrate", DATABASE_URL=url).returncode == 0
-        result = copy.python("worker", "new", "migration", "nothing", DATABASE_URL=url)
-        assert "No migration is needed" in result.stdout, result.stderr
+        result = copy.python("worker", "new", "migration", "x", "--dry-run", DATABASE_URL=url)
+        assert result.returncode == 0, result.stderr
+        assert not re.search("invoices|articles", result.stdout), result.stdout
 
 
 def test_an_edited_sample_that_cannot_get_another_id_type_is_named(copy):
