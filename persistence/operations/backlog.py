@@ -42,21 +42,21 @@ _SELECT_BACKLOG_TOTALS = select_in_one_row(
 )
 
 
-def _select_waiting_by_reason(*conditions: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    """Build a query for the number and size of waiting commands by reason, up to `max_rows`."""
+def _waiting_rows(condition: sa.ColumnElement[bool]) -> sa.Subquery:
+    """Build a subquery for the reason and the body size of up to `max_rows` waiting commands."""
     body_size = sa.func.length(retries.c.body).label("body_size")
-    rows = (
-        select_filtered_by_component(retries, retries.c.reason, body_size)
-        .where(*conditions)
-        .limit(_max_rows_bind_parameter)
-        .subquery()
-    )
-    totals = sa.select(rows.c.reason, sa.func.count(), sa.func.sum(rows.c.body_size))
-    return totals.group_by(rows.c.reason)
+    query = select_filtered_by_component(retries, retries.c.reason, body_size)
+    return query.where(condition).limit(_max_rows_bind_parameter).subquery()
 
 
-_SELECT_WAITING_BY_REASON = _select_waiting_by_reason()
-_SELECT_UNDATED_BY_REASON = _select_waiting_by_reason(waiting.NOT_WAITING_FOR_DATE_CONDITION)
+# There may be millions of deadlines. Counted apart, they neither use up the limit of the other
+# commands, nor have to be sorted for a GROUP BY.
+_dated_rows = _waiting_rows(retries.c.reason == waiting.WAITS_FOR_DATE)
+_undated_rows = _waiting_rows(waiting.NOT_WAITING_FOR_DATE_CONDITION)
+_SELECT_DATED_TOTALS = sa.select(sa.func.count(), sa.func.sum(_dated_rows.c.body_size))
+_SELECT_UNDATED_BY_REASON = sa.select(
+    _undated_rows.c.reason, sa.func.count(), sa.func.sum(_undated_rows.c.body_size)
+).group_by(_undated_rows.c.reason)
 
 _dead_letter_triggers_alert = sa.case(
     (dead_letter_not_on_hold_condition(sa.bindparam("component")), 1), else_=0
@@ -117,14 +117,13 @@ def read_backlog(database: Database, component: str) -> Backlog:
 
     waiting_counts = dict.fromkeys(waiting.WAIT_REASONS, 0)
     waiting_bytes = dict.fromkeys(waiting.WAIT_REASONS, 0)
-    by_reason = list(database.read(_SELECT_WAITING_BY_REASON, parameters))
-    if sum(count for _, count, _ in by_reason) >= MAX_COUNTED_ROWS:
-        # Deadlines may have used up the limit, and must not hide commands that are held up.
-        by_reason += database.read(_SELECT_UNDATED_BY_REASON, parameters)
-    for reason, count, total_size in by_reason:
+    for reason, count, total_size in database.read(_SELECT_UNDATED_BY_REASON, parameters):
         waiting_counts[reason] = count
         waiting_bytes[reason] = int(total_size)
-    undated_count = sum(waiting_counts.values()) - waiting_counts[waiting.WAITS_FOR_DATE]
+    undated_count = sum(waiting_counts.values())
+    ((dated_count, dated_size),) = database.read(_SELECT_DATED_TOTALS, parameters)
+    waiting_counts[waiting.WAITS_FOR_DATE] = dated_count
+    waiting_bytes[waiting.WAITS_FOR_DATE] = int(dated_size or 0)
 
     return Backlog(
         outbox_messages=outbox_count,

@@ -20,7 +20,7 @@ from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.deferring import defer
 from tests.support.messages import message
-from tests.support.waiting import until
+from tests.support.waiting import wait_for
 from tests.unit.worker.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.drafts import build_validated_command_draft
@@ -210,7 +210,7 @@ def test_only_the_session_that_locks_the_blocked_aggregate_is_named(postgresql, 
         on_invoice.execute(INVOICE.mapping.table.select().with_for_update())
         on_parcel.execute(PARCEL.mapping.table.select().with_for_update())
         # A transaction is reported only when it has lasted for some time.
-        until(lambda: len(find_lock_holders(postgresql, [])) == 2)
+        wait_for(lambda: len(find_lock_holders(postgresql, [])) == 2, "both sessions are reported")
         status = read_work_status(postgresql, "tests", partial(find_aggregate, library.component))
     assert [holder.tables for holder in status.holders] == [["invoices"]]
 
