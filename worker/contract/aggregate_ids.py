@@ -25,7 +25,7 @@ def aggregate_id_header_schema(aggregate: Aggregate) -> JsonObject:
 
 
 def payload_with_described_key(message: MessageDescription, aggregate: Aggregate) -> JsonObject:
-    """Return the JSON Schema of a body, with a description and the limits of an int or text id."""
+    """Return the JSON Schema of a body, in which an integer or text id is described."""
     properties = message.payload["properties"]
     json_name = message.wire_names.get(key_attribute(message, aggregate))
     if aggregate.id_type is UUID or json_name not in properties:
@@ -33,12 +33,8 @@ def payload_with_described_key(message: MessageDescription, aggregate: Aggregate
     key_schema = dict(properties[json_name])
     description = _KEY_DESCRIPTION_BY_ID_TYPE[aggregate.id_type].format(kind=aggregate.name)
     key_schema.setdefault("description", description)
-    if aggregate.id_type is str:
-        key_schema["minLength"] = max(key_schema.get("minLength", 1), 1)
-        max_length = key_schema.get("maxLength", MAX_TEXT_ID_LENGTH)
-        key_schema["maxLength"] = min(max_length, MAX_TEXT_ID_LENGTH)
-        if key_schema.get("pattern") == STORABLE_TEXT_PATTERN:
-            key_schema["pattern"] = TEXT_ID_PATTERN
+    if key_schema.get("pattern") == STORABLE_TEXT_PATTERN:
+        key_schema["pattern"] = TEXT_ID_PATTERN
     return {**message.payload, "properties": {**properties, json_name: key_schema}}
 
 
