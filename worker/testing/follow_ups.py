@@ -10,11 +10,10 @@ from uuid import UUID
 from domain.follow_ups import FollowUp
 from domain.messages import Command
 from persistence.messages.models import StoredCommand
-from schemas.codec import MessageCodec
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.composition import build_message_catalogue, import_aggregate_definitions
+from worker.composition import build_message_codec, import_aggregate_definitions
 from worker.consumer.follow_ups import FollowUpEncoder
 from worker.testing.backends import read_test_settings
 
@@ -135,5 +134,5 @@ class ScenarioTimeline:
             if other.name != self._kind.name and own_commands.isdisjoint(other.handler.commands())
         ]
         kinds = [self._kind, *other_kinds]
-        codec = MessageCodec(build_message_catalogue(kinds))
+        codec = build_message_codec(kinds)
         return FollowUpEncoder(Component(read_test_settings(), kinds, codec))
