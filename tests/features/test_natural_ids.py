@@ -68,3 +68,11 @@ def test_wire_passes_ids_unchanged(database: Database) -> None:
     for parcel_id in SORTED_INTEGER_IDS:
         (packed,) = wire.send("parcel.PackParcel", parcel_id=parcel_id)
         assert (packed.type, packed.body["parcel_id"]) == ("parcel.Packed", parcel_id)
+
+
+def test_an_invalid_id_is_refused_on_every_backend(world_of: WorldFactory) -> None:
+    world = world_of("article")
+    with pytest.raises(ValueError, match="The article cannot be stored"):
+        world.handle(AddArticle(sku=Sku("")))
+    with pytest.raises(TypeError, match="The id must be a str, not int"):
+        world.handle(AddArticle(sku=7))  # type: ignore[arg-type]

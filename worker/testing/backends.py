@@ -69,7 +69,11 @@ class MemoryBackend:
             if kind.name not in repositories:
                 dtos = dict(self._committed[kind.name])
                 repositories[kind.name] = MemoryRepository(
-                    kind.aggregate, kind.name, dtos, follow_ups=self._follow_ups
+                    kind.aggregate,
+                    kind.name,
+                    dtos,
+                    follow_ups=self._follow_ups,
+                    id_type=kind.id_type,
                 )
             return repositories[kind.name]
 

@@ -4,10 +4,11 @@ from collections.abc import Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, fields
 from typing import Any, NamedTuple
+from uuid import UUID
 
 from domain.follow_ups import FollowUp
 from domain.handling import Repository, Views
-from domain.ids import AggregateId
+from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
 
 DTOsByAggregateType = dict[str, dict[AggregateId, Any]]  # aggregate name -> id -> DTO
@@ -39,6 +40,7 @@ class MemoryRepository(Repository[Any]):
         dtos: A copy of each saved DTO, by id. Fill it to start with existing aggregates.
         saved: All saved events, in order.
         follow_ups: All follow-ups that handlers have scheduled, in order.
+        id_type: With `int` or `str`, ids are checked as a database's repository checks them.
 
     Example:
         ```python
@@ -54,6 +56,7 @@ class MemoryRepository(Repository[Any]):
     saved: list[Saved] = field(default_factory=list)
     _loaded_dtos: dict[AggregateId, Any] = field(default_factory=dict)
     follow_ups: list[FollowUp] = field(default_factory=list)
+    id_type: AggregateIdType = UUID
 
     def find(self, aggregate_id: AggregateId) -> Any:
         """Load an aggregate. Changes to it do not reach `dtos` until it is saved.
@@ -64,6 +67,8 @@ class MemoryRepository(Repository[Any]):
         Returns:
             The aggregate, or None if it does not exist.
         """
+        if self.id_type is not UUID and not is_possible_id(aggregate_id, self.id_type):
+            return None
         if aggregate_id not in self.dtos:
             return None
         dto = self._loaded_dtos.setdefault(aggregate_id, deepcopy(self.dtos[aggregate_id]))
@@ -75,7 +80,14 @@ class MemoryRepository(Repository[Any]):
         Args:
             aggregate: The new or changed aggregate.
             events: The events that changed it. Each raises its version by one.
+
+        Raises:
+            ValueError: No aggregate can have this id.
         """
+        if self.id_type is not UUID:
+            broken_rule = why_id_is_invalid(aggregate.id, self.id_type)
+            if broken_rule:
+                raise ValueError(f"The {self.name} cannot be stored. {broken_rule}")
         for event in events:
             aggregate.dto.version += 1
             self.saved.append(Saved(event, aggregate.id, aggregate.dto.version))
