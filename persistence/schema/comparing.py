@@ -18,6 +18,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
 from persistence.schema.column_types import (
     ColumnType,
+    column_type_on_sqlite,
     column_types_differ,
     exact_number_format_of_type,
 )
@@ -139,8 +140,17 @@ def alembic_comparison_options() -> dict[str, Any]:
 
 
 def _has_declared_column_type_changed(
-    context: object, old_column: object, new_column: object, old: ColumnType, new: ColumnType
+    context: MigrationContext,
+    old_column: object,
+    new_column: object,
+    old: ColumnType,
+    new: ColumnType,
 ) -> bool:
+    # The scratch database records the declared type of each column, except for a key that SQLite
+    # numbers, such as a `SerialKey`. That one is read back as its variant for SQLite.
+    is_numbered_key = context.dialect.name == "sqlite" and type(old) is sa.INTEGER
+    if is_numbered_key and type(column_type_on_sqlite(new)) is sa.Integer:
+        return False
     return column_types_differ(old, new)
 
 

@@ -1,10 +1,12 @@
 """How an integer or text key is found and checked, and the table and schema that it gets."""
 
 import pytest
+import sqlalchemy as sa
 from alembic.operations import ops
 from sqlalchemy.dialects import postgresql
 from sqlalchemy.schema import CreateTable
 
+from persistence.schema.column_types import column_types_differ
 from persistence.schema.rendering import render_alembic_operations
 from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
 from tests.unit.derivation.helpers import ID, content
@@ -133,6 +135,13 @@ def test_the_column_of_the_id_is_the_same_in_a_migration(entry, sql, source):
     migration = render_alembic_operations(ops.UpgradeOps([ops.CreateTableOp.from_table(table)]))
     assert sql in str(CreateTable(table).compile(dialect=postgresql.dialect()))
     assert source in "\n".join(migration)
+
+
+@pytest.mark.parametrize(
+    ("entry", "reflected"), [(INVOICE, sa.BIGINT()), (ARTICLE, sa.TEXT())], ids=["int", "str"]
+)
+def test_the_migrated_column_of_the_id_needs_no_further_migration(entry, reflected):
+    assert not column_types_differ(reflected, entry.mapping.table.c.id.type)
 
 
 def test_the_json_schema_of_a_text_key_has_the_length_of_an_id():

@@ -319,6 +319,8 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_dead_letters_component_fingerprint",
         "ix_operations_component_id",
         "ix_operations_snapshots",
+        "ix_removed_integer_id",
+        "ix_removed_text_id",
         "ck_inbox_status",
     }
 
