@@ -25,13 +25,15 @@ class Payment(Enum):
 
     AT_ONCE = "at once"
     AROUND_DEADLINE = "around the deadline"
+    # A backlog in the queue delays the payments above, so that most come late, but not these.
+    DATED = "at once, dated around the deadline"
     NEVER = "never"
 
 
-_PAYMENTS_OF_TEN_ORDERS = (
-    *(Payment.AT_ONCE, Payment.NEVER) * 4,
-    Payment.AT_ONCE,
-    Payment.AROUND_DEADLINE,
+_PAYMENTS_OF_TWENTY_ORDERS = (
+    *(Payment.AT_ONCE, Payment.NEVER) * 8,
+    *(Payment.AT_ONCE, Payment.AROUND_DEADLINE),
+    *(Payment.AT_ONCE, Payment.DATED),
 )
 
 
@@ -62,17 +64,21 @@ class SentOrder:
 
 def new_order(order_id: int) -> SentOrder:
     """Return an order with a random deadline. Its id decides when it is paid."""
-    payment = _PAYMENTS_OF_TEN_ORDERS[order_id % 10]
+    payment = _PAYMENTS_OF_TWENTY_ORDERS[order_id % 20]
     seconds = random.uniform(MIN_DEADLINE_SECONDS, MAX_DEADLINE_SECONDS)
     place_body = {"command_id": str(uuid4()), "order_id": order_id, "seconds": seconds}
     pay_body = {"command_id": str(uuid4()), "order_id": order_id}
+    pay = SentCommand("order.Pay", pay_body)
+    if payment is Payment.DATED:
+        delay_milliseconds = round(1000 * (seconds + _random_offset_seconds()))
+        pay.properties["headers"] = {"x-delay": delay_milliseconds}
     return SentOrder(
         id=order_id,
         payment=payment,
         delay=timedelta(seconds=seconds),
         sent_at=datetime.now(UTC),
         place=SentCommand("order.Place", place_body),
-        pay=None if payment is Payment.NEVER else SentCommand("order.Pay", pay_body),
+        pay=None if payment is Payment.NEVER else pay,
     )
 
 
@@ -96,7 +102,8 @@ class Customers:
         commands: list[SentCommand] = []
         for order in map(new_order, order_ids):
             self.orders[order.id] = order
-            commands += order.commands if order.payment is Payment.AT_ONCE else [order.place]
+            pays_later = order.payment is Payment.AROUND_DEADLINE
+            commands += [order.place] if pays_later else order.commands
         self._sender.send_at_once(commands)
         return order_ids
 
@@ -137,5 +144,8 @@ class Customers:
 
 def _time_around_deadline(order: SentOrder, placed: ReceivedMessage) -> datetime:
     deadline = datetime.fromisoformat(placed.body["timestamp"]) + order.delay
-    offset_seconds = random.uniform(-MAX_PAYMENT_OFFSET_SECONDS, MAX_PAYMENT_OFFSET_SECONDS)
-    return deadline + timedelta(seconds=offset_seconds)
+    return deadline + timedelta(seconds=_random_offset_seconds())
+
+
+def _random_offset_seconds() -> float:
+    return random.uniform(-MAX_PAYMENT_OFFSET_SECONDS, MAX_PAYMENT_OFFSET_SECONDS)
