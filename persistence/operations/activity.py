@@ -6,6 +6,7 @@ from typing import Any
 
 import sqlalchemy as sa
 
+from domain.ids import derive_command_id
 from persistence.engine.database import Database
 from persistence.messages.results import RETRYING
 from persistence.messages.retries import RETRY_TO_INBOX_JOIN_CONDITION, WAITS_FOR_DATE
@@ -23,8 +24,14 @@ _WAITS_FOR_DATE_CONDITION = sa.exists(
     .correlate(inbox)
     .offset(0)
 )
+# Derived command ids end with a marker. It spares the look-up for deadlines, which can be many.
+_DERIVED_ID_ENDING = derive_command_id().hex[-8:]
+_IS_UNTRIED_FOLLOW_UP_CONDITION = (inbox.c.attempt == 1) & sa.cast(
+    inbox.c.command_id, sa.Text
+).endswith(_DERIVED_ID_ENDING)
 _COMMAND_STATUS = sa.case(
     (inbox.c.status != RETRYING, inbox.c.status),
+    (_IS_UNTRIED_FOLLOW_UP_CONDITION, SCHEDULED),
     (_WAITS_FOR_DATE_CONDITION, SCHEDULED),
     else_=inbox.c.status,
 ).label("status")

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection
 from dataclasses import fields
-from uuid import UUID
 
 import click
 
@@ -30,10 +29,7 @@ def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
             view = component.queries(aggregate_type, database).get(reference.id)
         except NotFound as error:
             raise click.ClickException(escape_line(str(error))) from error
-    if isinstance(reference.id, UUID):
-        audit_message_content_access(aggregate=reference.id)
-    else:  # Such an id names an aggregate only together with its type.
-        audit_message_content_access(aggregate=str(reference.id), aggregate_type=aggregate_type)
+    audit_message_content_access(aggregate=str(reference.id), aggregate_type=aggregate_type)
 
     # The id comes first, under the name that it has in messages, such as `entity_id`.
     id_name = aggregates_by_type[aggregate_type].keys[0]

@@ -174,11 +174,12 @@ def test_dev_suggests_no_internal_command():
 
 def test_deadlines_are_neither_backlog_nor_failures_nor_retries(library):
     lend(library)
+    library.deliver("loan.Settle", NEXT_YEAR, loan_id=7)
     status = read_work_status(library.database, "tests")
     assert (status.retries, status.overdue, status.failing, status.locked) == (0, 0, 0, [])
     defer(library.processor, library.decode("loan.Settle", loan_id=8))
     counts = count_per_interval(library.database, "tests", COMMAND_TIME_AND_STATUS_COLUMNS, 600, 1)
-    assert counts[0] == Counter(applied=1, scheduled=1, retrying=1)
+    assert counts[0] == Counter(applied=1, scheduled=2, retrying=1)
 
 
 def test_more_deadlines_than_are_counted_hide_no_blocked_command(library, monkeypatch):
