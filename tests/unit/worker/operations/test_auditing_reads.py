@@ -26,7 +26,10 @@ LOOKS = {
     "dead list": ("/letters", {"letters": [1]}),
     "dead show 1": ("/letters/1", {"letters": [1]}),
     "waiting list": ("/waiting", {"commands": [str(WAITS)]}),
-    f"show {THING}": (f"/aggregate?id={THING}", {"aggregate": str(THING)}),
+    f"show {THING}": (
+        f"/aggregate?id={THING}",
+        {"aggregate": str(THING), "aggregate_type": "thing"},
+    ),
     f"command {APPLIED}": (f"/command?id={APPLIED}", {"commands": [str(APPLIED)]}),
 }
 
