@@ -5,7 +5,15 @@ from datetime import timedelta
 
 from sqlalchemy import Engine
 
-from domain import AggregateRoot, Change, Command, CommandHandler, DomainError, InternalCommand, handles
+from domain import (
+    AggregateRoot,
+    Change,
+    Command,
+    CommandHandler,
+    DomainError,
+    InternalCommand,
+    handles,
+)
 from tests.sample import natural_ids
 from worker import Aggregate
 

@@ -3,6 +3,7 @@
 import sqlalchemy as sa
 from alembic import op
 
+from domain.ids import aggregate_uuid
 from persistence.mapping import plural
 from persistence.schema.steps.rows import (
     MigrationStopped,
@@ -68,9 +69,37 @@ def rename_aggregate(old: str, new: str) -> None:
     """
     name = _removed_aggregates_table.c.aggregate_type
     old_names = [old, *_removed_aggregate_types_for_table(old)]
+    _rehash_removed_ids(old_names, new)
     op.get_bind().execute(
         sa.update(_removed_aggregates_table).where(name.in_(old_names)).values({name: new})
     )
+
+
+def _rehash_removed_ids(old_names: list[str], new_name: str) -> None:
+    """Recompute the keys of removed integer and text ids, whose hash includes the type's name."""
+    connection = op.get_bind()
+    removed = sa.table(
+        "removed",
+        sa.column("aggregate_type", sa.Text),
+        sa.column("aggregate_id", sa.Uuid),
+        sa.column("integer_id", sa.BigInteger),
+        sa.column("text_id", sa.Text),
+    )
+    stored_columns = {column["name"] for column in sa.inspect(connection).get_columns("removed")}
+    has_old_name = sa.or_(*(removed.c.aggregate_type == name for name in old_names))
+    for id_column in (removed.c.integer_id, removed.c.text_id):
+        if id_column.name not in stored_columns:
+            continue  # In a clone, this migration may run before the one that adds the column.
+        query = sa.select(removed.c.aggregate_id, id_column)
+        rows = connection.execute(query.where(has_old_name, id_column.is_not(None)))
+        keys = [
+            {"old_key": old_key, "new_key": aggregate_uuid(new_name, aggregate_id)}
+            for old_key, aggregate_id in rows
+        ]
+        if keys:
+            is_row = removed.c.aggregate_id == sa.bindparam("old_key")
+            update = removed.update().where(is_row, has_old_name)
+            connection.execute(update.values(aggregate_id=sa.bindparam("new_key")), keys)
 
 
 def _removed_aggregate_types_for_table(table: str) -> list[str]:
