@@ -9,6 +9,7 @@ EXTENDED = (
     "tests/chaos/",
     "tests/upgrades/",
     "tests/unit/worker/scaffold/",
+    "tests/integration/test_generated_",
     "tests/integration/test_installed.py",
     "tests/integration/test_team_tests.py",
     "tests/integration/test_tutorial.py",
@@ -34,7 +35,9 @@ EXTENDED = (
     "tests/integration/test_outage_diagnosis.py",
     # Deployment: the life of processes, rights, secrets, monitoring, and the docs' site.
     "tests/unit/worker/runtime/",
+    "tests/unit/persistence/test_masking.py",
     "tests/unit/persistence/test_privileges.py",
+    "tests/unit/persistence/test_sessions.py",
     "tests/unit/test_deployment.py",
     "tests/unit/test_docs_site.py",
     "tests/integration/test_by_version.py",
@@ -58,7 +61,9 @@ EXTENDED = (
     "tests/unit/worker/consumer/test_random_interleavings.py",
     "tests/unit/worker/amqp/test_broker.py",
     "tests/integration/test_column_types.py",
+    "tests/integration/test_forgetting.py",
     "tests/integration/test_query_plans.py",
+    "tests/integration/test_snapshots.py",
     "tests/integration/test_sending.py",
     "tests/integration/test_tls.py",
     # Programs for other teams.
