@@ -3,22 +3,20 @@
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 from uuid import uuid4
 
 import pika
 import pytest
 from hypothesis import given, settings
-from jsonschema import Draft7Validator
 
 from persistence.engine.database import Database
 from tests.sample.aggregates import AGGREGATES
 from tests.sample.sales import metadata
 from tests.support import component
+from tests.support.catalog_programs import catalogue, command_of, faults
 from tests.support.foreign import ReceivedMessage, SentCommand, Subscriber
 from tests.support.schema_strategies import from_schema
 from tests.support.system import System
@@ -55,11 +53,6 @@ def system(make_system: Any, migrated_sqlite_url: str) -> Iterator[System]:
     yield system
     system.stop("consume")
     system.stop("relay")
-
-
-def catalogue(system: System) -> dict[str, Any]:
-    told: dict[str, Any] = json.loads(system.call("catalog"))
-    return told
 
 
 def command(type: str, order_id: str, **fields: object) -> SentCommand:
@@ -151,25 +144,6 @@ def of_command(heard: list[ReceivedMessage], command: SentCommand) -> list[Recei
     return [one for one in list(heard) if one.body["command_id"] == command.command_id]
 
 
-def faults(heard: ReceivedMessage, described: dict[str, Any]) -> list[str]:
-    """Return what a message has that the document does not say."""
-    properties = {
-        name: value
-        for name in described["x-amqp-properties"]["properties"]
-        if (value := getattr(heard.properties, name)) is not None
-    }
-    said = (
-        (heard.body, described["payload"]),
-        (heard.headers, described["headers"]),
-        (properties, described["x-amqp-properties"]),
-    )
-    return [
-        error.message
-        for value, schema in said
-        for error in Draft7Validator(schema).iter_errors(value)
-    ]
-
-
 @pytest.mark.long
 def test_the_programs_to_copy_send_commands(system: System, tmp_path: Path) -> None:
     message = catalogue(system)["components"]["messages"]["order.Place"]
@@ -200,17 +174,6 @@ def test_the_programs_to_copy_hear_the_events(
         finally:
             it.kill()
     system.delete_queue(queue)
-
-
-def command_of(language: str, program: str, system: System, folder: Path) -> list[str | Path]:
-    """Return the words that run a program of the page, which only gets another broker."""
-    ours = urlsplit(system.amqp_url).netloc.rpartition("@")[2]
-    assert program.count("localhost:5672") == 1
-    file = folder / {"Python": "copied.py", "Node": "copied.mjs"}[language]
-    file.write_text(program.replace("localhost:5672", ours))
-    if language == "Node":
-        (folder / "node_modules").symlink_to(node_modules())
-    return [{"Python": sys.executable, "Node": "node"}[language], file]
 
 
 def request_of(program: str) -> dict[str, Any]:

@@ -12,8 +12,8 @@ import pytest
 
 from examples import faults as faults_example
 from persistence.engine.database import Database
-from tests.integration.test_catalog import catalogue, command_of, faults
 from tests.sample import natural_ids, tickets
+from tests.support.catalog_programs import catalogue, command_of, faults
 from tests.support.clients import LANGUAGES, clients_of
 from tests.support.foreign import SentCommand
 from tests.support.system import System

@@ -47,6 +47,8 @@ NAMES = {
     "worker.component": "Aggregate.repository",
     "worker.aggregates": "AGGREGATES",
     "worker.team": "TeamSettings read_team_settings",
+    "worker.testing.fixtures": "backend world it_is_refused the_outcome_is the_reason_names_it"
+    " MemoryRepository Published Saved aggregate_named World Wire",
     "worker.composition": "compose",
     "worker.settings": "read_settings",
     "worker.runtime.showing": "json_text",

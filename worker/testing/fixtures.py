@@ -3,7 +3,9 @@
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
+from importlib import import_module
 from pathlib import Path
+from typing import Any
 from uuid import uuid4
 
 import pytest
@@ -18,6 +20,25 @@ from worker.testing.scenarios import Facade, World
 from worker.testing.wire import Wire
 
 pytest_plugins = ["worker.testing.steps"]
+
+# Names that this module had in earlier releases, each with its present module and name.
+_MOVED_NAMES = {
+    "MemoryRepository": ("worker.testing.memory", "MemoryRepository"),
+    "Published": ("worker.testing.wire", "Published"),
+    "Saved": ("worker.testing.memory", "Saved"),
+    "aggregate_named": ("worker.testing.scenarios", "aggregate_named"),
+    "it_is_refused": ("worker.testing.steps", "it_is_refused"),
+    "the_outcome_is": ("worker.testing.steps", "the_outcome_is"),
+    "the_reason_names_it": ("worker.testing.steps", "the_reason_names_the_id"),
+}
+
+
+def __getattr__(name: str) -> Any:
+    """Import a moved name on its first use: pytest must be the first to import the steps."""
+    if name not in _MOVED_NAMES:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    module_name, present_name = _MOVED_NAMES[name]
+    return getattr(import_module(module_name), present_name)
 
 
 @pytest.fixture
