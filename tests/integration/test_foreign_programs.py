@@ -176,6 +176,8 @@ def test_bad_messages_become_dead_letters_and_cost_their_neighbours_nothing(
         for event in subscriber.of_type("CommandFailed")
     }
     assert kinds == {unknown: "unknown-type", invalid: "invalid", packed: "malformed"}
+    # The last bad messages have no id, so no event tells that they are settled.
+    wait_for(lambda: system.count("dead_letters") == 8, "a dead letter for each bad message")
     letters = [json.loads(line) for line in system.call("dead", "list").splitlines()]
     assert [letter["kind"] for letter in reversed(letters)] == [
         "malformed",
