@@ -159,7 +159,7 @@ def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
         )
         assert f"Session {innocent} " not in sentence
         locks_section = monitored.page("/waiting").partition('id="locks"')[2]
-        assert f'href="/command?id={thing}&amp;aggregate_type=thing"' in locks_section
+        assert f'href="/command?id={thing}"' in locks_section
         names = monitored.system.query(
             "SELECT application_name FROM pg_stat_activity"
             " WHERE usename = 'tests_worker' AND datname = current_database()"
