@@ -75,7 +75,7 @@ class EntityHandler(CommandHandler[Entity]):
 
 # `new aggregate` does not copy the rest of this file.
 # Existing clones refer to the handler by this name in worker/aggregates.py.
-CommandHandler = EntityHandler  # type: ignore[misc, assignment]
+CommandHandler = EntityHandler  # type: ignore[misc, assignment]  # replaces the imported class
 __all__ = [
     "CommandHandler",
     "Create",

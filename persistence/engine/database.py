@@ -151,7 +151,7 @@ class Database(AbstractContextManager["Database"]):
         error = context.sqlalchemy_exception
         if not isinstance(error, sa.exc.DBAPIError):
             return
-        error.is_from_own_database = True  # type: ignore[attr-defined]
+        error.is_from_own_database = True  # type: ignore[attr-defined]  # our mark on a library's error
         error_class = errors.classify_database_error(error)
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
