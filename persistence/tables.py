@@ -61,6 +61,8 @@ def _partial_index_options(condition: str) -> dict[str, Any]:
 # The rows of `retries` that are neither deadlines nor tasks. A query uses their partial index only
 # if it has this very condition, without bound parameters.
 UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
+# The same for the commands that wait for their turn behind dated rows.
+BEHIND_DATED_ROWS_SQL = "joins IS NOT NULL AND reason = 'turn'"
 
 # Messages that were committed and not yet published. The relay deletes a row after the confirm.
 outbox = _table_with_serial_id(
@@ -159,6 +161,9 @@ retries = _table_with_serial_id(
         "due_at",
         "id",
         **_partial_index_options("joins IS NOT NULL"),
+    ),
+    sa.Index(
+        "ix_retries_joins_turn", "joins", "due_at", **_partial_index_options(BEHIND_DATED_ROWS_SQL)
     ),
     sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
 )

@@ -134,6 +134,16 @@ class MessageCodec:
         reason = f"There is no command {type!r} in version {version}. {hint}"
         return Undecodable("unknown-type", reason)
 
+    def command_schema(self, type: str, version: int) -> CommandSchema:
+        """Return the schema of a known command, by its public name and version."""
+        return self._catalogue.commands[type, version]
+
+    def newest_schema(self, command: Command) -> CommandSchema:
+        """Return the schema with which a command is written."""
+        schema = self._catalogue.by_class[type(command)]
+        assert isinstance(schema, CommandSchema)
+        return schema
+
     def command_class(self, type: str, version: int) -> Any:
         """Return the class of the command with this public name and version, or None."""
         schema = self._catalogue.commands.get((type, version))

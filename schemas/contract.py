@@ -12,6 +12,7 @@ from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema, MessageSchema
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.checks import walk_schema_fields
+from schemas.defaults import constant_defaults
 from schemas.examples import JsonObject, example_message_bodies
 
 # apispec emits these keywords of OpenAPI, which draft-07 of JSON Schema does not have.
@@ -50,6 +51,7 @@ class MessageDescription(NamedTuple):
         payload: The JSON Schema of the body.
         examples: A body with all fields and, if it differs, one with only the required fields.
         wire_names: The JSON key of each attribute of the class.
+        paths_with_defaults: For a command, the paths of the fields that have a constant default.
     """
 
     type: str
@@ -58,6 +60,7 @@ class MessageDescription(NamedTuple):
     payload: JsonObject
     examples: list[JsonObject]
     wire_names: dict[str, str]
+    paths_with_defaults: list[str]
 
 
 class MessageContract(NamedTuple):
@@ -122,6 +125,7 @@ class JsonSchemaConverter(OpenAPIConverter):
         """Generate the JSON Schema and the examples of one message."""
         payload = self.schema2jsonschema(schema)
         attributes = schema.message.__dataclass_fields__
+        defaults = constant_defaults(schema) if isinstance(schema, CommandSchema) else {}
         return MessageDescription(
             type=schema.type,
             version=schema.version,
@@ -129,6 +133,7 @@ class JsonSchemaConverter(OpenAPIConverter):
             payload=payload,
             examples=example_message_bodies(payload, self.parts),
             wire_names={name: schema.wire_name(name) for name in attributes},
+            paths_with_defaults=sorted(defaults),
         )
 
     def field2property(self, field: fields.Field[Any]) -> JsonObject:

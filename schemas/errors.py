@@ -31,6 +31,10 @@ class Undecodable(Exception):
         return self.reason
 
 
+class UnknownFields(Undecodable):
+    """A stored command has fields that this release does not know, and may not ignore."""
+
+
 def json_nested_too_deeply_error() -> Undecodable:
     """Build the error for a JSON body whose nesting exceeds Python's recursion limit."""
     return Undecodable("malformed", "The body is nested too deeply.")

@@ -115,11 +115,13 @@ class DeadLetterStore(InsertBuffer):
         }
         self._rows.append(row | masked_dead_letter_columns(letter))
 
-    def stored_command_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
-        """Return those of these command ids that have a dead letter."""
+    def run_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
+        """Return those of these command ids under which a run of a schedule is a dead letter."""
         column = _dead_letter_columns.command_id
+        # A sender's refused message can have such an id too, but not this header.
+        schedule = _dead_letter_columns.properties[("headers", "retry-schedule")].as_string()
         query = select_filtered_by_component(dead_letters, column).where(
-            ColumnInListCondition(column)
+            ColumnInListCondition(column), schedule.is_not(None)
         )
         parameters = {"component": self._component, "ids": list(command_ids)}
         return {row.command_id for row in self._transaction.read(query, parameters)}

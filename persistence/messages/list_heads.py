@@ -1,5 +1,6 @@
 """Reads the first waiting command of each aggregate's wait list, ignoring the current batch."""
 
+from collections import defaultdict
 from collections.abc import Iterable
 from datetime import datetime
 from functools import cache
@@ -19,10 +20,17 @@ from persistence.messages.retries import (
 
 
 class WaitListHead(NamedTuple):
-    """The first command of a wait list, and whether the list has due scheduled commands."""
+    """The beginning and the end of a wait list.
+
+    Attributes:
+        first: Its first command.
+        has_dated_rows: Whether it ends with dated rows.
+        last_date: None of those has a later date. It is the present, unless the clock stepped back.
+    """
 
     first: WaitingCommandRow
     has_dated_rows: bool
+    last_date: datetime
 
 
 def read_wait_list_heads(
@@ -36,11 +44,14 @@ def read_wait_list_heads(
     parameters = wait_lists.wait_list_query_parameters(component, keys, now)
     parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
     results = transaction.read(_select_wait_list_heads(transaction.is_postgresql), parameters)
-    rows = [waiting_row_from_result(result) for result in results]
-    heads = {row.joins: WaitListHead(row, has_dated_rows=True) for row in rows if row.joins}
-    for row in rows:
-        if row.line:
-            heads[row.line] = WaitListHead(row, has_dated_rows=row.line in heads)
+    rows_by_key: dict[Any, list[WaitingCommandRow]] = defaultdict(list)
+    for row in map(waiting_row_from_result, results):
+        rows_by_key[row.list_key].append(row)
+    heads = {}
+    for key, rows in rows_by_key.items():
+        first = min(rows, key=lambda row: row.position)
+        dates = [row.due_at for row in rows if row.joins]
+        heads[key] = WaitListHead(first, has_dated_rows=bool(dates), last_date=max([now, *dates]))
     return heads
 
 
@@ -56,5 +67,7 @@ def _select_wait_list_heads(is_postgresql: bool) -> sa.Executable:
         )
 
     return sa.union_all(
-        first_of(wait_lists.select_ids_in_wait_list), first_of(wait_lists.select_due_scheduled_ids)
+        first_of(wait_lists.select_ids_in_wait_list),
+        first_of(wait_lists.select_due_scheduled_ids),
+        first_of(wait_lists.select_ids_ahead_of_clock),
     )

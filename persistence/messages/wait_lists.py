@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.tables import BEHIND_DATED_ROWS_SQL, NEVER_DUE_TIMESTAMP, retries
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
@@ -24,6 +24,11 @@ NOW_BIND_PARAMETER = sa.bindparam("now", type_=Timestamp)
 _COMPONENT_BIND_PARAMETER = sa.bindparam("own", type_=sa.Text)
 _SQL_LITERAL_ONE = sa.literal_column("1", sa.Integer)
 _retries_table_alias = retries.alias("in_list")
+# COALESCE hides the component from the planner. It could else choose the index of all due rows, and
+# read all of them for each key.
+_IS_OWN_ROW = sa.func.coalesce(
+    _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, sa.false(), type_=sa.Boolean
+)
 
 
 def wait_list_query_parameters(
@@ -46,19 +51,29 @@ def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 def select_due_scheduled_ids(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Build a SELECT of the ids of one aggregate's scheduled commands whose date has come."""
-    # COALESCE hides the component from the planner. It could else choose the index of all due rows,
-    # and read all of them for each key.
-    is_ours = sa.func.coalesce(
-        _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, sa.false(), type_=sa.Boolean
-    )
     query = sa.select(_retries_table_alias.c.id).where(
         _retries_table_alias.c.joins == key,
         _retries_table_alias.c.due_at <= NOW_BIND_PARAMETER,
-        is_ours,
+        _IS_OWN_ROW,
     )
     return query.order_by(
         _retries_table_alias.c.due_at, _retries_table_alias.c.id
     ).correlate_except(_retries_table_alias)
+
+
+def select_ids_ahead_of_clock(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+    """Build a SELECT of the commands that joined a list before the clock stepped back, last first.
+
+    They have the time of joining as their date. It has not come again, but they are in the list.
+    """
+    query = sa.select(_retries_table_alias.c.id).where(
+        _retries_table_alias.c.joins == key,
+        _retries_table_alias.c.due_at > NOW_BIND_PARAMETER,
+        sa.text(BEHIND_DATED_ROWS_SQL),
+        _IS_OWN_ROW,
+    )
+    latest_first = query.order_by(_retries_table_alias.c.due_at.desc())
+    return latest_first.correlate_except(_retries_table_alias)
 
 
 def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
@@ -95,6 +110,7 @@ def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
     first = sa.func.coalesce(
         first_id_subquery(select_ids_in_wait_list(key)),
         first_id_subquery(select_due_scheduled_ids(key)),
+        first_id_subquery(select_ids_ahead_of_clock(key)),
     )
     return sa.select(key).select_from(table).where(first.is_not(None))
 

@@ -165,13 +165,7 @@ def normalize_nulls_and_whole_floats(
             if not (item is None and key in by_key and _treats_null_as_absent(by_key[key]))
         }
 
-    item_descriptor: Schema | fields.Field[Any] | None = None
-    if isinstance(descriptor, Schema):  # with `many=True`, it describes each item of a list
-        item_descriptor = descriptor
-    elif isinstance(descriptor, ContainerField | fields.List):
-        item_descriptor = descriptor.inner
-    elif isinstance(descriptor, fields.Dict):
-        item_descriptor = descriptor.value_field
+    item_descriptor = descriptor_of_items(descriptor)
     if item_descriptor and isinstance(value, list):
         return [normalize_nulls_and_whole_floats(item_descriptor, item) for item in value]
     if item_descriptor and isinstance(value, dict):
@@ -183,3 +177,12 @@ def normalize_nulls_and_whole_floats(
     if isinstance(descriptor, Integer | fields.Integer):
         return to_int_if_whole(value)
     return value
+
+
+def descriptor_of_items(descriptor: object) -> Schema | fields.Field[Any] | None:
+    """Return the schema or field of each item of a list or mapping; None for any other field."""
+    if isinstance(descriptor, Schema):  # with `many=True`, it describes each item of a list
+        return descriptor
+    if isinstance(descriptor, ContainerField | fields.List):
+        return descriptor.inner
+    return descriptor.value_field if isinstance(descriptor, fields.Dict) else None

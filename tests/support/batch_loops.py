@@ -39,7 +39,7 @@ class LoopParts:
         self.processor = processor_class(component, self.activity)
         store_next_runs = SchedulePlanner(component).store_next_runs
         self.scheduler = WaitingCommandScheduler(
-            component.database, settings.component_name, decoder, takes_waiting, store_next_runs
+            component.database, settings.component_name, takes_waiting, store_next_runs
         )
         deliveries = QueueDeliveries(self.intake, decoder, self.activity, noop_heartbeat)
         self.loop = BatchLoop(

@@ -25,6 +25,8 @@ EXCHANGE_HEADER = "retry-exchange"
 ROUTING_KEY_HEADER = "retry-routing-key"
 FOREIGN_EVENT_HEADER = "retry-event"  # marks a body as a foreign event, which is never a command
 INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
+# In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
+DEFAULTS_HEADER = "retry-defaults"
 # In a stored task: 1 if its next failure makes it a dead letter, as after a replay of many.
 LAST_TASK_ATTEMPT_HEADER = "retry-last"
 SCHEMA_VERSION_HEADER = "schema-version"
@@ -43,6 +45,7 @@ HEADER_TRIMMING_THRESHOLD_BYTES = 1024  # Headers of larger properties are trimm
 DECODED_PROPERTIES_MEMORY_FACTOR = 10  # an estimate of how much decoding enlarges properties
 MAX_AMQP_PROPERTY_BYTES = 255
 MAX_HEADER_NAME_BYTES = 128
+MAX_DEFAULTS_HEADER_BYTES = 2**16  # The newest fields come last, and must not be cut off.
 MAX_AMQP_TABLES_PER_HEADER = 3
 MAX_FIELDS_PER_AMQP_TABLE = 10
 
@@ -57,6 +60,7 @@ _ALWAYS_KEPT_HEADERS = (
     ROUTING_KEY_HEADER,
     FOREIGN_EVENT_HEADER,
     INTERNAL_COMMAND_HEADER,
+    DEFAULTS_HEADER,
     LAST_TASK_ATTEMPT_HEADER,
     SCHEMA_VERSION_HEADER,
     CAUSATION_HEADER,
@@ -122,6 +126,9 @@ class ReceivedMessage(NamedTuple):
             if not name.startswith("x-")  # These belong to the broker.
             and (self.is_stored or not name.startswith("retry-"))
         }
+        if DEFAULTS_HEADER in headers:
+            paths = self.headers[DEFAULTS_HEADER]
+            headers[DEFAULTS_HEADER] = to_storable_text(paths, MAX_DEFAULTS_HEADER_BYTES)
         return StoredCommand(self.body, {**properties, "headers": {**headers, **extra_headers}})
 
 

@@ -21,7 +21,7 @@ from worker.component import Component
 from worker.consumer import decisions
 from worker.consumer.attempts import retry_delay_after_attempts
 from worker.consumer.decisions import BatchContext, Decision, FailAttempt, Run, Wait, WaitListState
-from worker.consumer.decoding import DecodedMessage, MessageBatch
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, MessageBatch, NotDecoded
 from worker.consumer.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy
 from worker.consumer.log_lines import BatchFailureLogBuffer, command_log_line
 from worker.consumer.settlement import CommandDecisionExecutor
@@ -94,6 +94,7 @@ class BatchProcessor:
         self._settings = component.settings
         self._activity = activity or MainThreadActivity()
         self._heartbeat = heartbeat
+        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
 
@@ -104,16 +105,16 @@ class BatchProcessor:
     ) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
         with (
-            self._raise_crash_counts_while_running(batch),
-            self._run_handlers_and_write_changes(batch, lock_policy) as (unit, written),
+            self._decode_under_crash_counts(batch) as decoded,
+            self._run_handlers_and_write_changes(decoded, lock_policy) as (unit, written),
         ):
             return self._commit(unit, written)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
         with (
-            self._raise_crash_counts_while_running(batch),
-            self._run_handlers_and_write_changes(batch, WAIT_FOR_LOCKS_POLICY) as (_, written),
+            self._decode_under_crash_counts(batch) as decoded,
+            self._run_handlers_and_write_changes(decoded, WAIT_FOR_LOCKS_POLICY) as (_, written),
         ):
             return written.result
 
@@ -201,8 +202,8 @@ class BatchProcessor:
     def _record_results_without_handlers(
         self, batch: MessageBatch, decide: CommandDecisionFunction
     ) -> BatchResult:
-        with self._unit_of_work(batch) as unit:
-            return self._write_results_and_commit(unit, batch, decide)
+        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+            return self._write_results_and_commit(unit, decoded, decide)
 
     def _write_results_and_commit(
         self, unit: UnitOfWork, batch: MessageBatch, decide: CommandDecisionFunction
@@ -378,10 +379,10 @@ class BatchProcessor:
         """Return the type and the aggregate of the running command. Another thread calls this."""
         command_id = self._activity.command
         item = next((each for each in batch if each.command_id == command_id), None)
-        if item is None or item.command is None:
+        if item is None:
             return CommandDetails()
         owner = self._component.aggregate_for(item.command)
-        aggregate_id = self._component.aggregate_id(item.command) if owner else None
+        aggregate_id = self._component.aggregate_id(item.command)
         if owner is None or aggregate_id is None:
             return CommandDetails(item.message.type)
         return CommandDetails(item.message.type, owner.name, str(aggregate_id))
@@ -396,10 +397,10 @@ class BatchProcessor:
         return written.result
 
     @contextmanager
-    def _raise_crash_counts_while_running(self, batch: MessageBatch) -> Iterator[None]:
-        """Increment the stored crash counts of waiting commands, and undo that after the block.
+    def _decode_under_crash_counts(self, batch: MessageBatch) -> Iterator[MessageBatch]:
+        """Raise the crash counts of waiting commands, decode them, and lower the counts at the end.
 
-        If the process dies inside the block, the increment stays and so records the crash.
+        If the process dies in between, the increment stays and so records the crash.
         """
         database = self._component.database
         rows = [item.row for item in batch if item.row]
@@ -413,10 +414,25 @@ class BatchProcessor:
                     postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
             if rows:
                 self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
-            yield
+            yield [self._decode_row(item) for item in batch] if rows else batch
         finally:
             with suppress(PersistenceError):  # They are lowered before the next batch then.
                 self.lower_crash_counts()
+
+    def _decode_row(self, item: DecodedMessage) -> DecodedMessage:
+        """Decode a waiting command, unless that may be what has ended too many processes."""
+        is_given_up = decisions.has_crashed_too_often(item, self._settings.max_attempts)
+        if is_given_up or not isinstance(item.error, NotDecoded):
+            return item
+        self._heartbeat()
+        # The watchdog names the command if its class hangs.
+        self._activity.describe_command = partial(self._describe_running_command, [item])
+        self._activity.command = item.command_id
+        try:
+            return self._decoder.finish_decoding(item)
+        finally:
+            self._activity.command = None
+            self._activity.describe_command = CommandDetails
 
     def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
         """Begin a unit of work, after running the garbage collector if many bytes have passed.

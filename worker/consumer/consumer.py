@@ -324,9 +324,7 @@ class Consumer:
         name = self._settings.component_name
         planner = SchedulePlanner(self._component)
         is_in_charge = self._lock.acquire_waiting_commands
-        return WaitingCommandScheduler(
-            database, name, self._decoder, is_in_charge, planner.store_next_runs
-        )
+        return WaitingCommandScheduler(database, name, is_in_charge, planner.store_next_runs)
 
     def _new_batch_loop(self, intake: Intake, scheduler: WaitingCommandScheduler) -> BatchLoop:
         deliveries = self._new_delivery_source(intake)

@@ -12,7 +12,7 @@
 6. Another transaction has locked an aggregate that it names: `Wait` for the lock.
 7. Too many processes have crashed while they had it: `Fail`.
 8. The project's classes have raised another exception while it was decoded, or it is a stored
-   command of a type or version that this release does not know: `FailAttempt`.
+   command with a type, version or field that this release does not know: `FailAttempt`.
 9. It is a task, which an older release has replayed: `Wait` for a task process.
 10. Otherwise: `Run` its handler.
 
@@ -56,7 +56,11 @@ from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
 from persistence.tables import NEVER_DUE_TIMESTAMP
 from schemas.errors import Undecodable
 from worker.consumer import older_releases
-from worker.consumer.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
+from worker.consumer.decoding import (
+    FAILURE_KIND_CRASH,
+    DecodedMessage,
+    may_be_known_to_another_release,
+)
 from worker.consumer.headers import (
     future_delivery_time_from_headers,
     read_expected_aggregate_version,
@@ -315,9 +319,9 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
 
 
 def _may_be_command_of_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
-    """Tell whether a stored command has an unknown type, which a newer release may know."""
+    """Tell whether a stored command is unreadable here, but perhaps not for a newer release."""
     is_stored_command = item.row is not None and item.command_id is not None
-    return is_stored_command and fault.kind == FAILURE_KIND_UNKNOWN_TYPE and bool(item.message.type)
+    return is_stored_command and may_be_known_to_another_release(fault) and bool(item.message.type)
 
 
 def _may_overtake_waiting_commands(

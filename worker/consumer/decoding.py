@@ -3,6 +3,7 @@
 import re
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import cache
 from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
 
@@ -10,15 +11,17 @@ from domain.messages import Command, CommandID
 from persistence.messages.models import StoredCommand
 from persistence.messages.retries import WaitingCommandRow
 from schemas.codec import MessageCodec, uuid_or_none
+from schemas.defaults import has_all_fields, remove_unknown_fields
 from schemas.digests import command_digest
-from schemas.errors import Undecodable
+from schemas.errors import Undecodable, UnknownFields
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.consumer.content_types import describe_unsupported_content_type
-from worker.consumer.headers import schema_version_from_headers
+from worker.consumer.headers import paths_with_defaults_from_headers, schema_version_from_headers
 from worker.consumer.origin import is_foreign_event
 from worker.runtime.exceptions import Quit
+from worker.runtime.logger import log
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.
@@ -43,7 +46,8 @@ class DecodedMessage(NamedTuple):
         command_id: Its id, if one could be found.
         digest: The hash of its content, by which a repeat is told from a reused id.
         command: The command, if the message is valid.
-        error: An `Undecodable` if it is not, or an exception that the project's classes raised.
+        error: An `Undecodable` if it is not, an exception that the project's classes raised, or
+            `NotDecoded`.
         delivery_tag: The delivery tag, if it came from a queue.
         is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
         row: Its row, if it came from the table of waiting commands.
@@ -69,6 +73,17 @@ class DecodedMessage(NamedTuple):
 
 
 MessageBatch = Sequence[DecodedMessage]
+
+
+class NotDecoded(Exception):
+    """Stands for the command of a row that the project's classes have not seen yet."""
+
+
+def undecoded_row(row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
+    """Return a waiting command without running the project's code, which may end the process."""
+    command_id = CommandID(row.command_id) if row.command_id else None
+    message = message_from_stored_command(command)
+    return DecodedMessage(message, command_id, "", error=NotDecoded(), row=row)
 
 
 class MessageDecoder(Protocol):
@@ -116,11 +131,15 @@ class CommandMessageDecoder:
         )
 
     def decode_row(self, row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
-        """Decode a stored waiting command. Its id comes from the row: the body may be damaged."""
-        item = self.decode(message_from_stored_command(command))
-        command_id = CommandID(row.command_id) if row.command_id else item.command_id
+        """Decode a stored waiting command."""
+        return self.finish_decoding(undecoded_row(row, command))
+
+    def finish_decoding(self, stored: DecodedMessage) -> DecodedMessage:
+        """Decode the result of `undecoded_row`. It keeps the row's id: the body may be damaged."""
+        item = self.decode(stored.message)
+        command_id = stored.command_id or item.command_id
         return DecodedMessage(
-            item.message, command_id, item.digest, item.command, item.error, row=row
+            item.message, command_id, item.digest, item.command, item.error, row=stored.row
         )
 
     def describe_crashing_message(
@@ -167,7 +186,30 @@ class CommandMessageDecoder:
             raise Undecodable(
                 FAILURE_KIND_UNKNOWN_TYPE, "The schema-version is not an integer, such as 1."
             )
+        if message.is_stored:
+            return self._decode_stored(message.type, version, content, message.headers)
         return self._codec.decode(message.type, content, version)
+
+    def _decode_stored(
+        self, type_: str, version: int, content: dict[str, Any], headers: dict[str, Any]
+    ) -> Command:
+        """Decode a command that a newer release of the project may have stored with more fields."""
+        try:
+            return self._codec.decode(type_, content, version)
+        except Undecodable as fault:
+            if fault.kind != "invalid":
+                raise
+            schema = self._codec.command_schema(type_, version)
+            unknown_paths = remove_unknown_fields(schema, content)
+            if not unknown_paths:
+                raise
+            have_defaults = unknown_paths <= paths_with_defaults_from_headers(headers)
+            # If a known field is missing too, it may have been renamed, and its value be lost.
+            if not (have_defaults and has_all_fields(schema, content)):
+                raise UnknownFields(fault.kind, fault.reason, fault.errors) from None
+        for path in unknown_paths:
+            _log_ignored_field_once(type_, path)
+        return self._codec.decode(type_, content, version)
 
     def _command_id_field_name(self, message: ReceivedMessage) -> str:
         """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
@@ -180,6 +222,16 @@ class CommandMessageDecoder:
         return Undecodable(
             FAILURE_KIND_TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}."
         )
+
+
+def may_be_known_to_another_release(fault: Undecodable) -> bool:
+    """Tell whether a stored command fails because of an unknown type, version or field."""
+    return fault.kind == FAILURE_KIND_UNKNOWN_TYPE or isinstance(fault, UnknownFields)
+
+
+@cache
+def _log_ignored_field_once(type_: str, path: str) -> None:
+    log.warning("ignoring a stored field that this release does not know", type=type_, field=path)
 
 
 def _build_undecodable_message(

@@ -1,19 +1,22 @@
 """Encodes the follow-ups of a command, and stores them as waiting commands."""
 
-from collections.abc import Sequence
+import json
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
 from domain.ids import derive_command_id
-from domain.messages import Command, InternalCommand, Task
+from domain.messages import Command, InternalCommand, RunSchedule, Task
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import StoredCommand
 from persistence.messages.results import RETRYING
 from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_TASK, datetime_to_microseconds
 from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
+from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
 from worker.component import Component
@@ -60,16 +63,16 @@ class FollowUpEncoder:
     def encode(
         self,
         follow_ups: Sequence[FollowUp],
-        cause_id: UUID,
-        cause: wire.ReceivedMessage,
+        cause: Command,
+        message: wire.ReceivedMessage,
         now: datetime,
     ) -> list[EncodedFollowUp]:
         """Encode all follow-ups of one command, in their order.
 
         Args:
             follow_ups: The follow-ups that the handler has returned.
-            cause_id: The id of the command that has caused them.
-            cause: The message of that command.
+            cause: The command, task or run of a schedule that has caused them.
+            message: The message of that command.
             now: The time at which that command is applied, by the database's clock.
 
         Raises:
@@ -80,9 +83,13 @@ class FollowUpEncoder:
                 f"The command has {len(follow_ups):,} follow-ups; the limit is"
                 f" {MAX_FOLLOW_UPS_PER_COMMAND:,}. Let a follow-up schedule the rest."
             )
+        commands = [follow_up.command for follow_up in follow_ups]
+        for command in commands:
+            self._require_handler(command, _describe(command))
+        ids = self._derive_ids(commands, cause)
         return [
-            self._encode_one(follow_up, position, cause_id, cause, now)
-            for position, follow_up in enumerate(follow_ups)
+            self._encode_one(follow_up, command_id, cause.command_id, message, now)
+            for follow_up, command_id in zip(follow_ups, ids, strict=True)
         ]
 
     def encode_command(
@@ -119,6 +126,9 @@ class FollowUpEncoder:
         headers |= origin
         if isinstance(command, InternalCommand):
             headers[wire.INTERNAL_COMMAND_HEADER] = 1
+        defaults = constant_defaults(self._component.codec.newest_schema(command))
+        if defaults:
+            headers[wire.DEFAULTS_HEADER] = json.dumps([*defaults], separators=(",", ":"))
         headers |= FIRST_ATTEMPT.headers
         properties = {
             "type": type_,
@@ -140,22 +150,49 @@ class FollowUpEncoder:
             )
         return decoded
 
+    def _derive_ids(self, commands: Sequence[Command], cause: Command) -> Iterator[UUID]:
+        """Yield the id of each follow-up. The rules must not change: other systems keep the ids."""
+        is_run = isinstance(cause, RunSchedule)
+        scope: list[object] = [cause.command_id]
+        if is_run:  # A run has the same id on every shard.
+            scope.append(self._settings.component_name)
+        # These return what they find, such as a task for each account, so positions can shift.
+        may_shift = is_run or isinstance(cause, Task)
+        count_by_class = Counter(map(type, commands))
+        count_by_content = Counter[tuple[str, str]]()
+        for position, command in enumerate(commands):
+            type_ = self._component.codec.type_of(command)
+            if may_shift and count_by_class[type(command)] > 1:
+                content = self._content_as_text(command)
+                yield derive_command_id(*scope, type_, content, count_by_content[type_, content])
+                count_by_content[type_, content] += 1
+            elif is_run:
+                yield derive_command_id(*scope, type_)
+            else:
+                yield derive_command_id(*scope, type_, position)
+
+    def _content_as_text(self, command: Command) -> str:
+        schema = self._component.codec.newest_schema(command)
+        try:
+            content = content_without_defaults(schema, command)
+        except Exception as error:  # A project's fields and hooks can raise anything.
+            raise InvalidFollowUp(f"{_describe(command)} cannot be encoded: {error}") from error
+        return json.dumps(content, sort_keys=True, separators=(",", ":"))
+
     def _encode_one(
         self,
         follow_up: FollowUp,
-        position: int,
+        command_id: UUID,
         cause_id: UUID,
         cause: wire.ReceivedMessage,
         now: datetime,
     ) -> EncodedFollowUp:
         command = follow_up.command
-        self._require_handler(command, _describe(command))
         due_at = _storable_due_time(follow_up, now)
         if due_at is None:
             raise InvalidFollowUp(
                 f"{_describe(command)} must be due before {NEVER_DUE_TIMESTAMP:%Y}."
             )
-        command_id = derive_command_id(cause_id, self._component.codec.type_of(command), position)
         origin = cause_origin_headers(cause_id)
         correlation_id = cause.correlation_id or str(cause_id)
         decoded = self.encode_command(command, command_id, cause, origin, correlation_id)

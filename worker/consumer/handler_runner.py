@@ -140,9 +140,7 @@ class HandlerRunner:
     ) -> list[EncodedFollowUp]:
         """Encode the follow-ups of the current command; fail it if one has a known id."""
         unit = self._unit
-        follow_ups = self._follow_up_encoder.encode(
-            returned, command.command_id, message, self._now
-        )
+        follow_ups = self._follow_up_encoder.encode(returned, command, message, self._now)
         ids = [follow_up.command_id for follow_up in follow_ups]
         known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
         if unit.uses_savepoints:

@@ -1,5 +1,6 @@
 """Parses a command's headers: delivery time, schema version and expected aggregate version."""
 
+import json
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
@@ -8,7 +9,7 @@ from typing import Any
 from schemas.errors import Undecodable
 from schemas.fields import Timestamp
 from schemas.fields.json_numbers import to_int_if_whole
-from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
+from worker.amqp.wire import DEFAULTS_HEADER, EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
 
 DELIVER_AT_HEADER = "deliver-at"
 DELAY_HEADER = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
@@ -22,6 +23,14 @@ def schema_version_from_headers(headers: Mapping[str, Any]) -> int | None:
     return (
         _header_integer(headers[SCHEMA_VERSION_HEADER]) if SCHEMA_VERSION_HEADER in headers else 1
     )
+
+
+def paths_with_defaults_from_headers(headers: Mapping[str, Any]) -> set[str]:
+    """Return the paths of a stored command's fields that have a constant default."""
+    try:
+        return set(json.loads(headers.get(DEFAULTS_HEADER, "[]")))
+    except (ValueError, TypeError):  # It was cut off or edited, so no field may be ignored.
+        return set()
 
 
 def read_expected_aggregate_version(headers: Mapping[str, Any]) -> int | None:

@@ -58,7 +58,7 @@ class SchedulePlanner:
             ids = [run.command_id for run in runs]
             known_ids = unit.inbox.stored_ids_among(ids)
             # A run that was cancelled long before its time can outlast its entry in the inbox.
-            known_ids |= unit.dead_letters.stored_command_ids_among(ids)
+            known_ids |= unit.dead_letters.run_ids_among(ids)
             new_runs = [run for run in runs if run.command_id not in known_ids]
             for run in new_runs:
                 store_follow_up(unit, self._component, encode_run(self._component, run))

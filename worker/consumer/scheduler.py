@@ -25,7 +25,7 @@ from persistence.messages.due_commands import BatchCandidateRow, DueCommands
 from persistence.messages.results import RETRYING
 from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
 from worker.consumer.batch import BatchResult
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import DecodedMessage, undecoded_row
 from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
@@ -40,10 +40,11 @@ LOCKED_ROW_RETRY_SECONDS = 1.0
 class WaitingCommandScheduler:
     """Selects the stored waiting commands that are due to run. Reads may raise `PersistenceError`.
 
+    It does not decode them: the batch does that, once it has raised their crash counts.
+
     Args:
         database: The component's database.
         component_name: The name under which its rows are stored.
-        decoder: Decodes the stored messages.
         is_in_charge: Tells whether this consumer is the one that takes the waiting commands.
         store_next_runs: Takes the present time, and stores the next runs of schedules.
     """
@@ -52,13 +53,11 @@ class WaitingCommandScheduler:
         self,
         database: Database,
         component_name: str,
-        decoder: CommandMessageDecoder,
         is_in_charge: Callable[[], bool],
         store_next_runs: Callable[[datetime], None] = lambda _now: None,
     ) -> None:
         self._database = database
         self._commands = DueCommands(database, component_name)
-        self._decoder = decoder
         self._is_in_charge = is_in_charge
         self._store_next_runs = store_next_runs
         self._has_begun = False
@@ -121,7 +120,7 @@ class WaitingCommandScheduler:
         keys = dict.fromkeys(each.row.line for each in due if each.row.line)
         first_keys = list(islice(keys, ceil(limit / rows_per_list)))
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
-        return self._load_and_decode_rows(choose_waiting_rows_for_batch(due, lines, now), limit)
+        return self._load_messages(choose_waiting_rows_for_batch(due, lines, now), limit)
 
     def take_owed(self, limit: int) -> list[DecodedMessage]:
         """Return the next commands of wait lists that have just grown, to keep them draining."""
@@ -146,7 +145,7 @@ class WaitingCommandScheduler:
             chosen += turn
             if not turn:
                 del self._rows_owed[key]
-        return self._load_and_decode_rows(chosen, limit)
+        return self._load_messages(chosen, limit)
 
     def note_result(self, result: BatchResult) -> None:
         """Update the schedule with the changes that a committed batch made to wait lists."""
@@ -193,10 +192,10 @@ class WaitingCommandScheduler:
     def _is_wait_list_skipped(self, key: UUID) -> bool:
         return self._skipped_until.get(key, 0.0) > monotonic()
 
-    def _load_and_decode_rows(
+    def _load_messages(
         self, chosen: Sequence[BatchCandidateRow], limit: int
     ) -> list[DecodedMessage]:
-        """Load and decode the messages of waiting commands, up to `limit` and a total byte size."""
+        """Load the messages of waiting commands, up to `limit` and a total byte size."""
         rows: list[WaitingCommandRow] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
@@ -205,9 +204,7 @@ class WaitingCommandScheduler:
             rows.append(candidate.row)
             total_bytes += candidate.body_bytes
         messages = self._commands.messages(row.id for row in rows) if rows else {}
-        return [
-            self._decoder.decode_row(row, messages[row.id]) for row in rows if row.id in messages
-        ]
+        return [undecoded_row(row, messages[row.id]) for row in rows if row.id in messages]
 
 
 class SchedulerObserver:

@@ -39,7 +39,7 @@ from worker.consumer.decisions import (
 from worker.consumer.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.consumer.handler_runner import HandlerRunner
 from worker.consumer.recorder import CommandResultRecorder, NewWaitingCommandRow
-from worker.consumer.wait_lists import BatchBlockingTracker
+from worker.consumer.wait_lists import BatchBlockingTracker, aggregate_in_message
 from worker.dispatch import CommandDispatcher
 from worker.runtime.activity import MainThreadActivity
 
@@ -185,12 +185,12 @@ class CommandDecisionExecutor:
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
         if decision.kind in (FAILURE_KIND_CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
-        owner = self._component.aggregate_for(item.command)
-        if decision.kind == FAILURE_KIND_CRASH and item.crash_count and owner:
-            aggregate_id = self._component.aggregate_id(item.command)
-            table = owner.mapping.table.name
+        named = aggregate_in_message(self._component, item.message) if item.crash_count else None
+        if decision.kind == FAILURE_KIND_CRASH and named:
+            owner, aggregate_id = named
             reason += (
-                f" The cause is its handler, or loading aggregate {aggregate_id} from {table}."
+                f" The cause is its class, its handler, or loading aggregate {aggregate_id} from"
+                f" {owner.mapping.table.name}."
             )
         dead_letter = dead_letters.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
@@ -225,9 +225,9 @@ class CommandDecisionExecutor:
     ) -> CommandResult:
         summary = error_texts.error_summary_without_message(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
-        if isinstance(error, Undecodable):  # a stored command of a type that is still unknown
+        if isinstance(error, Undecodable):  # Its type or a field is still unknown.
             dead_letter = dead_letters.build_dead_letter(
-                item, error.kind, error.reason, attempts=attempt.history
+                item, error.kind, error.reason, errors=error.errors, attempts=attempt.history
             )
             return self._recorder.record_failed(item, dead_letter)
         reason = error_texts.masked_error_class_and_message(error)
@@ -301,7 +301,7 @@ class CommandDecisionExecutor:
         assert key is not None
         self._wait_lists.note_join(item, key)
         # Rows with a place come before all dated rows. To follow those, the command is stored as a
-        # dated row too, with the present time as its date.
+        # dated row too.
         if self._wait_lists.ends_with_dated_rows(key):
-            return new_row._replace(joins=key, due_at=self._now)
+            return new_row._replace(joins=key, due_at=self._wait_lists.date_for_last_row(key))
         return new_row._replace(line=key)

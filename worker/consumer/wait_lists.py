@@ -5,11 +5,12 @@ from collections.abc import Mapping, Set
 from datetime import datetime
 from uuid import UUID
 
-from domain.ids import aggregate_uuid
+from domain.ids import AggregateId, aggregate_uuid
 from persistence.messages.list_heads import WaitListHead
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
-from worker.aggregate_entry import AggregateKindAndId
+from worker.aggregate_entry import Aggregate, AggregateKindAndId
+from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.consumer.decisions import WaitListState
 from worker.consumer.decoding import DecodedMessage
@@ -28,19 +29,31 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
         return item.row.list_key
     if item.command is not None:
         return component.aggregate_uuid(item.command)
-    message = item.message
+    if item.is_event or isinstance(item.error, Undecodable):
+        return None
+    named = aggregate_in_message(component, item.message)
+    if named is None:
+        return None
+    aggregate, aggregate_id = named
+    return aggregate_uuid(aggregate.name, aggregate_id)
+
+
+def aggregate_in_message(
+    component: Component, message: ReceivedMessage
+) -> tuple[Aggregate, AggregateId] | None:
+    """Read the kind and id of a command's aggregate, without running the project's code."""
     version = schema_version_from_headers(message.headers)
-    if item.is_event or isinstance(item.error, Undecodable) or version is None:
+    if version is None:
         return None
     try:
         content = parse_json_body(message.body)
-    except Undecodable:  # The exception came before the body was parsed.
+    except Undecodable:
         return None
     aggregate = component.aggregate_for_type(message.type or "", version)
     aggregate_id = component.aggregate_id_in_message(message.type or "", version, content)
     if aggregate is None or aggregate_id is None:
         return None
-    return aggregate_uuid(aggregate.name, aggregate_id)
+    return aggregate, aggregate_id
 
 
 class BatchBlockingTracker:
@@ -100,6 +113,11 @@ class BatchBlockingTracker:
 
     def ends_with_dated_rows(self, key: UUID) -> bool:
         return key in self._with_dated_rows
+
+    def date_for_last_row(self, key: UUID) -> datetime:
+        """Return the date that puts a new row behind all dated rows of a wait list."""
+        head = self._heads.get(key)
+        return head.last_date if head else self._now
 
     def _is_any_named_aggregate_locked(self, item: DecodedMessage) -> bool:
         owner = self._component.aggregate_for(item.command) if self._locked_by_others else None

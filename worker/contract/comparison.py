@@ -13,6 +13,7 @@ from worker.contract.rules import COMPATIBILITY_RULES_BY_ID, SEVERITY_ERROR, Com
 from worker.contract.subscription_changes import compare_subscriptions
 
 INTERNAL_COMMANDS_KEY = "x-internal-commands"  # in a document: the bodies of internal commands
+DEFAULTS_KEY = "x-constant-defaults"  # in an internal command: the paths of fields with one
 
 _IMPACT_ON_INTERNAL_COMMAND = (
     "The command is internal, and those that wait may become dead letters."
@@ -106,7 +107,7 @@ def _internal_commands_by_type_and_version(
 def _compare_internal_commands(
     old: JsonObject, new: JsonObject, definitions: OldAndNewSchemaDefinitions
 ) -> Iterator[ContractChangeFinding]:
-    """Yield the changes after which a stored internal command of the old release is unreadable.
+    """Yield the changes after which one release cannot fully read the other's internal commands.
 
     Such a command has no senders, so no other change matters. It may have become public.
     """
@@ -127,6 +128,26 @@ def _compare_internal_commands(
             if finding.rule.level == SEVERITY_ERROR:
                 rule = finding.rule._replace(impact=_IMPACT_ON_INTERNAL_COMMAND)
                 yield finding._replace(rule=rule)
+        yield from _report_effects_on_rollback(old_commands[key], new_commands[key], definitions)
+
+
+def _report_effects_on_rollback(
+    old: JsonObject, new: JsonObject, definitions: OldAndNewSchemaDefinitions
+) -> Iterator[ContractChangeFinding]:
+    """Yield the compatible changes of an internal command that its old release does not know."""
+    if DEFAULTS_KEY not in new:  # It has become public.
+        return
+    for kind, path, detail in schema_differences(old["payload"], new["payload"], definitions):
+        if kind == "field-added" and path in new[DEFAULTS_KEY]:
+            rule_id = "internal-field-added"
+        elif kind == "field-added":
+            rule_id = "internal-computed-field-added"
+        elif kind.endswith(("-widened", "-allowed")) or kind in ("value-added", "null-added"):
+            rule_id = "internal-widened"
+        else:
+            continue
+        where = _describe_message_field_location(new, "field", path)
+        yield ContractChangeFinding(COMPATIBILITY_RULES_BY_ID[rule_id], where, detail)
 
 
 def _report_added_or_removed_messages(

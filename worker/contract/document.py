@@ -23,7 +23,7 @@ from worker.contract.asyncapi import (
     asyncapi_message_key,
     asyncapi_tags_for_aggregate,
 )
-from worker.contract.comparison import INTERNAL_COMMANDS_KEY
+from worker.contract.comparison import DEFAULTS_KEY, INTERNAL_COMMANDS_KEY
 from worker.contract.differences import JsonObject
 from worker.contract.messages import build_asyncapi_command_message, build_asyncapi_event_message
 from worker.contract.subscriptions import build_subscription_channels, build_subscription_operations
@@ -90,6 +90,7 @@ def _record_internal_commands(contract: MessageContract) -> JsonObject:
             "name": command.type,
             "x-schema-version": command.version,
             "payload": command.payload,
+            DEFAULTS_KEY: command.paths_with_defaults,
         }
         for command in contract.internal_commands
     }

@@ -12,7 +12,7 @@ from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import FAILURE_KIND_UNKNOWN_TYPE, CommandMessageDecoder
+from worker.consumer.decoding import CommandMessageDecoder, may_be_known_to_another_release
 from worker.consumer.error_texts import masked_error_message, masked_traceback
 from worker.consumer.follow_ups import FollowUpEncoder
 from worker.runtime.exceptions import Quit
@@ -56,8 +56,8 @@ class AttemptRunner:
     def _decode_and_handle(self, task: ClaimedTask, message: ReceivedMessage) -> AttemptResult:
         decoded = self._decoder.decode(message)
         error = decoded.error
-        # An unknown version is retried: during a rolling update, the next process may know it.
-        if isinstance(error, Undecodable) and error.kind != FAILURE_KIND_UNKNOWN_TYPE:
+        # An unknown version or field is retried: in a rolling update, the next process may know it.
+        if isinstance(error, Undecodable) and not may_be_known_to_another_release(error):
             traceback = masked_traceback(error.bug) if error.bug else None
             return FailedForGood(error.kind, error.reason, traceback, error.errors or {})
         if error is not None:
@@ -65,7 +65,7 @@ class AttemptRunner:
         assert isinstance(decoded.command, Task)
         follow_ups = self._handler.handle(decoded.command)
         now = self._component.database.last_known_time()
-        return Succeeded(self._follow_up_encoder.encode(follow_ups, task.command_id, message, now))
+        return Succeeded(self._follow_up_encoder.encode(follow_ups, decoded.command, message, now))
 
 
 def _failure_from_rejection(rejection: DomainError) -> FailedForGood:

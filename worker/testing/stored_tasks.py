@@ -27,7 +27,7 @@ def record_task_success(component: Component, task: Task, follow_ups: Sequence[F
     claimed = _claim(component, task)
     message = message_from_stored_command(claimed.message)
     now = component.database.now()
-    encoded = FollowUpEncoder(component).encode(follow_ups, task.command_id, message, now)
+    encoded = FollowUpEncoder(component).encode(follow_ups, task, message, now)
     record_attempts(component, [FinishedAttempt(claimed, Succeeded(encoded))])
 
 

@@ -63,10 +63,9 @@ class ScenarioTimeline:
         """
         if not follow_ups:
             return []
-        cause_id = cause.command_id
         encoder = FollowUpEncoder(self.component)
-        encoded = encoder.encode(follow_ups, cause_id, _MESSAGE_WITHOUT_HEADERS, self.now)
-        return [WaitingFollowUp(each.command, each.due_at, cause_id) for each in encoded]
+        encoded = encoder.encode(follow_ups, cause, _MESSAGE_WITHOUT_HEADERS, self.now)
+        return [WaitingFollowUp(each.command, each.due_at, cause.command_id) for each in encoded]
 
     def add(self, follow_ups: Sequence[WaitingFollowUp]) -> None:
         """Let the follow-ups of a committed command wait for their time."""

@@ -210,8 +210,7 @@ class Wire:
         end = time_after_advance(self._now, by)
         component = self.component
         name = component.settings.component_name
-        decoder = self._create_decoder()
-        scheduler = WaitingCommandScheduler(component.database, name, decoder, lambda: True)
+        scheduler = WaitingCommandScheduler(component.database, name, lambda: True)
         processor = BatchProcessor(component)
         guard = EndlessFollowUpGuard()
         with self._record_events_at_test_time() as events:

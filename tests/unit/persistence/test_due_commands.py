@@ -17,9 +17,7 @@ from persistence.messages.models import StoredCommand
 from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WAITS_FOR_TURN
 from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
-from tests.support.messages import MAX_BYTES, codec
 from tests.support.retrying import LONG_AGO
-from worker.consumer.decoding import CommandMessageDecoder
 from worker.consumer.scheduler import WaitingCommandScheduler
 
 COMPONENT = "billing"
@@ -72,9 +70,7 @@ def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
         for _ in range(4):
             unit.retries.add(StoredCommand(b"x" * int(bites * MAX_QUERY_PAGE_BYTES)), LONG_AGO)
         unit.commit()
-    scheduler = WaitingCommandScheduler(
-        database, COMPONENT, CommandMessageDecoder(codec(), MAX_BYTES), lambda: True
-    )
+    scheduler = WaitingCommandScheduler(database, COMPONENT, lambda: True)
     assert len(scheduler.take_due(100)) == read
 
 

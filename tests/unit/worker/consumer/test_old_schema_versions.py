@@ -52,10 +52,8 @@ class Deploy:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
         decoder = CommandMessageDecoder(self.today.codec, 10_000)
-        (item,) = WaitingCommandScheduler(self.database, "tests", decoder, lambda: True).take_due(
-            10
-        )
-        return item
+        (item,) = WaitingCommandScheduler(self.database, "tests", lambda: True).take_due(10)
+        return decoder.finish_decoding(item)
 
     def value(self) -> str:
         (row,) = rows(self.database, things)

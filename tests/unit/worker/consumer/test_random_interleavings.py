@@ -334,7 +334,7 @@ class Interleavings(RuleBasedStateMachine):
     @precondition(lambda self: self._any("retrying"))
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
     def take_what_is_due(self, count: int, dies: bool) -> None:
-        scheduler = WaitingCommandScheduler(self.database, "tests", self._decoder, lambda: True)
+        scheduler = WaitingCommandScheduler(self.database, "tests", lambda: True)
         for _ in range(MAX_DRAIN_BATCHES):  # A call may only give dated rows their places.
             batch = scheduler.take_due(count)
             if batch or scheduler.seconds_until_work:

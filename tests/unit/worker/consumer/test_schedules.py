@@ -280,3 +280,52 @@ def test_a_sender_cannot_cancel_a_run_or_give_its_own_command_a_schedule(job):
     assert job.letters()[0]["kind"] == "not-allowed"
     headers = [row["properties"]["headers"] for row in job.waiting()]
     assert ["retry-schedule" in each for each in headers] == [True, False]
+
+
+def test_a_sender_who_uses_the_id_of_a_future_run_does_not_prevent_it(database, monkeypatch):
+    job = Scheduled(database, monkeypatch)
+    job.release(NIGHTLY)
+    run_id = run_command("job0", june(2)).command_id
+    forged = {"retry-schedule": "job0", "retry-internal": 1}
+    refused = [job.sent("mine", command_id=run_id, headers=headers) for headers in ({}, forged)]
+    assert job.apply(*refused) == {"dead": 2}
+    assert [letter["command_id"] for letter in job.letters()] == [run_id, run_id]
+    job.work_at(june(1))
+    job.work_at(june(2))
+    assert job.calls == [june(1), june(2)]
+
+
+def charge(booking_id):
+    return bookings.Charge(booking_id=booking_id, amount=5)
+
+
+def ids_by_booking(job, results, **changes):
+    """Make the first run in an empty database; return the ids of its tasks for each booking."""
+    for table in (inbox, retries):
+        job.database.write(table.delete())
+    job.now = june(1, 0)
+    job.result = lambda _at: results
+    job.release(NIGHTLY, **changes)
+    job.work_at(june(1))
+    assert run_command("job0", june(1)).command_id in job.inbox()
+    tasks = [row for row in job.waiting() if row["reason"] == "task"]
+    return {row["command_id"]: json.loads(row["body"])["booking_id"] for row in tasks}
+
+
+@pytest.mark.parametrize("results", [[charge(1)], [charge(1), charge(2)]], ids=["one", "several"])
+def test_the_results_of_a_run_have_other_ids_on_another_shard(job, results):
+    first = ids_by_booking(job, results, component_name="shop-0")
+    second = ids_by_booking(job, results, component_name="shop-1")
+    assert len(first | second) == 2 * len(results)
+
+
+def test_a_run_that_finds_one_account_more_after_a_restore_keeps_the_ids_of_the_others(job):
+    before = ids_by_booking(job, [charge(2), charge(3), charge(3)])
+    after = ids_by_booking(job, [charge(1), charge(3), charge(2), charge(3)])
+    assert sorted(before.values()) == [2, 3, 3]
+    assert before.items() < after.items()
+
+
+def test_the_only_result_of_its_type_keeps_its_id_when_the_others_change(job):
+    before = ids_by_booking(job, [job.write("a"), charge(1)])
+    assert ids_by_booking(job, [job.write("a"), job.write("b"), charge(1)]) == before

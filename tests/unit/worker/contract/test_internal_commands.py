@@ -1,12 +1,13 @@
 """The catalogue does not offer internal commands, but `catalog check` guards their bodies."""
 
 import json
-from dataclasses import make_dataclass
+from dataclasses import field, make_dataclass
 from datetime import date
 from types import ModuleType
 from typing import Any
-from uuid import UUID
+from uuid import UUID, uuid4
 
+import pytest
 import sqlalchemy as sa
 
 from domain import Command, CommandHandler, InternalCommand, handles
@@ -25,7 +26,10 @@ DOCUMENT = build_asyncapi_document(compose(settings(), [TICKET]), "1")
 def contract(base: type[Command], name: str = "Expire", **fields: Any) -> dict[str, Any]:
     """Return the contract of tickets with one command, as it is read from a file."""
     options: Any = {"frozen": True, "kw_only": True}
-    command = make_dataclass(name, [("ticket_id", UUID), *fields.items()], bases=(base,), **options)
+    described = [
+        (key, *kind) if isinstance(kind, tuple) else (key, kind) for key, kind in fields.items()
+    ]
+    command = make_dataclass(name, [("ticket_id", UUID), *described], bases=(base,), **options)
     command.__module__ = __name__
     module = ModuleType(__name__)
     setattr(module, name, command)
@@ -60,6 +64,29 @@ def test_a_new_required_field_of_an_internal_command_fails_the_check():
     (error,) = check(contract(InternalCommand), contract(InternalCommand, reason=str)).errors
     assert "ticket.Expire version 1, field reason: A field becomes required" in error
     assert "those that wait may become dead letters" in error
+
+
+def tone(*fields: Any) -> Any:
+    return make_dataclass("Tone", [("pitch", int), *fields], frozen=True)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ({}, {"note": (str, "")}, "the older release ignores the field"),
+        ({}, {"key": (UUID, field(default_factory=uuid4))}, "each attempt of the older release"),
+        (
+            {"tones": dict[str, list[tone()]]},
+            {"tones": dict[str, list[tone(("loud", bool, False))]]},
+            "tones.*.[].loud: An internal command has a new field with a constant default",
+        ),
+        ({"note": str}, {"note": str | None}, "the older release makes a dead letter"),
+    ],
+)
+def test_the_check_says_what_a_compatible_change_means_for_a_rollback(old, new, expected):
+    errors, (note,) = check(contract(InternalCommand, **old), contract(InternalCommand, **new))
+    assert errors == []
+    assert expected in note
 
 
 def test_removing_an_internal_command_fails_the_check():
