@@ -79,7 +79,7 @@ groups:
           summary: "{{ $labels.component }}: {{ $value }} tasks of type {{ $labels.type }} are failing."
           description: "The tasks are retried until their retry_for has passed. Run worker doctor to see the most frequent error."
           runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-failing
-          console_url: https://console.example.com/waiting?type={{ $labels.type }}
+          console_url: https://console.example.com/waiting?type={{ $labels.type }}&failed=1
       - alert: ComponentDeadLetters
         expr: >-
           max by (component, kind) (component_dead_letters_alerting{kind!="cancelled"})

@@ -326,7 +326,7 @@ tests:
               summary: "shop: 50 tasks of type task.Charge are failing."
               description: "The tasks are retried until their retry_for has passed. Run worker doctor to see the most frequent error."
               runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-failing
-              console_url: https://console.example.com/waiting?type=task.Charge
+              console_url: https://console.example.com/waiting?type=task.Charge&failed=1
       - {eval_time: 20m, alertname: ComponentCommandsStored}
 
   - name: A binding alerts when it stays missing, and not while its exchange is created again.

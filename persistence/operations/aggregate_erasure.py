@@ -10,7 +10,7 @@ from persistence import tables
 from persistence.engine.database import Database
 from persistence.messages.models import StoredCommand
 from persistence.messages.results import FAILED
-from persistence.operations.aggregates import AggregateReference
+from persistence.operations.aggregates import AGGREGATE_TYPE_HEADER, AggregateReference
 from persistence.operations.commands import is_outcome_of
 from persistence.operations.erasure import PersonalDataEraser, labeled_primary_key_columns
 from persistence.operations.paging import (
@@ -23,7 +23,7 @@ from persistence.operations.texts import REDACTION_PLACEHOLDER, PersonalDataSear
 from persistence.operations.waiting import (
     IS_TASK_CONDITION,
     ROWS_WITH_BODY_PER_QUERY,
-    is_in_wait_list_of,
+    is_command_of,
 )
 
 
@@ -112,14 +112,17 @@ class AggregateDataEraser(PersonalDataEraser):
 
     def _is_row_of_aggregate(self, table: sa.Table) -> sa.ColumnElement[bool]:
         if table is tables.retries:
-            is_command = is_in_wait_list_of(self._component, [self._aggregate])
+            is_command = is_command_of(self._read_database, self._component, [self._aggregate])
             task_row_ids = self._task_row_ids()
             if not task_row_ids:
                 return is_command
             dialect = self._read_database.engine.dialect
             return is_command | build_id_in_list_condition(dialect, table.c.id, task_row_ids)
         if table is tables.outbox:
-            return table.c.aggregate_id == self._aggregate.key
+            kind = table.c.headers[AGGREGATE_TYPE_HEADER].as_string()
+            return sa.and_(
+                table.c.aggregate_id == self._aggregate.key, kind == self._aggregate.type
+            )
         if table is tables.dead_letters:
             return sa.and_(*self._letters.conditions())
         if table is tables.inbox:

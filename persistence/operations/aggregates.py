@@ -10,6 +10,8 @@ from persistence.messages.models import StoredCommand
 
 AGGREGATE_ID_HEADER = "aggregate-id"
 AGGREGATE_TYPE_HEADER = "aggregate-type"
+# The property of a dead letter with the `key` of its aggregate, where the body does not tell it.
+AGGREGATE_KEY_PROPERTY = "aggregate_id"
 
 _UUID_VERSION_OF_HASHED_IDS = 8
 
@@ -22,16 +24,26 @@ class AggregateReference:
         type: The name of the kind of aggregate, such as `order`.
         id: The id, as senders write it.
         table_name: The table that stores aggregates of this kind, if that is known.
+        owns_type: Tells whether a message type is that of a command for this kind. Aggregates of
+            two kinds that have the same UUID share a `key`, so only the type tells them apart.
     """
 
     type: str
     id: AggregateId
     table_name: str | None = field(default=None, compare=False)
+    owns_type: Callable[[str | None], bool] | None = field(default=None, compare=False, repr=False)
 
     @property
     def key(self) -> UUID:
         """The UUID that stands for the aggregate in the component's tables. It is never shown."""
         return aggregate_uuid(self.type, self.id)
+
+
+@dataclass(frozen=True, slots=True)
+class DeadMessage(StoredCommand):
+    """The message of a dead letter, with the letter's kind."""
+
+    kind: str = ""
 
 
 # Returns the aggregate of a stored message, if it has one. That needs the project's schemas.

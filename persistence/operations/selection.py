@@ -15,7 +15,7 @@ from persistence.engine.database import Database
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
 from persistence.messages.models import StoredCommand
 from persistence.operations import paging
-from persistence.operations.aggregates import has_id_in_field_or_header
+from persistence.operations.aggregates import DeadMessage, has_id_in_field_or_header
 from persistence.operations.texts import ColumnTextSearch
 from persistence.tables import dead_letter_groups, dead_letters
 
@@ -233,10 +233,12 @@ class SelectedDeadLetters:
     ) -> Iterator[int]:
         """Yield the ids of the dead letters whose message passes a check, in the given order."""
         columns = _dead_letter_columns
-        query = sa.select(columns.id, columns.body, columns.properties)
+        query = sa.select(columns.id, columns.body, columns.properties, columns.kind)
         for batch in paging.batch_ids_by_body_size(self._database, ids, columns.id):
             rows = self._database.read(query.where(columns.id.in_(batch)))
-            matches = {row.id for row in rows if check(StoredCommand(row.body, row.properties))}
+            matches = {
+                row.id for row in rows if check(DeadMessage(row.body, row.properties, row.kind))
+            }
             yield from (letter_id for letter_id in batch if letter_id in matches)
 
     def _ids(self, *, descending: bool = False) -> Iterator[int]:

@@ -1,17 +1,19 @@
 """List and reschedule waiting commands, which are stored in the table `retries`."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from enum import StrEnum
 from functools import lru_cache
 from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, Update, case, false, func, literal, null, or_, select
+from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, null, or_, select
 from sqlalchemy.orm import Session
 
+from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
@@ -39,11 +41,14 @@ POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
 _HAS_DUE_TIME_CONDITION = retries.c.due_at != NEVER_DUE_TIMESTAMP
 IS_TASK_CONDITION = retries.c.task_type.is_not(None)
 _NEXT_TIME_SQL_EXPRESSION = func.coalesce(retries.c.task_due_at, retries.c.due_at)
+_IS_REPLAYED_CONDITION = (
+    retries.c.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().is_not(None)
+)
 # A replay stores a new row, which does not know the earlier claims. So it counts as one.
 MAY_HAVE_RUN_CONDITION = IS_TASK_CONDITION & or_(
     retries.c.task_began_at.is_not(None),
     retries.c.attempt > 1,
-    retries.c.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().is_not(None),
+    _IS_REPLAYED_CONDITION,
 )
 _MESSAGE_TYPE_SQL_EXPRESSION = retries.c.properties["type"].as_string()
 # The header names the command that has caused a follow-up. Senders cannot set it.
@@ -63,11 +68,42 @@ _IS_POISON_MESSAGE_CONDITION = ~IS_TASK_CONDITION & (
 _ERROR_SQL_EXPRESSION = case(
     (_IS_POISON_MESSAGE_CONDITION, POISON_MESSAGE_ERROR), else_=retries.c.error
 ).label("error")
-_WAITING_CAUSE_COLUMNS = (
-    _MESSAGE_TYPE_SQL_EXPRESSION.label("type"),
-    retries.c.reason,
-    _ERROR_SQL_EXPRESSION,
+_MOVE_COMMAND = (
+    retries.update()
+    .where(retries.c.id == bindparam("row"))
+    .values(
+        due_at=bindparam("time", type_=Timestamp),
+        place=case(
+            (
+                retries.c.reason == waiting.WAITS_FOR_DATE,
+                bindparam("new_place", type_=retries.c.place.type),
+            ),
+            else_=retries.c.place,
+        ),
+    )
 )
+# With a later time, a lease that has ended would count again.
+_MOVE_TASK = (
+    retries.update()
+    .where(retries.c.id == bindparam("row"))
+    .values(task_due_at=bindparam("time", type_=Timestamp), task_lease=None)
+)
+
+
+class _State(StrEnum):
+    """Whether something has gone wrong with a waiting command."""
+
+    FAILED = "failed"  # It waits for another attempt.
+    PLANNED = "planned"  # It only waits for a date that has not come.
+    PENDING = "pending"  # Its first attempt is due, running or blocked.
+
+
+class _Move(NamedTuple):
+    """The present and the new due time of a waiting command."""
+
+    command_id: UUID
+    old_time: datetime
+    new_time: datetime
 
 
 class WaitingCommand(NamedTuple):
@@ -88,6 +124,8 @@ class WaitingCommand(NamedTuple):
         may_have_run: Whether it is a task that was ever claimed or replayed.
         blocked_by: The first command of its wait list, if it has to wait for that one.
         unfinished_starts: For a poison message, how often it was started without a result; else 0.
+        has_failed: Whether it has failed, and waits for another attempt.
+        is_planned: Whether it only waits for a date that has not come.
     """
 
     id: UUID
@@ -102,6 +140,8 @@ class WaitingCommand(NamedTuple):
     may_have_run: bool = False
     blocked_by: UUID | None = None
     unfinished_starts: int = 0
+    has_failed: bool = False
+    is_planned: bool = False
 
     @property
     def is_task(self) -> bool:
@@ -112,6 +152,8 @@ class WaitingCommand(NamedTuple):
 class WaitingCommandGroup(NamedTuple):
     """A summary of the waiting commands that share a message type, a reason and a similar error.
 
+    Commands that are only planned never share a group with others.
+
     Attributes:
         id: The hash of the cause.
         type: The message type.
@@ -121,6 +163,8 @@ class WaitingCommandGroup(NamedTuple):
         since: When the first of them began to wait.
         follow_ups: How many of the commands are follow-ups.
         due: How many of the commands have reached their due time. Running tasks do not count.
+        failed: How many of the commands have failed, and wait for another attempt.
+        planned: How many of the commands only wait for a date that has not come: all or none.
     """
 
     id: str
@@ -131,12 +175,8 @@ class WaitingCommandGroup(NamedTuple):
     since: datetime
     follow_ups: int = 0
     due: int = 0
-
-    @property
-    def is_only_scheduled(self) -> bool:
-        """Whether nothing is wrong: the commands only wait for due times that have not come."""
-        has_own_time = self.reason in (waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK)
-        return has_own_time and not self.error and not self.due
+    failed: int = 0
+    planned: int = 0
 
 
 @dataclass(frozen=True)
@@ -149,6 +189,7 @@ class WaitingCommands:
         type: If given, only commands of this message type are read.
         within: If given, only commands that began to wait at most this long ago are read.
         aggregates: If given, only the commands of these aggregates are read.
+        only_failed: Whether to read only commands that have failed, and wait for another attempt.
     """
 
     database: Database
@@ -156,6 +197,7 @@ class WaitingCommands:
     type: str | None = None
     within: timedelta | None = None
     aggregates: Sequence[AggregateReference] | None = None
+    only_failed: bool = False
 
     def due_next(
         self, limit: int, *, skip: int = 0, containing: str | None = None
@@ -182,17 +224,18 @@ class WaitingCommands:
 
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause: problems first, and then by their number."""
-        is_due = self.database.now() >= _NEXT_TIME_SQL_EXPRESSION
+        now = self.database.now()
+        is_due = now >= _NEXT_TIME_SQL_EXPRESSION
         commands = self._select_joined_with_inbox(
             retries.c.command_id,
             case((IS_FOLLOW_UP_CONDITION, retries.c.command_id)).label("follow_up_id"),
             case((is_due, retries.c.command_id)).label("due_id"),
             inbox.c.recorded_at,
             ATTEMPT_TIMES_SQL_EXPRESSION.label("attempt_times"),
-            *_WAITING_CAUSE_COLUMNS,
+            *_cause_columns(now),
         )
         columns = commands.subquery().c
-        cause_columns = (columns.type, columns.reason, columns.error)
+        cause_columns = (columns.type, columns.reason, columns.error, columns.state)
         command_count = func.count(columns.command_id.distinct())
         follow_up_count = func.count(columns.follow_up_id.distinct())
         due_count = func.count(columns.due_id.distinct())
@@ -205,13 +248,24 @@ class WaitingCommands:
         )
         causes: dict[str, WaitingCommandGroup] = {}
         for row in self.database.read(query):
-            message_type, reason, error, count, follow_ups, due, *times = row
+            message_type, reason, error, state, count, follow_ups, due, *times = row
+            failed = count if state == _State.FAILED else 0
+            planned = count if state == _State.PLANNED else 0
             since = start_of_wait(*times)
-            cause_id = _hash_waiting_cause(message_type, reason, error)
+            cause_id = _hash_waiting_cause(message_type, reason, error, state)
             known = causes.get(cause_id)
             if known is None:
                 causes[cause_id] = WaitingCommandGroup(
-                    cause_id, message_type, reason, error, count, since, follow_ups, due
+                    cause_id,
+                    message_type,
+                    reason,
+                    error,
+                    count,
+                    since,
+                    follow_ups,
+                    due,
+                    failed,
+                    planned,
                 )
             else:
                 causes[cause_id] = known._replace(
@@ -219,6 +273,8 @@ class WaitingCommands:
                     since=min(known.since, since),
                     follow_ups=known.follow_ups + follow_ups,
                     due=known.due + due,
+                    failed=known.failed + failed,
+                    planned=known.planned + planned,
                 )
         return sorted(causes.values(), key=_display_order)
 
@@ -243,15 +299,19 @@ class WaitingCommands:
 
     def ids(self, cause: str | None = None) -> list[UUID]:
         """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
-        query = self._select_joined_with_inbox(
-            retries.c.command_id, *_WAITING_CAUSE_COLUMNS
-        ).order_by(retries.c.id)
+        cause_columns = _cause_columns(self.database.now())
+        query = self._select_joined_with_inbox(retries.c.command_id, *cause_columns)
         command_ids = (
-            row.command_id
-            for row in self.database.read(query)
-            if cause is None or _hash_waiting_cause(row.type, row.reason, row.error) == cause
+            command_id
+            for command_id, *values in self.database.read(query.order_by(retries.c.id))
+            if cause is None or _hash_waiting_cause(*values) == cause
         )
         return list(dict.fromkeys(command_ids))
+
+    def count_planned(self, command_ids: Sequence[UUID]) -> int:
+        """Count those of the ids whose commands only wait for a date that has not come."""
+        is_planned = _state_at(self.database.now()) == _State.PLANNED.value
+        return sum(1 for _ in self._read_by_ids(command_ids, is_planned))
 
     def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
@@ -277,72 +337,72 @@ class WaitingCommands:
     def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
         """Make waiting commands due at the given time, or now. Return the changed commands' ids.
 
+        The commands keep their order, so a due time may be some microseconds after the given one.
+
         A command that waits for its turn is not changed, because it would lose its position. One
         that waits for a lock can be made due now, but not postponed. One that a consumer is
         applying at this moment is skipped: it will end, or begin a new wait. So is a running task.
         """
         now = self.database.now()
         new_time = max(to or now, now)
-        move_commands = self._build_command_move(now, new_time, is_time_given=to is not None)
-        move_tasks = self._build_task_move(now, new_time)
+        is_movable = IS_TASK_CONDITION & ~_is_running_task(now)
+        if to is None:
+            is_movable |= _HAS_DUE_TIME_CONDITION
+        else:
+            is_movable |= retries.c.reason.in_((waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE))
+        moves = _plan_moves(self._read_by_ids(command_ids, is_movable), new_time)
+        if new_time == now:  # A command that is due already keeps its time.
+            moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
         moved_ids: set[UUID] = set()
-        for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
-            batch = {"ids": list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])}
-            with translate_driver_errors(), self.database.engine.begin() as connection:
-                moved_ids.update(connection.execute(move_commands, batch).scalars())
-                waiting.notify_consumer_of_due_command(connection, self.component)
-                moved_task_ids = connection.execute(move_tasks, batch).scalars().all()
-                if moved_task_ids:
-                    moved_ids.update(moved_task_ids)
-                    waiting.notify_task_processes(connection, self.component)
+        for start in range(0, len(moves), COMMANDS_PER_RESCHEDULE_TRANSACTION):
+            batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
+            moved_ids |= self._move_in_one_transaction(batch, is_movable)
         return moved_ids
 
-    def _build_command_move(
-        self, now: datetime, new_time: datetime, *, is_time_given: bool
-    ) -> Update:
-        """Build the UPDATE that sets the due time of the commands in the parameter `ids`."""
-        if is_time_given:
-            is_movable: ColumnElement[bool] = retries.c.reason.in_(
-                (waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE)
-            )
-        else:
-            is_movable = _HAS_DUE_TIME_CONDITION
-        # A row that is due already keeps its time, by which dated rows are ordered in their list.
-        keeps_time = retries.c.due_at < now if new_time == now else false()
-        new_due_at = literal(new_time, retries.c.due_at.type)
-        waits_for_date = retries.c.reason == waiting.WAITS_FOR_DATE
-        new_place = waiting.datetime_to_microseconds(new_time)
-        return (
-            retries.update()
-            .where(self._is_selected_and_not_locked(is_movable))
-            .values(
-                due_at=case((keeps_time, retries.c.due_at), else_=new_due_at),
-                place=case((waits_for_date, new_place), else_=retries.c.place),
-            )
-            .returning(retries.c.command_id)
-        )
+    def _move_in_one_transaction(
+        self, moves: Sequence[_Move], is_movable: ColumnElement[bool]
+    ) -> set[UUID]:
+        """Move those commands that are still movable and not locked, and return their ids."""
+        time_by_id = {move.command_id: move.new_time for move in moves}
+        lock_rows = self._select_by_ids(is_movable).with_for_update(skip_locked=True)
+        with translate_driver_errors(), self.database.engine.begin() as connection:
+            rows = connection.execute(lock_rows, {"ids": list(time_by_id)}).all()
+            command_moves = []
+            task_moves = []
+            for row in rows:
+                time = time_by_id[row.command_id]
+                parameters = {"row": row.id, "time": time}
+                if row.task_type:
+                    task_moves.append(parameters)
+                else:
+                    place = waiting.datetime_to_microseconds(time)
+                    command_moves.append(parameters | {"new_place": place})
+            if command_moves:
+                connection.execute(_MOVE_COMMAND, command_moves)
+                waiting.notify_consumer_of_due_command(connection, self.component)
+            if task_moves:
+                connection.execute(_MOVE_TASK, task_moves)
+                waiting.notify_task_processes(connection, self.component)
+        return {row.command_id for row in rows}
 
-    def _build_task_move(self, now: datetime, new_time: datetime) -> Update:
-        """Build the UPDATE that sets the own time of the tasks in the parameter `ids`."""
-        is_movable = IS_TASK_CONDITION & ~_is_running_task(now)
-        keeps_time = retries.c.task_due_at < now if new_time == now else false()
-        new_due_at = literal(new_time, retries.c.task_due_at.type)
-        return (
-            retries.update()
-            .where(self._is_selected_and_not_locked(is_movable))
-            .values(
-                task_due_at=case((keeps_time, retries.c.task_due_at), else_=new_due_at),
-                task_lease=None,  # With a later time, a lease that has ended would count again.
-            )
-            .returning(retries.c.command_id)
-        )
+    def _read_by_ids(
+        self, command_ids: Sequence[UUID], condition: ColumnElement[bool]
+    ) -> Iterator[Any]:
+        """Yield the rows of those of these waiting commands that meet a condition."""
+        query = self._select_by_ids(condition)
+        for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
+            ids = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
+            yield from self.database.read(query, {"ids": ids})
 
-    def _is_selected_and_not_locked(self, is_movable: ColumnElement[bool]) -> ColumnElement[bool]:
-        return waiting.build_skip_locked_rows_condition(
+    def _select_by_ids(self, condition: ColumnElement[bool]) -> Select[Any]:
+        """Select the waiting commands in the parameter `ids` that meet a condition."""
+        time = _NEXT_TIME_SQL_EXPRESSION.label("time")
+        columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
+        return select(*columns).where(
             retries.c.component == self.component,
             waiting.INBOX_AWAITS_RETRY_CONDITION,
             ColumnInListCondition(retries.c.command_id),
-            is_movable,
+            condition,
         )
 
     def _has_tasks(self) -> bool:
@@ -383,8 +443,10 @@ class WaitingCommands:
             start_text = start.isoformat(timespec="milliseconds")
             attempt_times = func.coalesce(ATTEMPT_TIMES_SQL_EXPRESSION, start_text)
             query = query.where(inbox.c.recorded_at >= start, attempt_times >= start_text)
+        if self.only_failed:
+            query = query.where(_state_at(self.database.now()) == _State.FAILED.value)
         if self.aggregates is not None:
-            query = query.where(is_in_wait_list_of(self.component, self.aggregates))
+            query = query.where(is_command_of(self.database, self.component, self.aggregates))
         return query
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
@@ -407,6 +469,7 @@ class WaitingCommands:
             _is_running_task(now).label("is_running"),
             MAY_HAVE_RUN_CONDITION.label("may_have_run"),
             list_key.label("list_key"),
+            _state_at(now).label("state"),
         )
 
     def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommand]:
@@ -428,6 +491,8 @@ class WaitingCommands:
                 may_have_run=row.may_have_run,
                 blocked_by=None if first_id == row.command_id else first_id,
                 unfinished_starts=row.starts,
+                has_failed=row.state == _State.FAILED,
+                is_planned=row.state == _State.PLANNED,
             )
             commands.append(command)
         return commands
@@ -448,8 +513,59 @@ class WaitingCommands:
 
 
 def _display_order(group: WaitingCommandGroup) -> tuple[bool, bool, int]:
-    """Return a sort key: groups with an error first, those that are only scheduled last."""
-    return group.is_only_scheduled, not group.error, -group.commands
+    """Return a sort key: groups with an error first, those that are only planned last."""
+    return bool(group.planned), not group.error, -group.commands
+
+
+def _state_at(now: datetime) -> ColumnElement[str]:
+    """Build the SQL expression for the `_State` of a waiting command."""
+    # A claim raises the crash count, and each result resets it. So a count beyond that of the
+    # running attempt shows that a process has died, or that a lease has run out.
+    has_lost_attempt = retries.c.starts > case((_is_running_task(now), 1), else_=0)
+    has_failed = or_(
+        retries.c.reason == waiting.WAITS_FOR_ATTEMPT,
+        # These two remain when a lock or an earlier command blocks the next attempt.
+        ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None),
+        _IS_REPLAYED_CONDITION,
+        _IS_POISON_MESSAGE_CONDITION,
+        IS_TASK_CONDITION & (retries.c.error.is_not(None) | has_lost_attempt),
+    )
+    has_date = retries.c.reason.in_((waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK))
+    is_planned = has_date & (now < _NEXT_TIME_SQL_EXPRESSION) & ~_is_running_task(now)
+    return case(
+        (has_failed, _State.FAILED.value),
+        (is_planned, _State.PLANNED.value),
+        else_=_State.PENDING.value,
+    )
+
+
+def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
+    """Return the columns whose values are the arguments of `_hash_waiting_cause`."""
+    message_type = _MESSAGE_TYPE_SQL_EXPRESSION.label("type")
+    return message_type, retries.c.reason, _ERROR_SQL_EXPRESSION, _state_at(now).label("state")
+
+
+def _plan_moves(rows: Iterable[Any], new_time: datetime) -> list[_Move]:
+    """Give waiting commands new due times that keep their order, from `new_time` on.
+
+    Rows with the same time are taken in the order of their ids. So the time rises by a microsecond
+    wherever the ids fall. The moves are returned in an order in which no command has overtaken
+    another after any number of them, because a consumer may look between two transactions.
+    """
+    moves = []
+    time = new_time
+    previous_id = 0
+    for row in sorted(rows, key=lambda row: (row.time, row.id)):
+        if row.line:  # Its place decides, and not its time.
+            moves.append(_Move(row.command_id, row.time, new_time))
+            continue
+        if row.id < previous_id:
+            time += timedelta(microseconds=1)
+        previous_id = row.id
+        moves.append(_Move(row.command_id, row.time, time))
+    advanced = [move for move in moves if move.new_time <= move.old_time]
+    postponed = [move for move in moves if move.new_time > move.old_time]
+    return advanced + postponed[::-1]
 
 
 def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
@@ -473,11 +589,25 @@ def may_task_have_run(session: Session, row_id: int) -> bool:
         return bool(session.execute(query).scalar())
 
 
-def is_in_wait_list_of(
-    component: str, aggregates: Sequence[AggregateReference]
+def is_command_of(
+    database: Database, component: str, aggregates: Sequence[AggregateReference]
 ) -> ColumnElement[bool]:
     """Build the condition that a waiting command is for one of these aggregates. It is indexed."""
-    keys = [aggregate.key for aggregate in aggregates]
+    is_listed = _is_in_wait_lists(component, [aggregate.key for aggregate in aggregates])
+    conditions = []
+    for aggregate in aggregates:
+        condition = _is_in_wait_lists(component, [aggregate.key])
+        # The key of any other id than a UUID includes the kind.
+        if aggregate.owns_type and isinstance(aggregate.id, UUID):
+            rows = database.read(select(_MESSAGE_TYPE_SQL_EXPRESSION).where(condition).distinct())
+            own_types = [type_ for (type_,) in rows if aggregate.owns_type(type_)]
+            condition &= _MESSAGE_TYPE_SQL_EXPRESSION.in_(own_types)
+        conditions.append(condition)
+    # The first condition lets the database use the indexes in spite of the OR.
+    return is_listed & or_(false(), *conditions)
+
+
+def _is_in_wait_lists(component: str, keys: Sequence[UUID]) -> ColumnElement[bool]:
     # With `line IN keys OR joins IN keys`, SQLite would read all rows of the component.
     listed = retries.alias("listed")
     in_line = select(listed.c.id).where(listed.c.component == component, listed.c.line.in_(keys))
@@ -486,9 +616,19 @@ def is_in_wait_list_of(
 
 
 @lru_cache(MAX_GROUPED_ERRORS)
-def _hash_waiting_cause(message_type: str | None, reason: str, error: str | None) -> str:
+def _hash_waiting_cause(
+    message_type: str | None, reason: str, error: str | None, state: str
+) -> str:
     """Return the hash that waiting commands with the same cause share."""
+    has_date = reason in (waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK)
+    if has_date and not error and state != _State.PLANNED:
+        error = state  # Nothing else tells these commands from those that are only planned.
     return hash_dead_letter_cause(reason, message_type, error or "", None)
+
+
+def group_of_pending_tasks(task_type: str) -> str:
+    """Return the id of the group of those tasks of a type whose first attempt is due or running."""
+    return _hash_waiting_cause(task_type, waiting.WAITS_FOR_TASK, None, _State.PENDING.value)
 
 
 def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import Any
 
 import click
@@ -41,7 +42,10 @@ def selected_aggregates(
     if id_text is None:
         return None
     with invalid_input_as_usage_error():
-        return parse_aggregate_id(component, id_text, aggregate_type)
+        aggregates = parse_aggregate_id(component, id_text, aggregate_type)
+    if aggregate_type is None:  # A kind that this release does not know is meant as well.
+        return [replace(aggregate, owns_type=None) for aggregate in aggregates]
+    return aggregates
 
 
 def select_dead_letters(

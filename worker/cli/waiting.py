@@ -45,6 +45,8 @@ _SCHEDULE_LIST_COLUMNS = ("schedule", "planned_at", "state", "cron", "zone", "id
 
 
 def list_waiting_commands(
+    *,
+    failed: bool,
     type: str | None,
     since: timedelta | None,
     aggregate: str | None,
@@ -55,7 +57,7 @@ def list_waiting_commands(
     component = compose(load_settings_and_logging())
     aggregates = selected_aggregates(component, aggregate, aggregate_type)
     with open_read_only_database(component.settings) as (database, component_name):
-        selected = WaitingCommands(database, component_name, type, since, aggregates)
+        selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
         rows = selected.due_next(limit)
         empty_text = "" if rows else _explain_empty_list(selected)
     # Only an error text can quote a message, so the other commands need no audit entry.
@@ -71,7 +73,7 @@ def list_waiting_commands(
 def _explain_empty_list(selected: WaitingCommands) -> str:
     similar_types = waiting.suggest_command_types(selected)
     if not similar_types:
-        return "No waiting commands."
+        return "No waiting command has failed." if selected.only_failed else "No waiting commands."
     return escape_line(
         f"No waiting commands of this type. Did you mean {' or '.join(similar_types)}?"
     )
@@ -89,6 +91,8 @@ def _waiting_command_for_terminal(item: dict[str, Any]) -> dict[str, Any]:
 
 
 def list_waiting_causes(
+    *,
+    failed: bool,
     type: str | None,
     since: timedelta | None,
     aggregate: str | None,
@@ -101,7 +105,7 @@ def list_waiting_causes(
     if aggregate is not None or aggregate_type is not None:
         aggregates = selected_aggregates(compose(settings), aggregate, aggregate_type)
     with open_read_only_database(settings) as (database, component_name):
-        selected = WaitingCommands(database, component_name, type, since, aggregates)
+        selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
         causes = selected.causes()[:limit]
         empty_text = "" if causes else _explain_empty_list(selected)
     if not printing.is_human_output():
@@ -128,6 +132,7 @@ class _WaitingCommandSelection:
     ids: Sequence[UUID]
     select_all: bool
     cause: str | None
+    failed: bool
     type: str | None
     since: timedelta | None
     aggregate: str | None
@@ -141,7 +146,7 @@ class _WaitingCommandSelection:
         if not is_valid:
             raise click.UsageError(
                 "Select commands either by IDs, or with --group or --all."
-                " --type, --since and --aggregate require --group or --all."
+                " --failed, --type, --since and --aggregate require --group or --all."
             )
 
     @property
@@ -149,6 +154,7 @@ class _WaitingCommandSelection:
         """The filter options, under the names that the audit log records."""
         return {
             "cause": self.cause,
+            "failed": self.failed or None,
             "type": self.type,
             "since": self.since,
             "aggregate": self.aggregate,
@@ -160,7 +166,8 @@ class _WaitingCommandSelection:
         if self.ids:
             return list(dict.fromkeys(self.ids))
         aggregates = selected_aggregates(actions.component, self.aggregate, self.aggregate_type)
-        return WaitingCommands(*actions.scope, self.type, self.since, aggregates).ids(self.cause)
+        matching = WaitingCommands(*actions.scope, self.type, self.since, aggregates, self.failed)
+        return matching.ids(self.cause)
 
 
 def make_commands_due_now(**options: Any) -> None:
@@ -186,6 +193,7 @@ def _confirm_and_reschedule_commands(
     """Reschedule waiting commands, after asking for confirmation if there are several."""
     with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
+        _report_planned_commands(actions, selection, ids)
         if len(ids) > 1:
             require_confirmation(
                 question_template.format(format_count_with_noun(len(ids), "command"))
@@ -195,6 +203,18 @@ def _confirm_and_reschedule_commands(
         if unchanged_ids and not selection.ids:
             _report_running_tasks(actions.waiting.count_running_tasks(unchanged_ids))
     _print_count_and_raise_problems(result_template, len(ids) - len(unchanged_ids), problems)
+
+
+def _report_planned_commands(
+    actions: OperatorActions, selection: _WaitingCommandSelection, ids: Sequence[UUID]
+) -> None:
+    """Say how many of the selected commands are only planned, unless the user has named one."""
+    if len(selection.ids) == 1:
+        return
+    count = actions.waiting.count_planned(ids)
+    if count:
+        hint = "" if selection.ids else " --failed leaves them out."
+        click.echo(waiting.planned_commands_notice(count) + hint)
 
 
 def _report_running_tasks(count: int) -> None:
@@ -207,6 +227,7 @@ def cancel_commands(**options: Any) -> None:
     selection = _WaitingCommandSelection(**options)
     with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
+        _report_planned_commands(actions, selection, ids)
         announced_count = len(actions.waiting.tasks_that_may_have_run(ids))
         if announced_count:
             click.echo(tasks.cancelled_tasks_notice(announced_count))

@@ -41,7 +41,9 @@ def watch_events(
 
     with settings.open_broker("watch") as broker:
         listen_to_exchange(broker, settings.event_exchange, print_if_selected)
-        audit_message_content_access(types=types, aggregate=aggregate)
+        audit_message_content_access(
+            types=types, aggregate=aggregate, aggregate_type=aggregate_type
+        )
         # Installed only now: nothing checks the flag while connecting, which may take long.
         stop.install_signal_handlers()
         click.echo(f"Watching {settings.event_exchange}. Press Ctrl-C to stop.", err=True)

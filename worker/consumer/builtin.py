@@ -4,7 +4,7 @@ from contextlib import suppress
 from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
-from domain.messages import CancelCommand, CommandCancelled, SendSnapshot, SnapshotBegun
+from domain.messages import CancelCommand, CommandCancelled, CommandID, SendSnapshot, SnapshotBegun
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
 from persistence.messages.models import OutgoingMessage
 from persistence.messages.results import RETRYING
@@ -14,10 +14,11 @@ from persistence.operations import replays
 from persistence.operations.waiting import may_task_have_run
 from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
-from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage
+from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.consumer.dead_letters import build_dead_letter
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import DecodedMessage
+from worker.consumer.inspection import inspect_message
 from worker.consumer.origin import was_stored_as_internal
 from worker.consumer.recorder import CommandResultRecorder
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
@@ -40,7 +41,6 @@ class BuiltinCommandHandlers:
         self._unit = unit
         self._component = component
         self._recorder = recorder
-        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
 
     def handle(self, command: BuiltinCommand, message: ReceivedMessage) -> OutgoingMessage:
         """Apply a cancel or snapshot command, add its outcome to the outbox, and return that.
@@ -69,7 +69,7 @@ class BuiltinCommandHandlers:
         return self._recorder.outcomes.encode_outcome(event, message)
 
     def _find_waiting(self, command_id: UUID) -> DecodedMessage:
-        """Return a waiting command, and lock its row.
+        """Return a waiting command, and lock its row. The project's code does not see it.
 
         If another transaction settles the command first, ours raises a `ConcurrentWrite`.
         """
@@ -83,7 +83,9 @@ class BuiltinCommandHandlers:
         stored = self._unit.retries.find(command_id, entry.attempt) if is_waiting else None
         if stored is None:
             raise NotWaiting(f"The command {command_id} does not wait.")
-        return self._decoder.decode_row(*stored)
+        row, command = stored
+        item = inspect_message(self._component, message_from_stored_command(command))
+        return item._replace(command_id=CommandID(command_id), row=row)
 
     def _fail_as_cancelled(self, target: DecodedMessage) -> None:
         assert target.row is not None

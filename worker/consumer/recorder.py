@@ -1,19 +1,22 @@
 """Records the result of a command in a unit of work: inbox entry, outcome, row or dead letter."""
 
+from dataclasses import replace
 from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
 
 from domain.exceptions import DomainError
+from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CommandFailed, CommandRejected, RunSchedule
 from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import DeadLetter, OutgoingMessage
 from persistence.messages.results import CommandResult
+from persistence.operations.aggregates import AGGREGATE_KEY_PROPERTY
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.storable import to_storable_text
-from worker.component import Component
-from worker.consumer import older_releases, origin
+from worker.component import Aggregate, Component
+from worker.consumer import inspection, older_releases, origin
 from worker.consumer.attempts import CommandAttempt
 from worker.consumer.decisions import is_attempt_expected_by_inbox
 from worker.consumer.decoding import DecodedMessage
@@ -74,7 +77,7 @@ class CommandResultRecorder:
         Only `reply_to` is told if the message has no `command_id`, or one that another command has
         or may use.
         """
-        self._unit.dead_letters.add(dead_letter)
+        self._unit.dead_letters.add(self._with_aggregate_key(item, dead_letter))
         event = CommandFailed(
             command_id=item.command_id,
             command_type=item.message.type or "",
@@ -119,6 +122,35 @@ class CommandResultRecorder:
             self.outcomes.reply(item, outcome)
         return results.DUPLICATE
 
+    def _aggregate_of(self, item: DecodedMessage) -> tuple[Aggregate | None, AggregateId | None]:
+        """Return a command's kind of aggregate and its id. A stored one need not be decoded."""
+        component = self._component
+        if item.command is not None or item.row is None:
+            return component.aggregate_for(item.command), component.aggregate_id(item.command)
+        aggregate = inspection.aggregate_of_message_type(component, item.message)
+        if aggregate and aggregate.id_type is UUID and item.row.list_key:
+            return aggregate, item.row.list_key
+        return aggregate, inspection.aggregate_id_in_body(component, item.message)
+
+    def _with_aggregate_key(self, item: DecodedMessage, dead_letter: DeadLetter) -> DeadLetter:
+        """Keep the key of a command's wait list in its dead letter, if its JSON does not tell it.
+
+        That is so if an upcaster or `__post_init__` changes the id.
+        """
+        key = item.row.list_key if item.row else None
+        if key is None:
+            return dead_letter
+        aggregate = inspection.aggregate_of_message_type(self._component, item.message)
+        written_id = inspection.aggregate_id_in_body(self._component, item.message)
+        if (
+            aggregate
+            and written_id is not None
+            and aggregate_uuid(aggregate.name, written_id) == key
+        ):
+            return dead_letter
+        properties = {**dead_letter.command.properties, AGGREGATE_KEY_PROPERTY: str(key)}
+        return replace(dead_letter, command=replace(dead_letter.command, properties=properties))
+
     def _publish_outcome_and_write_inbox(
         self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
     ) -> CommandResult:
@@ -150,9 +182,8 @@ class CommandResultRecorder:
             new_entry = new_entry._replace(exchange=exchange, routing_key=routing_key)
         # An aggregate's event names its aggregate in headers; other outcomes do not.
         if outcome is not None and "aggregate-id" not in outcome.headers:
-            aggregate = self._component.aggregate_for(item.command)
+            aggregate, aggregate_id = self._aggregate_of(item)
             if aggregate is not None:
-                aggregate_id = self._component.aggregate_id(item.command)
                 new_entry = new_entry._replace(
                     aggregate_id=aggregate_id, aggregate_type=aggregate.name
                 )

@@ -18,7 +18,7 @@ def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> Check
         error=work.failure,
         remedy=f"Fix the cause: a command becomes a dead letter after {max_attempts:,} attempts."
         " If the failures began with a deployment, roll it back."
-        f" `{cli_program_name()} waiting groups` lists all errors.",
-        page="/waiting",
+        f" `{cli_program_name()} waiting groups --failed` lists all errors.",
+        page="/waiting?failed=1",
         affected_commands=work.failing + work.blocked,
     )

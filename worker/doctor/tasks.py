@@ -1,5 +1,6 @@
 """Checks that task processes run, that they take the due tasks, and that the tasks succeed."""
 
+import shlex
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from datetime import UTC
@@ -8,6 +9,7 @@ from urllib.parse import urlencode
 from persistence.config.project import cli_program_name
 from persistence.operations.processes import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
 from persistence.operations.task_status import TaskTypeStatus
+from persistence.operations.waiting import group_of_pending_tasks
 from persistence.operations.work_status import WorkStatus
 from worker.doctor.error_warnings import build_warning_with_error
 from worker.doctor.findings import (
@@ -153,9 +155,9 @@ def _explain_failing_tasks(
         error_label="Most frequent error",
         error=tasks.error,
         remedy="Find out whether the error affects all tasks of this type or only these. After the"
-        f" repair, run `{cli_program_name()} waiting now --all --type {tasks.type}` to retry them"
-        " at once. A task that still fails when its retries end becomes a dead letter.",
-        page=_page_of_type(tasks.type),
+        f" repair, run `{_command_for_failed_tasks('now', tasks.type)}` to retry them at once."
+        " A task that still fails when its retries end becomes a dead letter.",
+        page=f"{_page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     )
 
@@ -167,8 +169,10 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
         f" Type: {tasks.type}"
     )
     remedy = (
-        "Run a task process of a release that has the handler, or cancel them:"
-        f" `{cli_program_name()} waiting cancel --all --type {tasks.type}`."
+        "Run a task process of a release that has the handler. Or cancel the tasks that have"
+        f" failed, with `{_command_for_failed_tasks('cancel', tasks.type)}`, and those that are"
+        f" due, with `{cli_program_name()} waiting cancel --group"
+        f" {group_of_pending_tasks(tasks.type)}`. Neither cancels a task that is only planned."
     )
     page = _page_of_type(tasks.type)
     if tasks.overdue <= MAX_TASK_DELAY_SECONDS:
@@ -179,6 +183,10 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
         page=page,
         affected_commands=tasks.due,
     )
+
+
+def _command_for_failed_tasks(action: str, task_type: str) -> str:
+    return f"{cli_program_name()} waiting {action} --all --failed --type {shlex.quote(task_type)}"
 
 
 def _page_of_type(task_type: str) -> str:

@@ -1,27 +1,32 @@
 """Find the aggregate that an operator names, or that a stored message belongs to."""
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId
+from persistence.messages.dead_letters import DeadLetterView
 from persistence.messages.models import StoredCommand
 from persistence.operations.aggregates import (
     AGGREGATE_ID_HEADER,
+    AGGREGATE_KEY_PROPERTY,
     AGGREGATE_TYPE_HEADER,
     AggregateReference,
+    DeadMessage,
 )
 from persistence.operations.selection import DeadLetterSelection
+from schemas.base import CommandSchema
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
-from worker.amqp.wire import ReceivedMessage
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Aggregate, Component
 from worker.consumer.headers import schema_version_from_headers
+from worker.consumer.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.consumer.subscriptions.translation import EventTranslator
-from worker.operations.decoding import decode_stored_command
+from worker.operations.decoding import UNSAFE_DEAD_LETTER_KINDS, decode_stored_command
 from worker.operations.foreign_events import stored_foreign_event
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import InvalidInput
@@ -39,7 +44,7 @@ def parse_aggregate_id(
     problems = []
     for aggregate in _aggregates_of_type(component, aggregate_type):
         try:
-            references.append(_reference_to(aggregate, aggregate.parse_id(text)))
+            references.append(_reference_to(component, aggregate, aggregate.parse_id(text)))
         except ValueError as error:
             problems.append(str(error))
     if not references:
@@ -93,38 +98,94 @@ def restrict_to_aggregate(
 def _belongs_to_any(
     component: Component, references: Sequence[AggregateReference], stored: StoredCommand
 ) -> bool:
-    """Return whether a stored message is a command for one of these aggregates, or its event."""
-    return find_aggregate(component, stored) in references
+    return any(belongs_to(component, reference, stored) for reference in references)
+
+
+def belongs_to(component: Component, aggregate: AggregateReference, stored: StoredCommand) -> bool:
+    """Return whether a stored message is a command for this aggregate, or its event."""
+    key = kept_aggregate_key(stored)
+    if key is None or DEAD_LETTER_SENT_AS_KEY in stored.properties:
+        return find_aggregate(component, stored) == aggregate
+    if key != aggregate.key:
+        return False
+    message_type = message_from_stored_command(stored).type
+    is_key_of_one_kind = not isinstance(aggregate.id, UUID)
+    return is_key_of_one_kind or _owns_type(component, aggregate.type, message_type)
+
+
+def kept_aggregate_key(stored: StoredCommand | DeadLetterView) -> UUID | None:
+    """Return the key of a dead letter's aggregate, if it was kept because the body lacks it."""
+    return uuid_or_none(stored.properties.get(AGGREGATE_KEY_PROPERTY))
 
 
 def find_aggregate(component: Component, stored: StoredCommand) -> AggregateReference | None:
     """Return the aggregate of a waiting command or of a dead letter, or None if that is unknown.
 
-    An invalid command has an aggregate too, provided that its type and its key are valid.
-    A foreign event has that of its command, provided that it can be translated.
+    An invalid or unknown command has an aggregate too, if its type and its key show that.
+    A foreign event has that of its command, provided that it can be translated. The project's code
+    sees only a `DeadMessage` of a kind that a consumer has survived.
     """
     if DEAD_LETTER_SENT_AS_KEY in stored.properties:
         return _aggregate_of_event(component, stored.properties.get("headers"))
+    is_safe = isinstance(stored, DeadMessage) and stored.kind not in UNSAFE_DEAD_LETTER_KINDS
     event = stored_foreign_event(stored)
     if event is not None:
-        decoded = EventTranslator(component).decode(event)
+        command = EventTranslator(component).decode(event).command if is_safe else None
     else:
-        decoded = decode_stored_command(component, stored)
-        if decoded.command is None:
-            return _aggregate_of_undecodable_command(component, decoded.message)
-    aggregate = component.aggregate_for(decoded.command)
-    aggregate_id = component.aggregate_id(decoded.command)
+        command = decode_stored_command(component, stored).command if is_safe else None
+        if command is None:
+            return _aggregate_in_json(component, message_from_stored_command(stored))
+    aggregate = component.aggregate_for(command)
+    aggregate_id = component.aggregate_id(command)
     if aggregate is None or aggregate_id is None:
         return None
-    return _reference_to(aggregate, aggregate_id)
+    return _reference_to(component, aggregate, aggregate_id)
 
 
-def aggregate_of_message_type(component: Component, message: ReceivedMessage) -> Aggregate | None:
-    """Return the kind of aggregate that handles a message's type, without reading the body."""
-    version = schema_version_from_headers(message.headers)
-    if version is None:
-        return None
-    return component.aggregate_for_type(message.type or "", version)
+def aggregate_of_dead_letter(
+    component: Component, letter: DeadLetterView
+) -> AggregateReference | None:
+    """Return the aggregate of a dead letter, or None if that is unknown."""
+    return find_aggregate(component, DeadMessage(letter.body, letter.properties, letter.kind))
+
+
+def aggregate_key_of_dead_letter(component: Component, letter: DeadLetterView) -> Hashable:
+    """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
+
+    The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
+    the aggregate is unknown, it is the id of the dead letter.
+    """
+    if DEAD_LETTER_SENT_AS_KEY in letter.properties:
+        return letter.properties.get(AGGREGATE_KEY_PROPERTY) or letter.id
+    aggregate = aggregate_of_dead_letter(component, letter)
+    return (aggregate.type, aggregate.id) if aggregate else letter.id
+
+
+def type_prefix(message_type: str) -> str:
+    """Return the part of a message type before its last dot: `order` for `order.Expire`."""
+    return message_type.rpartition(".")[0]
+
+
+def possible_owners(component: Component, message_type: str | None) -> list[Aggregate]:
+    """Return the kinds of aggregate that a command of this type may be for.
+
+    A type that this release does not know counts for the kinds whose commands have its prefix.
+    """
+    if message_type is None:
+        return []
+    owners = []
+    namesakes = []
+    for aggregate in component.aggregates:
+        types = {each.type for each in aggregate.schemas if issubclass(each, CommandSchema)}
+        if message_type in types:
+            owners.append(aggregate)
+        if type_prefix(message_type) in {aggregate.name, *map(type_prefix, types)}:
+            namesakes.append(aggregate)
+    return owners or namesakes
+
+
+def _owns_type(component: Component, aggregate_type: str, message_type: str | None) -> bool:
+    return any(each.name == aggregate_type for each in possible_owners(component, message_type))
 
 
 def _aggregate_of_event(component: Component, headers: Any) -> AggregateReference | None:
@@ -135,21 +196,23 @@ def _aggregate_of_event(component: Component, headers: Any) -> AggregateReferenc
     return references[0] if references else None
 
 
-def _aggregate_of_undecodable_command(
-    component: Component, message: ReceivedMessage
-) -> AggregateReference | None:
-    aggregate = aggregate_of_message_type(component, message)
-    if aggregate is None:
-        return None
+def _aggregate_in_json(component: Component, message: ReceivedMessage) -> AggregateReference | None:
+    """Return the aggregate that the JSON of a command names, without running the project's code."""
+    known = aggregate_of_message_type(component, message)
+    aggregate_id = aggregate_id_in_body(component, message)
+    if known is not None and aggregate_id is not None:
+        return _reference_to(component, known, aggregate_id)
     try:
         content = parse_json_body(message.body)
     except Undecodable:  # A body that is no JSON names no aggregate.
         return None
-    value = content.get(_key_name_in_body(aggregate, message))
-    if type(value) not in (int, str):
-        return None
-    references = possible_aggregates(component, str(value), aggregate.name)
-    return references[0] if references else None
+    for aggregate in possible_owners(component, message.type):
+        value = content.get(_key_name_in_body(aggregate, message))
+        if type(value) not in (int, str):
+            continue
+        if references := possible_aggregates(component, str(value), aggregate.name):
+            return references[0]
+    return None
 
 
 def _key_name_in_body(aggregate: Aggregate, message: ReceivedMessage) -> str:
@@ -172,5 +235,8 @@ def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Seq
     raise InvalidInput(f"There is no aggregate type {aggregate_type!r}. Choose from: {choices}.")
 
 
-def _reference_to(aggregate: Aggregate, aggregate_id: AggregateId) -> AggregateReference:
-    return AggregateReference(aggregate.name, aggregate_id, aggregate.mapping.table.name)
+def _reference_to(
+    component: Component, aggregate: Aggregate, aggregate_id: AggregateId
+) -> AggregateReference:
+    owns_type = partial(_owns_type, component, aggregate.name)
+    return AggregateReference(aggregate.name, aggregate_id, aggregate.mapping.table.name, owns_type)

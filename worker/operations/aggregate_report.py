@@ -9,6 +9,7 @@ from uuid import UUID
 from domain.exceptions import NotFound
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementTimeout
+from persistence.messages.models import StoredCommand
 from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_LOCK
 from persistence.operations.aggregates import AggregateReference
 from persistence.operations.commands import CommandReader
@@ -18,7 +19,7 @@ from persistence.operations.processes import ROLE_TASKS
 from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.operations.waiting import WaitingCommand, WaitingCommands
 from worker.component import Component
-from worker.operations.aggregate_lookup import restrict_to_aggregate
+from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
 from worker.operations.event_mentions import is_about_aggregate
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
@@ -114,9 +115,29 @@ def read_view_fields(component: Component, aggregate: AggregateReference) -> dic
         return {field.name: getattr(view, field.name) for field in fields(view)}
 
 
-def type_to_filter_by(aggregate: AggregateReference) -> str | None:
-    """Return the type for a filter. A UUID needs none, and then finds malformed messages too."""
-    return None if isinstance(aggregate.id, UUID) else aggregate.type
+def type_to_filter_by(component: Component, aggregate: AggregateReference) -> str | None:
+    """Return the type for a filter. Without one, a UUID finds malformed messages too."""
+    is_unambiguous = isinstance(aggregate.id, UUID) and not _namesakes(component, aggregate)
+    return None if is_unambiguous else aggregate.type
+
+
+def _namesakes(component: Component, aggregate: AggregateReference) -> list[AggregateReference]:
+    """Return the aggregates of other kinds that may have the same id."""
+    candidates = possible_aggregates(component, str(aggregate.id))
+    return [each for each in candidates if each != aggregate and each.id == aggregate.id]
+
+
+def _is_letter_of(
+    component: Component, aggregate: AggregateReference, stored: StoredCommand
+) -> bool:
+    """Return whether the report on an aggregate lists a dead letter that contains its id."""
+    if is_about_aggregate(component, aggregate, stored):
+        return True
+    if not isinstance(aggregate.id, UUID):
+        return False
+    # Any other mention of a UUID counts, as in a malformed message, unless it means another kind.
+    namesakes = _namesakes(component, aggregate)
+    return not any(is_about_aggregate(component, other, stored) for other in namesakes)
 
 
 def _read_tasks(
@@ -137,13 +158,10 @@ def _read_dead_letters(
     aggregate: AggregateReference,
     searched_letters: DeadLetterSelection,
 ) -> list[dict[str, Any]]:
-    aggregate_type = type_to_filter_by(aggregate)
     selection = restrict_to_aggregate(
-        searched_letters, component, str(aggregate.id), aggregate_type
+        searched_letters, component, str(aggregate.id), aggregate.type
     )
-    if aggregate_type is not None:
-        is_about = partial(is_about_aggregate, component, aggregate)
-        selection = replace(selection, is_of_aggregate=is_about)
+    selection = replace(selection, is_of_aggregate=partial(_is_letter_of, component, aggregate))
     reader = DeadLetterReader(database, component.settings.component_name)
     letters = reader.newest(selection, MAX_ITEMS_PER_REPORT_LIST)
     return [summarize_dead_letter(letter) for letter in letters]

@@ -8,7 +8,6 @@ from uuid import UUID
 from domain.ids import AggregateId
 from persistence.engine.database import Database
 from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.models import StoredCommand
 from persistence.messages.results import FAILED
 from persistence.operations.aggregates import AggregateReference
 from persistence.operations.commands import (
@@ -109,8 +108,7 @@ def _is_similar_id(aggregate_id: AggregateId | None, text: str) -> bool:
 
 
 def _is_letter_of_similar_id(component: Component, letter: DeadLetterView, text: str) -> bool:
-    stored = StoredCommand(letter.body, letter.properties)
-    aggregate = aggregate_lookup.find_aggregate(component, stored)
+    aggregate = aggregate_lookup.aggregate_of_dead_letter(component, letter)
     return aggregate is not None and _is_similar_id(aggregate.id, text)
 
 

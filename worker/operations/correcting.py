@@ -6,6 +6,7 @@ from uuid import uuid4
 
 from domain.ids import derive_command_id
 from persistence.messages.dead_letters import DeadLetterView
+from persistence.operations.aggregates import AGGREGATE_KEY_PROPERTY
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
@@ -13,7 +14,7 @@ from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.headers import schema_version_from_headers
 from worker.consumer.origin import ORIGIN_HEADERS
-from worker.operations.decoding import decode_for_replay
+from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import stored_foreign_event
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
@@ -60,7 +61,7 @@ def with_corrected_body(
         body_bytes=len(new_body),
         properties=_corrected_command_properties(letter, command_id),
     )
-    decoded = decode_for_replay(component, new_letter)
+    decoded = decode_correction(component, new_letter)
     assert decoded is not None
     if decoded.error:  # The project's own classes have raised it, so no attempt could succeed.
         raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
@@ -73,7 +74,7 @@ def _with_corrected_event(
     """Translate the corrected body of an event. Its id stays, so that it takes effect once."""
     properties = _properties_for_new_body(letter)
     new_letter = replace(letter, body=body, body_bytes=len(body), properties=properties)
-    decoded = decode_for_replay(component, new_letter)
+    decoded = decode_correction(component, new_letter)
     assert decoded is not None
     if decoded.command is None:
         raise NotReplayable("The subscription's function returns no command for this body.")
@@ -90,9 +91,12 @@ def _corrected_command_properties(letter: DeadLetterView, new_command_id: str) -
 
 
 def _properties_for_new_body(letter: DeadLetterView) -> dict[str, Any]:
-    # The content type and encoding, and the mark for undecodable headers, describe the old message.
+    # The content type and encoding, the aggregate's key and the mark for undecodable headers
+    # describe the old message.
     properties = {
-        name: value for name, value in letter.properties.items() if not name.startswith("content_")
+        name: value
+        for name, value in letter.properties.items()
+        if not name.startswith("content_") and name != AGGREGATE_KEY_PROPERTY
     }
     headers = properties.get("headers", {})
     properties["headers"] = {

@@ -1,22 +1,27 @@
 """Decode stored commands with the present schemas, and check whether they may be replayed."""
 
-from collections.abc import Hashable
+from collections.abc import Callable
 
 from domain.ids import is_derived_command_id
 from domain.messages import CancelCommand
 from persistence.config.project import cli_program_name
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
+from worker.consumer.inspection import inspect_message
 from worker.consumer.origin import has_origin, is_foreign_event
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
+
+# The project's code may end the process on the messages of these dead letters, or hang. A consumer
+# has survived decoding those of the other kinds.
+UNSAFE_DEAD_LETTER_KINDS = (FAILURE_KIND_CRASH, DEAD_LETTER_KIND_CANCELLED)
 
 
 def decode_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:
@@ -25,16 +30,36 @@ def decode_stored_command(component: Component, command: StoredCommand) -> Decod
     return decoder.decode(message_from_stored_command(command))
 
 
+def _inspect_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:
+    return inspect_message(component, message_from_stored_command(command))
+
+
 def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMessage | None:
     """Return the command in a dead letter, or None if it holds an unsendable event or reply.
 
     A foreign event is translated again. If its subscription's function returns None, the result
-    has neither a command nor an error.
+    has neither a command nor an error. A command that was cancelled or has crashed is only
+    inspected: the consumer decodes it, and counts the crash if there is one.
 
     Raises:
         NotReplayable: The body is truncated or undecodable, its sender may not send it, or it is
             an event that no subscription matches.
     """
+    if letter.kind in UNSAFE_DEAD_LETTER_KINDS:
+        return _read_for_replay(component, letter, _inspect_stored_command)
+    return _read_for_replay(component, letter, decode_stored_command)
+
+
+def decode_correction(component: Component, letter: DeadLetterView) -> DecodedMessage | None:
+    """Decode a dead letter with a corrected body as `decode_for_replay` does, but always fully."""
+    return _read_for_replay(component, letter, decode_stored_command)
+
+
+def _read_for_replay(
+    component: Component,
+    letter: DeadLetterView,
+    read: Callable[[Component, StoredCommand], DecodedMessage],
+) -> DecodedMessage | None:
     event = stored_foreign_event(letter)
     if event is not None:
         if not letter.is_whole:
@@ -49,7 +74,7 @@ def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMe
         )
     if DEAD_LETTER_SENT_AS_KEY in letter.properties:
         return None
-    decoded = decode_stored_command(component, StoredCommand(letter.body, letter.properties))
+    decoded = read(component, StoredCommand(letter.body, letter.properties))
     if is_foreign_event(decoded.message):  # An edited export can have only some of the headers.
         raise NotReplayable("It is marked as an event, but lacks its exchange or routing key.")
     if decoded.is_event:  # An earlier release has mistaken the event for a command.
@@ -58,25 +83,9 @@ def decode_for_replay(component: Component, letter: DeadLetterView) -> DecodedMe
     fault = decoded.error
     if isinstance(fault, Undecodable):
         raise NotReplayable(f"It still cannot be read ({fault.kind}): {fault.reason}")
+    if decoded.command_id is None:
+        raise NotReplayable("It has no valid command_id.")
     return decoded
-
-
-def aggregate_key_of_dead_letter(component: Component, letter: DeadLetterView) -> Hashable:
-    """Return a key that the dead letters of one aggregate share, so a replay keeps their order.
-
-    The key is the aggregate's name and id for a command, and the aggregate's id for an event. If
-    the aggregate is unknown, it is the id of the dead letter.
-    """
-    try:
-        decoded = decode_for_replay(component, letter)
-    except NotReplayable:
-        return letter.id
-    if decoded is None:
-        return letter.properties.get("aggregate_id") or letter.id
-    aggregate = component.aggregate_for(decoded.command)
-    if not aggregate:
-        return letter.id
-    return aggregate.name, component.aggregate_id(decoded.command)
 
 
 def _check_sender_is_allowed(

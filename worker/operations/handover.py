@@ -30,7 +30,7 @@ DEFAULT_HANDOVER_REPORT_PERIOD = timedelta(hours=12)
 MAX_HANDOVER_ROWS_PER_QUERY = 200  # the limit for dead-letter groups, and for audit entries
 
 # These audit parameters contain no text from senders, so every user may see them.
-_AUDIT_PARAMETERS_IN_HANDOVER = ("group", "letters", "commands", "type", "queue")
+_AUDIT_PARAMETERS_IN_HANDOVER = ("group", "letters", "commands", "failed", "type", "queue")
 
 
 class HandoverIncident(NamedTuple):
@@ -114,7 +114,7 @@ def _failing_command_incidents(database: Database, component: str) -> Iterator[H
         what=describe_failing_commands(
             failing.count_by_type, failing.blocked, releases, failing.since
         ),
-        page="/waiting",
+        page="/waiting?failed=1",
         reason=first_line_of_error(failing.error or ""),
     )
 
@@ -147,7 +147,7 @@ def _failing_task_incidents(database: Database, component: str) -> Iterator[Hand
             at=tasks.failing_since or database.now(),
             kind="failing tasks",
             what=f"{counted} failed and will be retried. Type: {tasks.type}.",
-            page=f"/waiting?{urlencode({'type': tasks.type})}",
+            page=f"/waiting?{urlencode({'type': tasks.type})}&failed=1",
             reason=first_line_of_error(tasks.error or ""),
         )
 

@@ -19,7 +19,8 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.origin import cause_of, schedule_of, was_stored_as_internal
-from worker.operations.decoding import aggregate_key_of_dead_letter, decode_for_replay
+from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
+from worker.operations.decoding import decode_for_replay
 from worker.operations.foreign_events import (
     event_origin_fields,
     stored_foreign_event,

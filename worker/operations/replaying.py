@@ -20,7 +20,7 @@ from persistence.operations.replays import (
 )
 from persistence.operations.selection import DeadLetterSelection
 from worker.component import Component
-from worker.operations.decoding import aggregate_key_of_dead_letter
+from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.replay_batches import plan_replay_batches
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import is_task_process_running

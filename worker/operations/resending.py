@@ -19,6 +19,7 @@ from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.older_releases import message_matches_stored_digest
 from worker.consumer.wait_lists import wait_list_key
+from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body
 from worker.operations.decoding import decode_for_replay
 from worker.operations.foreign_events import stored_foreign_event, why_event_needs_no_replay
@@ -128,7 +129,7 @@ class DeadLetterResender:
             )
         else:
             command = decoded.message.to_stored_command(**headers)
-            wait_list = wait_list_key(self.component, decoded)
+            wait_list = kept_aggregate_key(letter) or wait_list_key(self.component, decoded)
             unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=wait_list)
         cause = letter.fingerprint
         if not cause:  # An older release has stored the dead letter.

@@ -1,7 +1,8 @@
 """Decide whether a stored task names an aggregate. A task belongs to none, so it has no key."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import fields, is_dataclass
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 from typing import Any
 from uuid import UUID
 
@@ -9,16 +10,21 @@ from persistence.messages.models import StoredCommand
 from persistence.operations.aggregates import AggregateReference
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
+from schemas.fields import Nested
+from schemas.fields.containers import ContainerField
+from schemas.fields.fast_schema import FastMarshmallowSchema
 from schemas.json_body import parse_json_body
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
+from worker.consumer.inspection import aggregate_of_message_type
 from worker.consumer.origin import (
     cause_of,
     comes_from_subscription,
     is_foreign_event,
     was_stored_as_internal,
 )
-from worker.operations.aggregate_lookup import aggregate_of_message_type, possible_aggregates
-from worker.operations.decoding import decode_stored_command
+from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
+from worker.task_checks import derive_task_schemas
 
 
 def is_task_naming(
@@ -26,21 +32,43 @@ def is_task_naming(
 ) -> bool:
     """Return whether a stored message is a task that has this aggregate's id in a field.
 
-    A UUID counts in any field. An integer or a text counts only in a field that is named after the
-    kind of aggregate, because 7 may also be an amount, or the id of an aggregate of another kind.
+    `has_id_among` explains which fields count.
     """
-    values = named_values("", _task_content(component, stored))
-    if isinstance(aggregate.id, UUID):
-        return any(uuid_or_none(str(value)) == aggregate.id for _, value in values)
-    id_fields = id_field_names(component, aggregate.type)
-    return any(name in id_fields and str(value) == str(aggregate.id) for name, value in values)
+    return has_id_among(component, aggregate, _task_values(component, stored))
+
+
+def has_id_among(
+    component: Component, aggregate: AggregateReference, values: Iterable[tuple[str, Any]]
+) -> bool:
+    """Return whether one of these named values is the id of an aggregate.
+
+    A UUID counts in any field, except one that is named after another kind of aggregate. An integer
+    or a text counts only in a field that is named after this kind, because 7 may also be an amount.
+    Any spelling of a name counts: `order_id`, `orderId` or `OrderId`.
+    """
+    own_names = set(map(_normalize_name, id_field_names(component, aggregate.type)))
+    if not isinstance(aggregate.id, UUID):
+        names = [name for name, value in values if str(value) == str(aggregate.id)]
+        return any(_normalize_name(name) in own_names for name in names)
+    foreign_names = {
+        _normalize_name(name)
+        for entry in component.aggregates
+        if entry.name != aggregate.type
+        for name in (entry.name, *id_field_names(component, entry.name))
+    }
+    names = [name for name, value in values if uuid_or_none(str(value)) == aggregate.id]
+    return any(_normalize_name(name) not in foreign_names - own_names for name in names)
+
+
+def _normalize_name(field_name: str) -> str:
+    return re.sub("[-_]", "", field_name).casefold()
 
 
 def only_aggregate_named_by_task(
     component: Component, stored: StoredCommand
 ) -> AggregateReference | None:
     """Return the aggregate whose id a task has in an id field. None if it has none, or several."""
-    values = list(named_values("", _task_content(component, stored)))
+    values = _task_values(component, stored)
     named_ids = set()
     for entry in component.aggregates:
         id_fields = id_field_names(component, entry.name)
@@ -51,21 +79,50 @@ def only_aggregate_named_by_task(
     return next(iter(possible_aggregates(component, id_text, aggregate_type)), None)
 
 
-def _task_content(component: Component, stored: StoredCommand) -> Any:
-    """Return a task, or its JSON if this release cannot decode it. None for any other message."""
-    decoded = decode_stored_command(component, stored)
-    message = decoded.message
+def _task_values(component: Component, stored: StoredCommand) -> list[tuple[str, Any]]:
+    """Return the values in a task's JSON, each with its field's name in Python.
+
+    The project's code does not see the task. Any other message has no values.
+    """
+    message = message_from_stored_command(stored)
+    if not _is_task(component, message):
+        return []
+    try:
+        content = parse_json_body(stored.body)
+    except Undecodable:  # A body that is no JSON has no fields.
+        return []
+    handler = component.handler_by_task_type.get(message.type or "")
+    attributes = _attributes_by_json_key(handler, message.type) if handler else {}
+    return [(attributes.get(key, key), value) for key, value in named_values("", content)]
+
+
+def _is_task(component: Component, message: ReceivedMessage) -> bool:
+    """Tell whether a stored message is a task, even if this release does not know its type."""
     is_translated = comes_from_subscription(message) and not is_foreign_event(message)
     is_own_command = is_translated or cause_of(message) is not None
-    is_internal = is_own_command and was_stored_as_internal(message)
-    if not is_internal or aggregate_of_message_type(component, message):
-        return None
-    if decoded.command is not None:
-        return decoded.command
-    try:
-        return parse_json_body(stored.body)
-    except Undecodable:  # A body that is no JSON has no fields.
-        return None
+    if not is_own_command or not was_stored_as_internal(message):
+        return False
+    task_prefixes = {"", "task", *map(type_prefix, component.handler_by_task_type)}
+    has_task_prefix = type_prefix(message.type or "") in task_prefixes
+    return has_task_prefix and aggregate_of_message_type(component, message) is None
+
+
+@cache
+def _attributes_by_json_key(handler: Any, task_type: str) -> dict[str, str]:
+    """Return the name in Python of each field of a task, in all versions and at any depth."""
+    schemas: list[FastMarshmallowSchema] = [
+        each() for each in derive_task_schemas(handler) if each.type == task_type
+    ]
+    attributes = {}
+    while schemas:
+        for name, field in schemas.pop().fields.items():
+            attributes[field.data_key or name] = field.attribute or name
+            member = field
+            while isinstance(member, ContainerField):
+                member = member.inner
+            if isinstance(member, Nested):
+                schemas.append(member.schema)
+    return attributes
 
 
 def id_field_names(component: Component, aggregate_type: str) -> set[str]:
@@ -83,15 +140,12 @@ def id_field_names(component: Component, aggregate_type: str) -> set[str]:
 
 
 def named_values(name: str, value: Any) -> Iterator[tuple[str, Any]]:
-    """Yield each single value at any depth, with the name of the field that holds it."""
-    if is_dataclass(value):
-        for field in fields(value):
-            yield from named_values(field.name, getattr(value, field.name))
-    elif isinstance(value, Mapping):
+    """Yield each single JSON value at any depth, with the name of the field that holds it."""
+    if isinstance(value, Mapping):
         for key, member in value.items():
             yield name, key
             yield from named_values(str(key), member)
-    elif isinstance(value, list | tuple | set | frozenset):
+    elif isinstance(value, list):
         for member in value:
             yield from named_values(name, member)
     elif value is not None:

@@ -20,13 +20,20 @@ from persistence.messages.retries import (
 )
 from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
 from persistence.operations.waiting import WaitingCommand, WaitingCommandGroup, WaitingCommands
-from worker.amqp.wire import FIRST_COUNTED_ATTEMPT_HEADER, ReceivedMessage
+from worker.amqp.wire import (
+    FIRST_COUNTED_ATTEMPT_HEADER,
+    ReceivedMessage,
+    message_from_stored_command,
+)
 from worker.component import Component
 from worker.consumer.builtin import BuiltinCommandHandlers
+from worker.consumer.inspection import (
+    aggregate_id_in_body,
+    aggregate_of_message_type,
+    inspect_message,
+)
 from worker.consumer.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.consumer.recorder import CommandResultRecorder
-from worker.operations.aggregate_lookup import aggregate_of_message_type
-from worker.operations.decoding import decode_stored_command
 from worker.operations.foreign_events import event_origin_fields
 from worker.operations.task_mentions import only_aggregate_named_by_task
 from worker.runtime.units import format_duration
@@ -51,22 +58,26 @@ def explain_wait_reason(reason: str) -> str:
 
 def explain_group_wait(group: WaitingCommandGroup) -> str:
     """Return a phrase that says why the commands of a group wait. It never quotes an error."""
-    if group.is_only_scheduled:
+    if group.planned:
         return explain_wait_reason(WAITS_FOR_DATE)
-    if group.reason == WAITS_FOR_TASK and group.error:
+    if group.reason == WAITS_FOR_TASK and group.failed:
         return explain_wait_reason(WAITS_FOR_ATTEMPT)
-    if group.reason != WAITS_FOR_DATE:
-        return explain_wait_reason(group.reason)
-    if group.due == group.commands:
+    if group.reason == WAITS_FOR_DATE:
         return "due, waits for a consumer"
-    return f"{group.due:,} due, the others scheduled for later"
+    return explain_wait_reason(group.reason)
+
+
+def planned_commands_notice(count: int) -> str:
+    """Return the warning for an action on many commands, of which `count` are only planned."""
+    verb = "is" if count == 1 else "are"
+    return f"{count:,} of the selected commands {verb} only planned: not failed, and not due yet."
 
 
 def suggest_command_types(waiting: WaitingCommands) -> list[str]:
     """Return the types of waiting commands that resemble a type filter which none of them has."""
     if not waiting.type:
         return []
-    groups = replace(waiting, type=None).causes()
+    groups = replace(waiting, type=None, only_failed=False).causes()
     types = sorted({group.type for group in groups if group.type})
     if waiting.type in types:
         return []
@@ -86,7 +97,7 @@ def explain_wait(row: WaitingCommand) -> str:  # noqa: PLR0911 - one return for 
         return "waits for a retry; not known to have caused the exit"
     if row.reason == WAITS_FOR_DATE and row.due_at and row.due_at <= datetime.now(UTC):
         return _explain_due_command(datetime.now(UTC) - row.due_at)
-    if row.is_task and row.error:
+    if row.is_task and row.has_failed:
         return explain_wait_reason(WAITS_FOR_ATTEMPT)
     if row.is_task and row.due_at and row.due_at > datetime.now(UTC):
         return explain_wait_reason(WAITS_FOR_DATE)
@@ -116,13 +127,13 @@ def _describe_next_attempt(row: WaitingCommand, message: ReceivedMessage, max_at
 def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[str, Any]:
     """Return a waiting command as a dict for display, with its type, aggregate and origin."""
     values = row._asdict()
-    decoded = decode_stored_command(component, values.pop("command"))
-    message = decoded.message
+    message = message_from_stored_command(values.pop("command"))
+    command = inspect_message(component, message).command
     aggregate = aggregate_of_message_type(component, message)
-    run = decoded.command if isinstance(decoded.command, RunSchedule) else None
+    run = command if isinstance(command, RunSchedule) else None
     aggregate_type = aggregate.name if aggregate else None
-    # This is None if the schemas cannot decode the command, or if a list has omitted its body.
-    aggregate_id = component.aggregate_id(decoded.command)
+    # This is None if a list has omitted the body.
+    aggregate_id = aggregate_id_in_body(component, message)
     if row.is_task and (named := only_aggregate_named_by_task(component, row.command)):
         aggregate_type, aggregate_id = named.type, named.id
     return {

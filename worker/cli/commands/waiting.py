@@ -14,6 +14,12 @@ from worker.cli.commands.options import (
 from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 _WAITING_COMMAND_FILTER_OPTIONS = (
+    Option(
+        ["--failed"],
+        is_flag=True,
+        help="Select only commands that have failed and wait for another attempt,"
+        " and none that are only planned.",
+    ),
     Option(["--type"], help="Select by command type."),
     Option(
         ["--since"],
@@ -27,7 +33,7 @@ _COMMAND_SELECTION_CLI_PARAMETERS = (
     Option(
         ["--all", "select_all"],
         is_flag=True,
-        help="Select all waiting commands that match --type, --since and --aggregate.",
+        help="Select all waiting commands that match --failed, --type, --since and --aggregate.",
     ),
     Option(
         ["--group", "cause"],
@@ -66,8 +72,8 @@ _make_waiting_due_now_cli_command = lazy_cli_command(
     "waiting:make_commands_due_now",
     help="""Make waiting commands due immediately.
 
-    A command that waits behind an earlier command of its aggregate keeps its place in the order.
-    A task that is running is left alone.
+    Without --failed, this includes deadlines and tasks that are planned for later. The commands
+    keep their order, and none overtakes a command that blocks it. A running task is left alone.
     """,
     params=_COMMAND_SELECTION_CLI_PARAMETERS,
 )

@@ -44,7 +44,7 @@ def show_aggregate(request: ConsoleRequest) -> Response:
     request.audit_body_access(aggregate=str(aggregate.id), aggregate_type=aggregate.type)
     data |= {**report, "id": id_text, "events": _read_recent_aggregate_events(state, aggregate)}
     filter_fields = {"aggregate": str(aggregate.id)}
-    if type_filter := type_to_filter_by(aggregate):
+    if type_filter := type_to_filter_by(state.component, aggregate):
         filter_fields["aggregate_type"] = type_filter
     return request.render(
         "aggregate.html",

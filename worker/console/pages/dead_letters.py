@@ -9,7 +9,6 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
-from persistence.messages.models import StoredCommand
 from persistence.operations.selection import DeadLetterSelection
 from worker.console.pages.letter_filters import (
     parse_dead_letter_filter,
@@ -17,7 +16,7 @@ from worker.console.pages.letter_filters import (
 )
 from worker.console.request import ConsoleRequest
 from worker.console.roles import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
-from worker.operations.aggregate_lookup import find_aggregate
+from worker.operations.aggregate_lookup import aggregate_of_dead_letter
 from worker.operations.letters import find_letter
 from worker.operations.tasks import CORRECTED_TASK_WARNING, REPLAYED_TASK_NOTICE, is_task_letter
 
@@ -71,7 +70,7 @@ def show_dead_letter(request: ConsoleRequest) -> Response:
     }
     aggregate = None
     if request.has_role(ROLE_VIEW_MESSAGE_BODIES):  # The id comes from the body.
-        aggregate = find_aggregate(state.component, StoredCommand(letter.body, letter.properties))
+        aggregate = aggregate_of_dead_letter(state.component, letter)
     neighbours: dict[str, Any] = {"previous": [], "next": []}
     if letter.fingerprint:
         # Lists show the newest letter first, so "previous" is the next newer one.

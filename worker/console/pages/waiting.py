@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import click
@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_TASK
 from persistence.operations.task_status import read_task_status
-from persistence.operations.waiting import WaitingCommandGroup, WaitingCommands
+from persistence.operations.waiting import WaitingCommandGroup
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.operations.schedule_status import read_schedule_status
@@ -20,6 +20,7 @@ from worker.operations.waiting import (
     describe_waiting_command,
     explain_failed_cancel_or_reschedule,
     explain_group_wait,
+    planned_commands_notice,
     suggest_command_types,
 )
 from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
@@ -29,13 +30,24 @@ MAX_WAIT_CAUSES_LISTED = 200
 SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
 
 
+class _ActionResult(NamedTuple):
+    """The page to show next, the number of changed commands, and further keys for the answer."""
+
+    location: str
+    changed: int
+    warnings: dict[str, int]
+
+
 def list_waiting_commands(request: ConsoleRequest) -> Response:
     """List one page of the waiting commands, with a summary of their reasons for waiting."""
     state = request.app_state
     offset = request.parse_int_field("skip") or 0
     command_type = request.field("type")
     since = request.parse_filter_field("since", DURATION_CLICK_TYPE)
-    waiting = WaitingCommands(state.read_database, state.component_name, command_type, since)
+    only_failed = bool(request.parse_filter_field("failed", click.BOOL))
+    waiting = replace(
+        state.waiting_commands, type=command_type, within=since, only_failed=only_failed
+    )
     rows = waiting.due_next(COMMANDS_PER_PAGE, skip=offset)
     commands = [describe_waiting_command(state.component, row) for row in rows]
     # The page shows no bodies, but an error message may quote one.
@@ -52,6 +64,8 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
             for cause in causes[:MAX_WAIT_CAUSES_LISTED]
         ],
         "count": waiting.count(),
+        "failed": sum(cause.failed for cause in causes),
+        "planned": sum(cause.planned for cause in causes),
         "skip": offset,
         "tasks": [
             request.redactor.redact_task_status(tasks)
@@ -67,6 +81,8 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         "waiting.html",
         data,
         next=next_offset,
+        only_failed=only_failed,
+        planned_notice=planned_commands_notice,
         count_by_state=_count_by_state(causes),
         similar_types=[] if rows else suggest_command_types(waiting),
     )
@@ -94,8 +110,8 @@ def _row_with_redacted_error(request: ConsoleRequest, row: dict[str, Any]) -> di
 
 def make_commands_due_now(request: ConsoleRequest) -> Response:
     """Make the selected waiting commands due immediately."""
-    location, count = _change_selected_commands(request, request.audited_actions().reschedule)
-    return request.redirect_or_json(location, hurried=count)
+    result = _change_selected_commands(request, request.audited_actions().reschedule)
+    return request.redirect_or_json(result.location, hurried=result.changed, **result.warnings)
 
 
 def reschedule_commands(request: ConsoleRequest) -> Response:
@@ -104,8 +120,8 @@ def reschedule_commands(request: ConsoleRequest) -> Response:
     if not due_at:
         raise invalid_field_error("to", "Enter a time.")
     reschedule = partial(request.audited_actions().reschedule, to=due_at)
-    location, count = _change_selected_commands(request, reschedule)
-    return request.redirect_or_json(location, moved=count)
+    result = _change_selected_commands(request, reschedule)
+    return request.redirect_or_json(result.location, moved=result.changed, **result.warnings)
 
 
 def cancel_commands(request: ConsoleRequest) -> Response:
@@ -121,27 +137,27 @@ def cancel_commands(request: ConsoleRequest) -> Response:
             notice["notice"] = cancelled_tasks_notice(len(begun_ids))
         return unchanged_ids
 
-    location, count = _change_selected_commands(request, cancel)
-    return request.redirect_or_json(location, cancelled=count, **notice)
+    result = _change_selected_commands(request, cancel)
+    return request.redirect_or_json(
+        result.location, cancelled=result.changed, **result.warnings, **notice
+    )
 
 
 def _change_selected_commands(
     request: ConsoleRequest, change: Callable[..., list[UUID]]
-) -> tuple[str, int]:
+) -> _ActionResult:
     """Apply an action to the waiting commands with the given ids, or to all that match a filter.
 
     Args:
         request: Has either the field `id`, or the field `all` with a filter and a confirmed count.
         change: Takes the command ids and the filter. Returns the ids that it could not change.
-
-    Returns:
-        The address of the page to show next, and the number of changed commands.
     """
-    waiting = request.app_state.waiting_commands
+    only_failed = bool(request.parse_field("failed", click.BOOL))
+    waiting = replace(request.app_state.waiting_commands, only_failed=only_failed)
     requested_ids = set(request.parse_field_list("id", click.UUID))
     if bool(requested_ids) == bool(request.field("all")):
         raise RequestError(422, "Select either individual commands or all commands.")
-    filters: dict[str, Any] = {}
+    filters: dict[str, Any] = {"failed": only_failed or None}
     if requested_ids:
         command_ids = [command_id for command_id in waiting.ids() if command_id in requested_ids]
     else:
@@ -151,6 +167,7 @@ def _change_selected_commands(
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = matching.ids(filters["cause"])
         request.require_confirmed_count(len(command_ids))
+    planned_count = 0 if len(requested_ids) == 1 else waiting.count_planned(command_ids)
     unchanged_ids = change(command_ids, **filters) if command_ids else []
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.
@@ -158,4 +175,5 @@ def _change_selected_commands(
         reason = explain_failed_cancel_or_reschedule(waiting.find(unchanged_ids[0]))
         raise RequestError(409, f"Nothing was changed: the first command {reason}.")
     location = f"/command?id={command_ids[0]}" if len(command_ids) == 1 else "/waiting"
-    return location, changed_count
+    warnings = {"planned": planned_count} if planned_count else {}
+    return _ActionResult(location, changed_count, warnings)

@@ -15,6 +15,11 @@ document.addEventListener("change", ({ target }) => {
     part.dataset.text ??= part.textContent;
     part.textContent = part.dataset.text.replace(/chosen|selected/, `${count} selected`);
   }
+  const notice = form?.querySelector("[data-planned-notice]");
+  if (!notice) return;
+  const plannedCount = form.querySelectorAll("[data-planned]:checked").length;
+  notice.hidden = plannedCount === 0;
+  notice.lastElementChild.textContent = plannedCount;
 });
 
 // Submit forms with fetch, so that an error appears beside its field and the input is kept.
