@@ -522,11 +522,11 @@ def _state_at(now: datetime) -> ColumnElement[str]:
     # A claim raises the crash count, and each result resets it. So a count beyond that of the
     # running attempt shows that a process has died, or that a lease has run out.
     has_lost_attempt = retries.c.starts > case((_is_running_task(now), 1), else_=0)
+    # These headers remain when a lock or an earlier command blocks the next attempt.
+    has_earlier_attempts = ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None) | _IS_REPLAYED_CONDITION
     has_failed = or_(
         retries.c.reason == waiting.WAITS_FOR_ATTEMPT,
-        # These two remain when a lock or an earlier command blocks the next attempt.
-        ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None),
-        _IS_REPLAYED_CONDITION,
+        has_earlier_attempts & (retries.c.reason != waiting.WAITS_FOR_DATE),
         _IS_POISON_MESSAGE_CONDITION,
         IS_TASK_CONDITION & (retries.c.error.is_not(None) | has_lost_attempt),
     )

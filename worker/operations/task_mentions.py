@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache
+from functools import lru_cache
 from typing import Any
 from uuid import UUID
 
@@ -91,8 +91,8 @@ def _task_values(component: Component, stored: StoredCommand) -> list[tuple[str,
         content = parse_json_body(stored.body)
     except Undecodable:  # A body that is no JSON has no fields.
         return []
-    handler = component.handler_by_task_type.get(message.type or "")
-    attributes = _attributes_by_json_key(handler, message.type) if handler else {}
+    is_known = message.type in component.handler_by_task_type
+    attributes = _attributes_by_json_key(component, message.type) if is_known else {}
     return [(attributes.get(key, key), value) for key, value in named_values("", content)]
 
 
@@ -107,9 +107,10 @@ def _is_task(component: Component, message: ReceivedMessage) -> bool:
     return has_task_prefix and aggregate_of_message_type(component, message) is None
 
 
-@cache
-def _attributes_by_json_key(handler: Any, task_type: str) -> dict[str, str]:
+@lru_cache
+def _attributes_by_json_key(component: Component, task_type: str) -> dict[str, str]:
     """Return the name in Python of each field of a task, in all versions and at any depth."""
+    handler = component.handler_by_task_type[task_type]
     schemas: list[FastMarshmallowSchema] = [
         each() for each in derive_task_schemas(handler) if each.type == task_type
     ]

@@ -98,7 +98,7 @@ def test_commands_that_fail_and_are_tried_again_are_amber_and_red_when_many(
     BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create())])
     colour, sentence = verdict()
     assert colour == "bad"
-    assert '<a href="/waiting">11 commands failed and will be retried' in sentence
+    assert '<a href="/waiting?failed=1">11 commands failed and will be retried' in sentence
     assert "in the last minute: 11. Most frequent error: RuntimeError: a bug" in sentence
 
 

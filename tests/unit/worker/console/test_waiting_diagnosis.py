@@ -73,7 +73,8 @@ def test_problems_come_first_and_overdue_commands_say_so(sqlite):
         change(sqlite, command_id, reason="date", error=None, due_at=now + timedelta(days=1))
     html = page(sqlite, "/waiting")
     assert "Retrying or blocked: 1. Due: 1. Scheduled for later: 2. Tasks: 0." in html
-    assert html.index("no price for") < html.index("1 due, the others scheduled for later")
+    causes = ("no price for", "due, waits for a consumer", "waits for its due time")
+    assert sorted(causes, key=html.index) == list(causes)
     assert "overdue by 2" in html
     assert ">2 of " in html
 
