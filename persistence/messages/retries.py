@@ -48,12 +48,6 @@ MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 ReplyAddress = list[str | None]
 
 
-def build_skip_locked_rows_condition(*conditions: sa.ColumnElement[bool]) -> sa.ColumnElement[bool]:
-    """Build a condition that picks waiting commands with FOR UPDATE SKIP LOCKED."""
-    query = sa.select(retries.c.id).where(*conditions)
-    return retries.c.id.in_(query.with_for_update(skip_locked=True))
-
-
 class WaitingCommandRow(NamedTuple):
     """The row of a waiting command, without its message.
 

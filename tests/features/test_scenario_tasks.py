@@ -225,7 +225,7 @@ def test_a_schedule_runs_once_for_a_given_time_with_the_ids_of_production(
     booked.run_schedule("daily", at=at)
     (book,) = (each.command for each in booked.follow_ups if isinstance(each.command, Book))
     run_id = run_command("daily", at).command_id
-    assert book.command_id == derive_command_id(run_id, "booking.Book", 0)
+    assert book.command_id == derive_command_id(run_id, "tests", "booking.Book")
     assert (book.booking_id, booked.now) == (20200102, now)
     with pytest.raises(ValueError, match="has already run for 2020-01-02T00:00:00"):
         booked.run_schedule("daily", at=at.astimezone(TOKYO))

@@ -76,7 +76,7 @@ MessageBatch = Sequence[DecodedMessage]
 
 
 class NotDecoded(Exception):
-    """Stands for the command of a row that the project's classes have not seen yet."""
+    """The `error` of a stored command that the project's classes have not seen."""
 
 
 def undecoded_row(row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:

@@ -9,13 +9,9 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, NotDecoded
 from worker.consumer.headers import schema_version_from_headers
 from worker.consumer.origin import is_foreign_event
-
-
-class NotDecoded(Exception):
-    """The `error` of a `DecodedMessage` whose command was deliberately not created."""
 
 
 def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMessage:

@@ -38,8 +38,9 @@ from worker.consumer.decisions import (
 )
 from worker.consumer.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.consumer.handler_runner import HandlerRunner
+from worker.consumer.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.consumer.recorder import CommandResultRecorder, NewWaitingCommandRow
-from worker.consumer.wait_lists import BatchBlockingTracker, aggregate_in_message
+from worker.consumer.wait_lists import BatchBlockingTracker
 from worker.dispatch import CommandDispatcher
 from worker.runtime.activity import MainThreadActivity
 
@@ -185,9 +186,9 @@ class CommandDecisionExecutor:
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
         if decision.kind in (FAILURE_KIND_CRASH, "expired"):
             self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
-        named = aggregate_in_message(self._component, item.message) if item.crash_count else None
-        if decision.kind == FAILURE_KIND_CRASH and named:
-            owner, aggregate_id = named
+        owner = aggregate_of_message_type(self._component, item.message)
+        if decision.kind == FAILURE_KIND_CRASH and item.crash_count and owner:
+            aggregate_id = aggregate_id_in_body(self._component, item.message)
             reason += (
                 f" The cause is its class, its handler, or loading aggregate {aggregate_id} from"
                 f" {owner.mapping.table.name}."

@@ -5,16 +5,14 @@ from collections.abc import Mapping, Set
 from datetime import datetime
 from uuid import UUID
 
-from domain.ids import AggregateId, aggregate_uuid
+from domain.ids import aggregate_uuid
 from persistence.messages.list_heads import WaitListHead
 from schemas.errors import Undecodable
-from schemas.json_body import parse_json_body
-from worker.aggregate_entry import Aggregate, AggregateKindAndId
-from worker.amqp.wire import ReceivedMessage
+from worker.aggregate_entry import AggregateKindAndId
 from worker.component import Component
 from worker.consumer.decisions import WaitListState
 from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version_from_headers
+from worker.consumer.inspection import aggregate_id_in_body, aggregate_of_message_type
 
 _UNBLOCKED_WAIT_LIST_STATE = WaitListState()
 
@@ -31,29 +29,11 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
         return component.aggregate_uuid(item.command)
     if item.is_event or isinstance(item.error, Undecodable):
         return None
-    named = aggregate_in_message(component, item.message)
-    if named is None:
-        return None
-    aggregate, aggregate_id = named
-    return aggregate_uuid(aggregate.name, aggregate_id)
-
-
-def aggregate_in_message(
-    component: Component, message: ReceivedMessage
-) -> tuple[Aggregate, AggregateId] | None:
-    """Read the kind and id of a command's aggregate, without running the project's code."""
-    version = schema_version_from_headers(message.headers)
-    if version is None:
-        return None
-    try:
-        content = parse_json_body(message.body)
-    except Undecodable:
-        return None
-    aggregate = component.aggregate_for_type(message.type or "", version)
-    aggregate_id = component.aggregate_id_in_message(message.type or "", version, content)
+    aggregate = aggregate_of_message_type(component, item.message)
+    aggregate_id = aggregate_id_in_body(component, item.message)
     if aggregate is None or aggregate_id is None:
         return None
-    return aggregate, aggregate_id
+    return aggregate_uuid(aggregate.name, aggregate_id)
 
 
 class BatchBlockingTracker:

@@ -345,7 +345,7 @@ class Interleavings(RuleBasedStateMachine):
                 self._processor.apply(batch)
         self._processor.apply(batch)
         for item in batch:
-            self._model.take_row(item)
+            self._model.take_row(self._decoder.finish_decoding(item))
 
     @precondition(lambda self: self._any("retrying"))
     @rule()

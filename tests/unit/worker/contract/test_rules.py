@@ -106,6 +106,13 @@ def subscribed(*required_fields: str, event_id: str = "message_id") -> Change:
     return lambda now: now["channels"].update({"from-billing": channel})
 
 
+def internal(*paths_with_defaults: str, **properties: Said) -> Change:
+    payload = {"type": "object", "properties": properties}
+    command = {"name": "thing.Expire", "x-schema-version": 1, "payload": payload}
+    command["x-constant-defaults"] = [*paths_with_defaults]
+    return lambda now: now.update({"x-internal-commands": {"thing.Expire": command}})
+
+
 def reversed_(change: Change) -> tuple[Change, Change]:
     """Return no change and this one the other way round."""
     return change, lambda now: None
@@ -153,6 +160,9 @@ CHANGES: dict[str, Change | tuple[Change, Change]] = {
     "code-added": (coded("failed"), coded("failed", "odd")),
     "code-removed": (coded("failed", "odd"), coded("failed")),
     "reply-added": replied,
+    "internal-field-added": (internal(), internal("text", text=TEXT)),
+    "internal-computed-field-added": (internal(), internal(text=TEXT)),
+    "internal-widened": (internal(text=TEXT), internal(text={"type": "string"})),
     "subscription-added": subscribed(),
     "subscription-removed": reversed_(subscribed()),
     "subscription-narrowed": (subscribed(), subscribed("text")),
