@@ -162,7 +162,7 @@ CHANGES: dict[str, Change | tuple[Change, Change]] = {
     "reply-added": replied,
     "internal-field-added": (internal(), internal("text", text=TEXT)),
     "internal-computed-field-added": (internal(), internal(text=TEXT)),
-    "internal-widened": (internal(text=TEXT), internal(text={"type": "string"})),
+    "internal-widened": (internal(text=TEXT), internal(text={**TEXT, "maxLength": 11})),
     "subscription-added": subscribed(),
     "subscription-removed": reversed_(subscribed()),
     "subscription-narrowed": (subscribed(), subscribed("text")),
