@@ -340,12 +340,14 @@ class Interleavings(RuleBasedStateMachine):
             if batch or scheduler.seconds_until_work:
                 break
         assert bool(batch) == self._model.has_ready_list()
+        # Decoded once, so that the model sees the same generated id of a thing.
+        batch = [self._decoder.finish_decoding(item) for item in batch]
         if dies:
             with self._before_the_end(self._die), pytest.raises(Crash):
                 self._processor.apply(batch)
         self._processor.apply(batch)
         for item in batch:
-            self._model.take_row(self._decoder.finish_decoding(item))
+            self._model.take_row(item)
 
     @precondition(lambda self: self._any("retrying"))
     @rule()
