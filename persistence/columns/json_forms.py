@@ -15,6 +15,8 @@ encode_compact_json = json.JSONEncoder(
     ensure_ascii=False, separators=(",", ":"), allow_nan=False
 ).encode
 
+EACH_ITEM = "*"  # In the path of a part: each item of a collection, or value of a dictionary.
+
 
 class StoredTypeMismatch(ValueError):
     """Stored JSON does not have the type that the class declares."""
@@ -46,6 +48,10 @@ class JsonConverter(ABC):
 
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
         """Yield the path, such as `address.zip`, of each stored JSON key that the class lacks."""
+        return iter(())
+
+    def part_paths(self) -> Iterator[tuple[str, ...]]:
+        """Yield the path, such as `("lines", "*", "price")`, of each part that the type has."""
         return iter(())
 
     def merge(self, stored: Any, loaded: Any, current: Any) -> Any:
@@ -98,6 +104,9 @@ class OptionalJsonConverter(JsonConverter):
         if stored is not None:
             yield from self.inner.unknown_parts(stored, path)
 
+    def part_paths(self) -> Iterator[tuple[str, ...]]:
+        return self.inner.part_paths()
+
     def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         return self.inner.merge(stored, loaded, current)
 
@@ -135,6 +144,11 @@ class DataclassJsonConverter(JsonConverter):
             else:
                 yield f"{path}.{name}"
 
+    def part_paths(self) -> Iterator[tuple[str, ...]]:
+        for name, form in self._parts.items():
+            yield (name,)
+            yield from ((name, *path) for path in form.part_paths())
+
     def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         merged = dict(current)
         for name in self._parts.keys() & stored.keys():
@@ -170,6 +184,9 @@ class CollectionJsonConverter(JsonConverter):
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
         for item in stored:
             yield from self.item.unknown_parts(item, path)
+
+    def part_paths(self) -> Iterator[tuple[str, ...]]:
+        return ((EACH_ITEM, *path) for path in self.item.part_paths())
 
 
 class SequenceJsonConverter(CollectionJsonConverter):
@@ -256,6 +273,9 @@ class DictJsonConverter(JsonConverter):
     def unknown_parts(self, stored: Any, path: str) -> Iterator[str]:
         for item in stored.values():
             yield from self.item.unknown_parts(item, path)
+
+    def part_paths(self) -> Iterator[tuple[str, ...]]:
+        return ((EACH_ITEM, *path) for path in self.item.part_paths())
 
     def _merge_with_stored(self, stored: Any, loaded: Any, current: Any) -> Any:
         merged = dict(current)

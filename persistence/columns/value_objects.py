@@ -42,6 +42,10 @@ class ValueObject(sa.TypeDecorator[T]):
         self.kind = kind
         self._form = json_converter_for_type(kind)
 
+    def part_paths(self) -> set[str]:
+        """Return the path of each part, such as `address.zip`, or `*.price` in a collection."""
+        return {".".join(path) for path in self._form.part_paths()}
+
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> str | None:
         """Encode a value as JSON text."""
         if value is None:

@@ -24,6 +24,7 @@ from persistence.schema.column_types import (
 )
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.parts import PartsComparison
 from persistence.schema.rendering import flatten_alembic_operations, render_item
 from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.schema.table_check import check_tables_and_columns_exist
@@ -38,10 +39,12 @@ class SchemaComparison:
     Attributes:
         operations: Alembic's operations that would remove the differences.
         unused_tables: The column names of each table that the program no longer has.
+        parts: How the parts of value objects differ from the migrations' record.
     """
 
     operations: ops.UpgradeOps
     unused_tables: dict[str, set[str]]
+    parts: PartsComparison
 
 
 def compare_with_migrations(database: Database) -> SchemaComparison:
@@ -93,7 +96,7 @@ def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison
     if project.migrations_folder():
         unused.discard(_EXAMPLE_ENTITY_TABLE_NAME)
     columns = {table: set(read_column_types(connection, table)) for table in sorted(unused)}
-    return SchemaComparison(draft.upgrade_ops_list[0], columns)
+    return SchemaComparison(draft.upgrade_ops_list[0], columns, PartsComparison(connection))
 
 
 def _sort_alembic_operations(operations: ops.UpgradeOps) -> None:

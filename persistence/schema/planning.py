@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from textwrap import wrap
 from typing import Any
 from uuid import UUID
 
@@ -18,14 +17,15 @@ from persistence.schema.column_types import (
 )
 from persistence.schema.comparing import SchemaComparison
 from persistence.schema.defaults import ComputedDefault, ConstantDefault, default_for_old_rows
+from persistence.schema.part_planning import PartsPlan
 from persistence.schema.rendering import (
     DialectSpecificColumnDefault,
     flatten_alembic_operations,
+    format_comment_lines,
     render_alembic_operations,
     render_column_type,
 )
 
-_COMMENT_WIDTH = 92
 _COLUMNS_OF_EVERY_AGGREGATE = {"id", "version"}
 
 
@@ -40,11 +40,13 @@ class _MigrationFunctionBody:
         return [*self.before, *render_alembic_operations(operations), *self.after]
 
 
-def plan_upgrade_and_downgrade_lines(comparison: SchemaComparison) -> tuple[list[str], list[str]]:
+def plan_upgrade_and_downgrade_lines(
+    comparison: SchemaComparison, parts: PartsPlan
+) -> tuple[list[str], list[str]]:
     """Generate the source lines of a migration's `upgrade` and `downgrade`; alters `comparison`."""
     operations = comparison.operations
-    up = _MigrationFunctionBody()
-    down = _MigrationFunctionBody()
+    up = _MigrationFunctionBody(before=[*parts.before_upgrade])
+    down = _MigrationFunctionBody(before=[*parts.before_downgrade])
     _plan_stop_if_table_renamed(comparison, up, down)
     _plan_stop_if_column_renamed(operations, up, down)
     for table_operations in operations.ops:
@@ -59,13 +61,8 @@ def plan_upgrade_and_downgrade_lines(comparison: SchemaComparison) -> tuple[list
     operations.ops = [
         operation for operation in operations.ops if flatten_alembic_operations(operation)
     ]
+    up.after += parts.after_upgrade
     return up.lines(operations), down.lines(operations.reverse())
-
-
-def format_comment_lines(text: str, *code: str) -> list[str]:
-    """Wrap text into Python `#` comment lines, followed by commented-out suggested code."""
-    lines = [f"# {line}" for line in wrap(text, _COMMENT_WIDTH)]
-    return lines + [f"#     {line}" for line in code]
 
 
 def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> None:
@@ -160,10 +157,11 @@ def _plan_stop_if_column_renamed(
         old_type = dropped.to_column().type
         of_same_type = [one for one in candidates if not column_types_differ(old_type, one.type)]
         new_names = [one.name for one in of_same_type or candidates]
-        text = f"If {old} was renamed, replace the steps that add and drop the column by:"
+        one_of = " one of these lines" if len(new_names) > 1 else ""
+        text = f"If {old} was renamed, replace the steps that add and drop the column by{one_of}:"
         up_text = (
             f"If {old} was renamed, delete `stop_if_values` and the steps for the old and the new"
-            " column, and write instead:"
+            f" column, and write{one_of} instead:"
         )
         rename = 'op.alter_column("{}", "{}", new_column_name="{}")'.format
         up.before += format_comment_lines(up_text, *(rename(table, old, new) for new in new_names))

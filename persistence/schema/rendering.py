@@ -1,5 +1,6 @@
 """Functions that render column types and Alembic operations as source for a migration file."""
 
+from textwrap import wrap
 from typing import Any, Literal
 
 import sqlalchemy as sa
@@ -21,6 +22,8 @@ from persistence.schema.column_types import (
 from persistence.schema.defaults import ConstantDefault
 
 AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
+
+_COMMENT_WIDTH = 92
 
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 MIGRATION_FILE_IMPORTS = """\
@@ -95,6 +98,12 @@ def render_alembic_operations(operations: AlembicOperations) -> list[str]:
     )
     lines = (line.removeprefix("    ") for line in code.splitlines())
     return [line for line in lines if not line.startswith("# ###")]
+
+
+def format_comment_lines(text: str, *code: str) -> list[str]:
+    """Wrap text into Python `#` comment lines, followed by commented-out suggested code."""
+    lines = [f"# {line}" for line in wrap(text, _COMMENT_WIDTH)]
+    return lines + [f"#     {line}" for line in code]
 
 
 def flatten_alembic_operations(operation: Any) -> list[Any]:

@@ -1,8 +1,9 @@
-"""Checks that the migrations create every table and column that the program uses."""
+"""Checks that the migrations create every table, column and part that the program uses."""
 
 import re
 from pathlib import Path
 
+import sqlalchemy as sa
 from alembic.script import Script
 from alembic.util import to_tuple
 
@@ -12,6 +13,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
 from persistence.schema.history import histories
 from persistence.schema.inspection import missing_tables_and_columns
+from persistence.schema.parts import PartsComparison
 
 # A call in a migration that creates or drops something, with up to two names as arguments.
 _ALEMBIC_DDL_CALL_PATTERN = re.compile(
@@ -26,13 +28,15 @@ def check_tables_and_columns_exist(database: Database) -> None:
     Further tables and columns are allowed, because a newer release may need them.
 
     Raises:
-        MigrationMissing: No migration creates a table or column that the program has.
+        MigrationMissing: No migration creates a table or column that the program has, or the
+            parts of a value object are not those that the migrations record.
         UnsuitableDatabase: An applied migration creates it, so its file was edited afterwards.
     """
     with translate_driver_errors(), database.autocommit_connection() as connection:
         missing = missing_tables_and_columns(connection, metadata.tables.values())
-    if not missing:
-        return
+        if not missing:
+            check_parts_are_migrated(connection)
+            return
     creators = _map_columns_to_creating_migration()
     for name in missing:
         if name in creators:
@@ -41,8 +45,35 @@ def check_tables_and_columns_exist(database: Database) -> None:
             raise _edited_migration_error(edited, lacking)
     raise MigrationMissing(
         f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
-        f'Write one: `{project.cli_program_name()} new migration "what it does"`.',
+        _advise_new_migration(),
     )
+
+
+def check_parts_are_migrated(connection: sa.Connection) -> None:
+    """Raise `MigrationMissing` if a column's parts differ from the record, where there is one."""
+    comparison = PartsComparison(connection)
+    changed = {
+        f"{change.column}.{part}"
+        for change in comparison.changes()
+        if change.column in comparison.existing
+        for part in change.old ^ change.new
+    }
+    if changed:
+        names = ", ".join(sorted(changed))
+        raise MigrationMissing(
+            f"The program has added or removed parts that no migration records: {names}.",
+            _advise_new_migration(),
+        )
+
+
+def columns_without_recorded_parts(database: Database) -> list[str]:
+    """Return the columns in which a renamed part would not be noticed."""
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        return PartsComparison(connection).unrecorded
+
+
+def _advise_new_migration() -> str:
+    return f'Write one: `{project.cli_program_name()} new migration "what it does"`.'
 
 
 def _edited_migration_error(migration: Script, lacking: list[str]) -> UnsuitableDatabase:

@@ -18,11 +18,14 @@ from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_comparison_options as comparison
 from persistence.schema.comparing import compare_with_migrations
 from persistence.schema.history import MIGRATIONS_FOLDER, histories, import_all_table_modules
-from persistence.schema.planning import format_comment_lines, plan_upgrade_and_downgrade_lines
+from persistence.schema.part_planning import PartsPlan
+from persistence.schema.parts import PartsByColumn, parts_of_tables
+from persistence.schema.planning import plan_upgrade_and_downgrade_lines
 from persistence.schema.rendering import (
     MIGRATION_FILE_IMPORTS,
     AlembicOperations,
     flatten_alembic_operations,
+    format_comment_lines,
     render_alembic_operations,
     render_item,
 )
@@ -55,12 +58,16 @@ class SchemaDifferences:
             _describe_alembic_operation(step)
             for step in flatten_alembic_operations(comparison.operations)
         ]
-        self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison)
+        parts = PartsPlan(comparison.parts, comparison.operations)
+        self.steps += parts.differences
+        self._record = parts.record
+        self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison, parts)
 
     def migration(self, text: str) -> dict[str, str]:
         """Return the path and source code of a migration that makes the schema match the code."""
         migration = NextMigration(text)
-        return {migration.path: migration.source(text, self._upgrade, self._downgrade)}
+        source = migration.source(text, self._upgrade, self._downgrade, self._record)
+        return {migration.path: source}
 
 
 def _describe_alembic_operation(operation: Any) -> str:
@@ -102,15 +109,26 @@ class NextMigration:
     def source_creating(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that creates these tables."""
         create, drop = map(render_alembic_operations, _create_and_drop_table_operations(tables))
-        return self.source(f"Create the table {tables[0]}", create, drop)
+        record = {column: parts for column, parts in parts_of_tables(tables).items() if parts}
+        return self.source(f"Create the table {tables[0]}", create, drop, record)
 
     def source_dropping(self, tables: Sequence[Table]) -> str:
         """Return the source of a migration that drops these tables."""
         create, drop = map(render_alembic_operations, _create_and_drop_table_operations(tables))
-        return self.source(f"Drop the table {tables[0]}", drop, create)
+        record: PartsByColumn = {
+            column: set() for column, parts in parts_of_tables(tables).items() if parts
+        }
+        return self.source(f"Drop the table {tables[0]}", drop, create, record)
 
-    def source(self, message: str, upgrade: list[str], downgrade: list[str]) -> str:
-        """Render a migration file's source from the lines of its `upgrade` and `downgrade`."""
+    def source(
+        self,
+        message: str,
+        upgrade: list[str],
+        downgrade: list[str],
+        record: PartsByColumn | None = None,
+    ) -> str:
+        """Render a migration file from the lines of its functions, and its record of parts."""
+        stored_parts = {column: sorted(parts) for column, parts in sorted((record or {}).items())}
         if any(re.search(r"\bdrop_(table|column)\(", line) for line in upgrade):
             upgrade = [*format_comment_lines(_DROP_COLUMN_OR_TABLE_WARNING), *upgrade]
         with NamedTemporaryFile() as draft:
@@ -124,10 +142,16 @@ class NextMigration:
                 branch_labels=None,
                 depends_on=None,
                 imports=MIGRATION_FILE_IMPORTS,
-                upgrades="\n    ".join(upgrade),
-                downgrades="\n    ".join(downgrade),
+                stored_parts=stored_parts,
+                upgrades=_function_body(upgrade),
+                downgrades=_function_body(downgrade),
             )
             return Path(draft.name).read_text()
+
+
+def _function_body(lines: list[str]) -> str:
+    has_statement = any(not line.startswith("#") for line in lines)
+    return "\n    ".join(lines if has_statement else [*lines, "pass"])
 
 
 def tables_of(mapping: Mapping, files: Iterable[Path]) -> list[Table]:

@@ -142,3 +142,10 @@ def follow_comment(path: Path) -> None:
     upgrade = path.read_text().partition("def downgrade")[0]
     suggested = "".join(f"    {line}\n" for line in re.findall(r"#     (.*)", upgrade))
     edit(path, r"(def upgrade\(\) -> None:\n).*?(\n\ndef downgrade)", rf"\1{suggested}\2")
+
+
+def choose(path: Path, *offers: str) -> None:
+    """Replace each step that stops by the line of its comment that contains one of these texts."""
+    for offer in offers:
+        offered = rf"#     ([^\n]*{re.escape(offer)}[^\n]*)"
+        edit(path, rf"{offered}\n(?:    #[^\n]*\n)*    steps\.stop_[^\n]*", r"\1")

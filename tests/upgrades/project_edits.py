@@ -151,6 +151,39 @@ class Revised(OrderEvent, Order.Revised): ...
 """
 
 
+BATCHES = """
+@dataclass(frozen=True)
+class Batch:
+    quantity: int
+    sold: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Allocate(Command):
+    order_id: OrderID
+
+
+"""
+ALLOCATE = """
+    @handles(Allocate)
+    def allocate(self, command: Allocate) -> Change:
+        order = self.repository.get(command.order_id)
+        (batch,) = order.dto.batches or (Batch(1),)
+        if batch.sold == batch.quantity:
+            return self.saved(order, order.Updated(value="none left"))
+        order.dto.batches = (Batch(batch.quantity, batch.sold + 1),)
+        return self.saved(order, order.Updated(value="allocated"))
+"""
+
+
+def add_batches(package: Path) -> None:
+    """Give each order a batch of one piece, which `order.Allocate` sells if it is still there."""
+    module = package / "domain/order.py"
+    _insert(module, BATCHES, before="@dataclass(eq=False)")
+    _insert(module, "    batches: tuple[Batch, ...] = ()\n", before="    version: int = 0")
+    _append(module, ALLOCATE)
+
+
 def extend_derived_order(package: Path) -> None:
     """Extend an aggregate whose table and schemas are derived from its classes."""
     money = (

@@ -1,16 +1,20 @@
 """A project that an earlier release made, and filled with data, works unchanged with this one."""
 
 import json
+import re
+import shlex
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
+from subprocess import CalledProcessError
 from typing import Any
 from uuid import uuid4
 
 import pytest
 
 from tests.support import interpreter
+from tests.support.changing_shop import edit
 from tests.support.foreign import SentCommand
 from tests.support.project import ROOT, environment
 from tests.support.system import System
@@ -41,6 +45,7 @@ class Origin:
 ORIGINS = [
     Origin(Release("17cdd0c"), (), extend_explicit_order),
     Origin(Release("9cf2ed87"), ("--component", "https://git.test/ddd"), extend_derived_order),
+    Origin(Release("7b8521ac"), ("--component", "https://git.test/ddd"), extend_derived_order),
 ]
 
 
@@ -54,6 +59,22 @@ class Project:
 
     def call(self, *words: str) -> str:
         return self._system.call(*words, root=self._folder, PYTHONPATH=self._python_path)
+
+    def run_tests(self) -> str:
+        """Run the project's own tests, except the generated one that fails on purpose."""
+        variables = environment(
+            PYTHONPATH=self._python_path, DATABASE_URL=self._system.database_url
+        )
+        done = interpreter.run(["pytest", "-v", "-k", "not rule"], variables, self._folder)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return str(done.stdout)
+
+    def findings_about_parts(self) -> list[dict[str, Any]]:
+        try:
+            report = self.call("doctor", "--json")
+        except CalledProcessError as failure:  # No consumer is running.
+            report = failure.stdout
+        return [one for one in json.loads(report)["findings"] if "the parts" in one["sentence"]]
 
     def show(self, order_id: str) -> dict[str, Any]:
         return dict(json.loads(self.call("show", "order", order_id)))
@@ -165,3 +186,34 @@ def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
 
     # During a rolling update, the earlier release reads what this one has written.
     assert state_in(earlier.show(new)) == STATE
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("origin", ORIGINS[-1:], indirect=True, ids=["7b8521ac"])
+@pytest.mark.parametrize("kind", ["sqlite"])
+def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_write_one(
+    origin: Origin, earlier_code: Path, folder: Path, system: System
+) -> None:
+    earlier = Project(system, folder, earlier_code)
+    earlier.call("new", "aggregate", "order")
+    origin.extend_order(folder / "shop")
+    earlier.call("new", "migration", "orders have more fields")
+    earlier.call("migrate")
+
+    # The fixtures migrate a database, which fails if a migration is missing.
+    current = Project(system, folder, ROOT)
+    assert re.search(r"sqlite\S* PASSED", current.run_tests())
+
+    (finding,) = current.findings_about_parts()
+    assert finding["state"] == "warning"
+    assert "orders.address, orders.lines" in finding["sentence"]
+    for command_line in re.findall("`shop (.*?)`", finding["way_out"]):
+        current.call(*shlex.split(command_line))
+    assert current.findings_about_parts() == []
+
+    # After a rollback of the component, the record is ignored.
+    assert "No migration is needed" in earlier.call("new", "migration", "nothing")
+
+    edit(folder / "shop/types.py", "zip:", "postcode:")
+    with pytest.raises(AssertionError, match=r"MigrationMissing.*orders\.address\.zip"):
+        current.run_tests()

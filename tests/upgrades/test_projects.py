@@ -1,17 +1,23 @@
 # This goes with the sample aggregate.
-"""A project takes a later component that has migrations more, and goes back to the one before."""
+"""A project goes from one release to the next: of the component, or of its own classes."""
 
+from contextlib import closing
 from pathlib import Path
+from subprocess import CalledProcessError
 from uuid import uuid4
 
 import pytest
 
 from persistence.schema.history import MigrationHistory
+from tests.support.changing_shop import choose
 from tests.support.checker import check
 from tests.support.foreign import SentCommand
-from tests.support.shop import Shop, later_component
+from tests.support.project import ROOT
+from tests.support.shop import ORDER, Shop, later_component
 from tests.support.system import System
 from tests.support.waiting import wait_for
+from tests.upgrades.project_edits import add_batches
+from tests.upgrades.test_earlier_projects import Project, command
 
 LATER = f"""
 import sqlalchemy as sa
@@ -76,3 +82,33 @@ def test_a_project_takes_a_later_component_and_goes_back_without_loss(
         assert check(system, sent, subscriber.all(), table="orders", in_order=[]).problems == []
     finally:
         system.close()
+
+
+@pytest.mark.slow
+def test_a_sold_out_batch_is_not_allocated_again_after_its_part_is_renamed(
+    amqp_url: str, empty_database_url: str, tmp_path: Path
+) -> None:
+    shop = Shop.begin(tmp_path)
+    add_batches(shop.folder / "shop")
+    order = str(uuid4())
+    with closing(System(amqp_url, empty_database_url, tmp_path)) as system:
+        system.module = "shop"
+        first = Project(system, shop.folder, ROOT)
+        first.call("new", "migration", "batches")
+        first.call("migrate")
+        first.call("declare")
+        _, event = first.apply(command("Create", order), command("Allocate", order))
+        assert event["value"] == "allocated"
+
+        folder = shop.copy(tmp_path / "second").folder
+        (folder / ORDER).write_text((folder / ORDER).read_text().replace("sold", "taken"))
+        second = Project(system, folder, ROOT)
+        second.call("new", "migration", "rename")
+        with pytest.raises(CalledProcessError) as stopped:
+            second.call("migrate")
+        assert "The part *.sold of orders.batches has vanished" in stopped.value.stderr
+        choose(folder / "shop/persistence/migrations/0003_rename.py", '"*.sold", "*.taken"')
+        second.call("migrate")
+        second.call("verify")
+        (event,) = second.apply(command("Allocate", order))
+        assert event["value"] == "none left"

@@ -13,7 +13,10 @@ from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.number_check import check_columns_keep_numbers_exact
-from persistence.schema.table_check import check_tables_and_columns_exist
+from persistence.schema.table_check import (
+    check_tables_and_columns_exist,
+    columns_without_recorded_parts,
+)
 from persistence.write_probe import check_database_writable
 from worker.doctor.failover import check_postgres_failover_setup
 from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
@@ -132,6 +135,18 @@ def check_schema_version(database: Database) -> CheckFinding:
     return DATABASE_CHECK_SUBJECT.warning(
         sentence, "This is normal during a rollout. Otherwise, deploy the newer release here too."
     )
+
+
+def check_parts_are_recorded(database: Database) -> FindingIterator:
+    """Warn about columns of value objects whose parts no migration records."""
+    if columns := columns_without_recorded_parts(database):
+        program = cli_program_name()
+        yield DATABASE_CHECK_SUBJECT.warning(
+            f"No migration records the parts of {', '.join(columns)}. If a part is renamed, its"
+            " stored values can be replaced by its default unnoticed.",
+            f'Before you change these classes, run `{program} new migration "record parts"` and'
+            f" `{program} migrate`.",
+        )
 
 
 def check_database_write_access(database: Database) -> CheckFinding:

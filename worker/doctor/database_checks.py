@@ -16,6 +16,7 @@ from worker.doctor.broker_checks import run_broker_checks
 from worker.doctor.database import (
     check_database_version_and_settings,
     check_database_write_access,
+    check_parts_are_recorded,
     check_schema_version,
     explain_database_error,
 )
@@ -46,6 +47,7 @@ def run_database_checks(
     try:
         yield from check_database_version_and_settings(reader)
         yield check_schema_version(reader)
+        yield from check_parts_are_recorded(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
         _mark_processes_and_work_unchecked(report)

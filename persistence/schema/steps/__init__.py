@@ -14,7 +14,13 @@ Example:
 from persistence.schema.column_types import TextOf
 from persistence.schema.steps.altering import SqlDefault
 from persistence.schema.steps.filling import fill_column, fill_with_class_default, set_nullable
-from persistence.schema.steps.json_values import rewrite_json
+from persistence.schema.steps.json_values import (
+    remove_part,
+    rename_part,
+    rewrite_json,
+    stop_if_part,
+    stop_until_chosen,
+)
 from persistence.schema.steps.numbers import change_number
 from persistence.schema.steps.renaming import rename_aggregate, stop_if_rows, stop_if_values
 from persistence.schema.steps.retyping import convert_column
@@ -28,9 +34,13 @@ __all__ = [
     "convert_column",
     "fill_column",
     "fill_with_class_default",
+    "remove_part",
     "rename_aggregate",
+    "rename_part",
     "rewrite_json",
     "set_nullable",
+    "stop_if_part",
     "stop_if_rows",
     "stop_if_values",
+    "stop_until_chosen",
 ]

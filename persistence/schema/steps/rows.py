@@ -61,11 +61,8 @@ def recompute_column_values(
     """
     connection = op.get_bind()
     lock_table_against_writes(table)
-    key_names = sa.inspect(connection).get_pk_constraint(table)["constrained_columns"]
-    if not key_names:
-        raise MigrationStopped(f"{table} has no primary key to read it by: use SQL instead")
-    keys: list[sa.ColumnClause[Any]] = [sa.column(name) for name in key_names]
-    parameter_names = ["_value", *(f"_key_{name}" for name in key_names)]
+    keys = _primary_key_columns(table)
+    parameter_names = ["_value", *(f"_key_{key.name}" for key in keys)]
     update = (
         sa.update(sa.table(table, sa.column(target, target_type)))
         .where(*(key == sa.bindparam(f"_key_{key.name}") for key in keys))
@@ -92,6 +89,21 @@ def recompute_column_values(
                     f"{place(key)} would not be stored exactly: return a value of the column's"
                     " type, and give a time its zone"
                 )
+
+
+def read_column_values(table: str, column: sa.ColumnClause[Any]) -> Iterator[Any]:
+    """Yield each value of a column that is not NULL."""
+    keys = _primary_key_columns(table)
+    query = sa.select(*keys, column).select_from(sa.table(table)).where(column.is_not(None))
+    for page in _read_rows_in_pages(query, keys):
+        yield from page.values()
+
+
+def _primary_key_columns(table: str) -> list[sa.ColumnClause[Any]]:
+    names = sa.inspect(op.get_bind()).get_pk_constraint(table)["constrained_columns"]
+    if not names:
+        raise MigrationStopped(f"{table} has no primary key to read it by: use SQL instead")
+    return [sa.column(name) for name in names]
 
 
 def _primary_key_in_condition(

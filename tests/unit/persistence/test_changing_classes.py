@@ -12,7 +12,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.tables import removed
 from tests.support import pages
-from tests.support.changing_shop import ChangingShop, edit, follow_comment
+from tests.support.changing_shop import ChangingShop, choose, edit, follow_comment
 from tests.support.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -250,7 +250,8 @@ def test_parts_and_enum_members_are_changed_as_the_page_shows(shop):
         SIZE + '    TINY = "tiny"\n' + address("postcode: str", "floor: int", 'bell: str = "x"')
     )
     shop.define(*fields, classes=classes)
-    assert_nothing_is_missing(shop)
+    path = write_on_both(shop)
+    choose(path, 'remove_part("orders", "address", "fax")', '"zip", "postcode"')
     write_by_hand(shop, example("parts"))
     write_by_hand(shop, example("enum"))
     shop.migrate()
@@ -281,6 +282,125 @@ def test_a_renamed_aggregate_takes_its_rows_and_removed_versions_along(shop):
     for url in shop.urls:
         with Database(url) as database:
             assert database.read(sa.select(removed.c.aggregate_type)) == [("purchase",)]
+
+
+def batch(*parts: str) -> str:
+    return "\n    ".join(["@dataclass(frozen=True)\nclass Batch:", "quantity: int", *parts]) + "\n"
+
+
+BATCHES = "batches: tuple[Batch, ...] = ()"
+SOLD_OUT = f"{FIRST}, batches=(Batch(5, 5),)"
+RENAMED = [[{"quantity": 5, "allocated": 5}]]
+
+
+def test_a_renamed_part_keeps_its_values_in_both_directions(shop):
+    begin(shop, [BATCHES], SOLD_OUT, classes=batch("sold: int = 0"))
+    shop.define(BATCHES, classes=batch("allocated: int = 0"))
+    for url in shop.urls:
+        for command in ("shop migrate", "shop consume", "alembic check"):
+            said = shop.refusal(url, *command.split())
+            assert "orders.batches.*.allocated, orders.batches.*.sold" in said
+    path = write_on_both(shop)
+    assert "Stop the older release first" in path.read_text()
+    assert example("record") in path.read_text()
+    shop.migration_stops("The part *.sold of orders.batches has vanished")
+    choose(path, '"*.sold", "*.allocated"')
+    assert example("rename part").splitlines()[-1] in path.read_text().splitlines()
+    shop.migrate()
+    shop.expect(batches=RENAMED)
+    assert_nothing_is_missing(shop)
+
+    for url in shop.urls:
+        assert "*.allocated" in shop.refusal(url, "alembic", "downgrade", "0002_change")
+    choose(path, '"*.allocated", "*.sold"')
+    for url in shop.urls:
+        shop.run(url, "alembic", "downgrade", "0002_change")
+    path.unlink()
+    shop.define(BATCHES, classes=batch("sold: int = 0"))
+    shop.expect(batches=[[{"quantity": 5, "sold": 5}]])
+
+
+@pytest.fixture
+def sold_out(begun, tmp_path, sqlite_database) -> ChangingShop:
+    shop = ChangingShop(begun, tmp_path, sqlite_database)
+    begin(shop, [BATCHES], SOLD_OUT, classes=batch("sold: int = 0"))
+    return shop
+
+
+def test_a_part_that_is_only_added_or_removed_is_recorded_and_changes_no_row(sold_out):
+    for parts in (["sold: int = 0", "late: bool = False"], ["late: bool = False"]):
+        sold_out.define(BATCHES, classes=batch(*parts))
+        sold_out.migration_stops("parts that no migration records")
+        path = sold_out.write_migration()
+        sold_out.migrate()
+    assert "batches.sold" in sold_out.refusal(sold_out.urls[0], "shop", "verify")
+    follow_comment(path)
+    sold_out.run(sold_out.urls[0], "alembic", "downgrade", "0003_change")
+    sold_out.migrate()
+    sold_out.run(sold_out.urls[0], "shop", "verify")
+
+
+def test_a_part_is_not_lost_when_its_column_is_renamed_too(sold_out):
+    sold_out.define("lots: tuple[Batch, ...] = ()", classes=batch("allocated: int = 0"))
+    path = sold_out.write_migration()
+    choose(path, 'new_column_name="lots"')
+    edit(path, r"    op.add_column.*?op.drop_column[^\n]*\n", "")
+    sold_out.migration_stops("The part *.sold of orders.lots has vanished")
+    choose(path, '"*.sold", "*.allocated"')
+    sold_out.migrate()
+    sold_out.expect(lots=RENAMED)
+    assert_nothing_is_missing(sold_out)
+
+
+def test_a_part_is_not_lost_when_its_table_was_renamed_by_hand(sold_out):
+    write_by_hand(sold_out, example("rename aggregate"))
+    edit(sold_out.folder / "shop/component.py", 'name="order"', 'name="purchase"')
+    sold_out.migrate()
+    sold_out.define(BATCHES, classes=batch("allocated: int = 0"))
+    sold_out.migration_stops("purchases.batches.*.sold")
+    path = sold_out.write_migration()
+    sold_out.migration_stops("The part *.sold of purchases.batches has vanished")
+    choose(path, '"*.sold", "*.allocated"')
+    sold_out.migrate()
+    sold_out.expect(batches=RENAMED)
+    assert_nothing_is_missing(sold_out)
+
+
+def test_a_part_that_moves_to_another_column_stops_the_migration(sold_out):
+    sold_out.define(BATCHES, "sold: int = 0", classes=batch())
+    sold_out.write_migration()
+    sold_out.migration_stops("The part *.sold of orders.batches has vanished")
+
+
+def test_a_column_that_becomes_a_part_is_not_dropped_unasked(sold_out):
+    sold_out.define(BATCHES, "late: bool = True", classes=batch("sold: int = 0"))
+    sold_out.write_migration()
+    sold_out.define(BATCHES, classes=batch("sold: int = 0", "late: bool = False"))
+    sold_out.write_migration()
+    sold_out.migration_stops("orders.late would be dropped with 1 value(s)")
+
+
+def test_a_dropped_column_takes_its_record_along(sold_out):
+    sold_out.define()
+    sold_out.migrate()  # The column may be dropped one release later.
+    sold_out.write_migration()
+    sold_out.define(BATCHES, classes=batch("allocated: int = 0"))
+    assert "stop" not in sold_out.write_migration().read_text()
+    sold_out.migrate()
+    assert_nothing_is_missing(sold_out)
+
+
+def test_two_branches_that_add_a_part_each_merge_as_they_are(sold_out):
+    sold_out.define(BATCHES, classes=batch("sold: int = 0", "late: bool = False"))
+    other = sold_out.write_migration()
+    other_text = other.read_text().replace("0003_change", "0003_other")
+    other.unlink()
+    sold_out.define(BATCHES, classes=batch("sold: int = 0", "lost: int = 0"))
+    sold_out.write_migration()
+    other.with_stem("0003_other").write_text(other_text)
+    sold_out.define(BATCHES, classes=batch("sold: int = 0", "late: bool = False", "lost: int = 0"))
+    sold_out.migrate()
+    assert_nothing_is_missing(sold_out)
 
 
 @pytest.mark.long

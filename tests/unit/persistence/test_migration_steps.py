@@ -1,5 +1,6 @@
 """The steps that migrations call, on both databases."""
 
+import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -17,6 +18,7 @@ from alembic.operations import Operations
 from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
 from persistence.engine.database import Database
 from persistence.schema import steps
+from persistence.schema.part_planning import part_choices
 from persistence.schema.steps import rows
 
 INTEGER = sa.BigInteger()
@@ -302,3 +304,61 @@ def test_rows_with_a_key_of_several_columns_are_each_rewritten_once(items):
         op.bulk_insert(table, lines)
         steps.rewrite_json("items", "value", lambda values: [*values, 0])
     assert sorted(items.values(TEXT)) == [f"[{n},0]" for n in range(7)]
+
+
+def paths_in(value: Any, outer: str = "") -> set[str]:
+    if isinstance(value, list):
+        return {path for item in value for path in paths_in(item, f"{outer}*.")}
+    if not isinstance(value, dict):
+        return set()
+    nested = (paths_in(part, f"{outer}{name}.") for name, part in value.items())
+    return {f"{outer}{name}" for name in value}.union(*nested)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ([{"a": [{"x": 1}]}, {"a": []}], [{"a": [{"y": 1}]}, {"a": []}]),
+        ([{"a": {"x": 1}}, {"a": None}], [{"b": {"x": 1}}, {"b": None}]),
+        ({"a": [{"x": 1, "k": 2}]}, {"b": [{"y": 1, "k": 2}]}),
+        ({"a": {"x": 1}, "c": {"y": 2}}, {"b": {"x": 1}, "d": {"y": 2}}),
+        ({"x": 1, "y": 2}, {"a": {"x": 1, "y": 2}}),
+        ({"a": {"x": 1, "y": 2}}, {"x": 1, "y": 2}),
+        ({"a": {"x": 1, "y": 2}}, {"b": {"x": 1}, "y": 2}),
+    ],
+    ids=["inner list", "parent", "parent and part", "two", "down", "up", "parent and up"],
+)
+def test_the_first_offers_for_vanished_parts_keep_the_values_both_ways(items, old, new):
+    items.create(sa.Text(), [json.dumps(old), None])
+    for source, target in ((old, new), (new, old)):
+        with items.migration():
+            for part, candidates in part_choices(paths_in(source), paths_in(target)):
+                if candidates:
+                    steps.rename_part("items", "value", part, candidates[0])
+                else:
+                    steps.remove_part("items", "value", part)
+        stored, missing = items.values(sa.Text())
+        assert (json.loads(stored), missing) == (target, None)
+
+
+def test_a_part_is_renamed_in_the_values_of_a_dictionary_and_not_in_its_keys(items):
+    items.create(sa.Text(), ['{"x":{"x":1},"*":{"x":2},"older":{}}'])
+    with items.migration():
+        steps.rename_part("items", "value", "*.x", "*.y")
+    assert items.values(sa.Text()) == ['{"x":{"y":1},"*":{"y":2},"older":{}}']
+
+
+@pytest.mark.parametrize(
+    ("new", "reason"),
+    [("y", "another value"), ("a.x", "a is no object"), ("b.*.x", "same collection")],
+)
+def test_a_part_is_not_moved_where_a_value_would_be_lost(items, new, reason):
+    items.create(sa.Text(), ['{"x":1,"y":2,"a":null,"b":[]}'])
+    assert reason in items.stops(lambda: steps.rename_part("items", "value", "x", new))
+
+
+def test_a_part_is_found_on_a_later_page(items):
+    items.create(sa.Text(), ["[]", None, '[{"y":1}]', '[{"y":1},{"x":null}]'])
+    with items.migration():
+        steps.stop_if_part("items", "value", "*.z")
+    assert "*.x of items.value" in items.stops(lambda: steps.stop_if_part("items", "value", "*.x"))

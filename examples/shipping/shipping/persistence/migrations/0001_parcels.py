@@ -9,6 +9,9 @@ down_revision = None
 branch_labels = None
 depends_on = None
 
+# The parts of these columns' values after this migration. `new migration` compares with them.
+stored_parts = {"parcels.items": ["*.quantity", "*.sku"]}
+
 
 def upgrade() -> None:
     op.create_table(
