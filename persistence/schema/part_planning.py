@@ -22,7 +22,7 @@ class PartChoice(NamedTuple):
 
 
 class PartsPlan:
-    """What a new migration says and does about the parts of value objects.
+    """The record and the steps of a new migration for the parts of value objects.
 
     Attributes:
         differences: Each difference in words, such as `add part orders.address.zip`.
@@ -90,7 +90,7 @@ class PartsPlan:
             f" {change.column}, and would miss those that are renamed or removed here. Choose for"
             " each part below, and in `downgrade`."
         )
-        # If it is another column after all, no row has the old parts, and nobody need choose.
+        # If the column was not renamed after all, no row has the old parts, and nothing stops.
         stop = "stop_until_chosen" if is_same_column else "stop_if_part"
         for choice in choices:
             self.after_upgrade += _render_choice(arguments, choice, stop)

@@ -9,6 +9,7 @@ release that does not know it ignores. `*` stands for each item of a collection:
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import sqlalchemy as sa
 from alembic.script import Script
@@ -114,12 +115,14 @@ def split_column_name(column: str) -> tuple[str, str]:
 def parts_of_tables(tables: Iterable[sa.Table]) -> PartsByColumn:
     """Return the parts of each column of these tables. Most columns have none."""
     return {
-        f"{table.name}.{column.name}": (
-            column.type.part_paths() if isinstance(column.type, ValueObject) else set()
-        )
+        f"{table.name}.{column.name}": _parts_of_column(column)
         for table in tables
         for column in table.columns
     }
+
+
+def _parts_of_column(column: sa.Column[Any]) -> set[str]:
+    return column.type.part_paths() if isinstance(column.type, ValueObject) else set()
 
 
 def recorded_parts(history: MigrationHistory) -> PartsByColumn:
