@@ -1,6 +1,8 @@
 """The checker of `make chaos ARGS=--subscriptions`, and the mutants that its run must catch."""
 
+import json
 from dataclasses import replace
+from pathlib import Path
 from uuid import uuid4
 
 import pika
@@ -8,26 +10,40 @@ import pytest
 
 from tests.chaos.order_runs import private_broker
 from tests.chaos.subscriptions.checker import DISPATCHED, PAID, SHIPPED, Harm, Records, check
-from tests.chaos.subscriptions.run import run
+from tests.chaos.subscriptions.run import Outcome, run
 from tests.chaos.subscriptions.scene import Moment
 from tests.support.foreign import ReceivedMessage
+
+
+def run_mutant(mutant: str) -> Outcome:
+    with private_broker() as amqp_url:
+        outcome = run(amqp_url, print, tuple(Moment), mutant)
+    print({harm.value: len(found) for harm, found in outcome.harm.items()})
+    return outcome
 
 
 @pytest.mark.long
 @pytest.mark.server
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize(
-    ("mutant", "expected"),
-    [
-        ("ack_event_before_commit", {Harm.NEVER_DISPATCHED, Harm.NEVER_SHIPPED}),
-        ("random_id_for_each_delivery", {Harm.EXTRA_COMMANDS}),
-    ],
-)
-def test_the_run_catches_the_mutant(mutant: str, expected: set[Harm]) -> None:
-    with private_broker() as amqp_url:
-        outcome = run(amqp_url, print, tuple(Moment), mutant)
-    print({harm.value: len(found) for harm, found in outcome.harm.items()})
-    assert expected & outcome.harm.keys()
+def test_the_run_catches_a_mutant_that_acknowledges_before_the_commit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("LAST_BATCHES_FOLDER", str(tmp_path))
+    harm = run_mutant("ack_event_before_commit").harm
+    lost = {*harm.get(Harm.NEVER_DISPATCHED, ()), *harm.get(Harm.NEVER_SHIPPED, ())}
+    assert lost
+    last_batches = [json.loads(file.read_text()) for file in tmp_path.glob("*.json")]
+    assert lost <= set().union(*last_batches), "an event was lost, but not by a kill"
+    assert set(harm[Harm.WRONG_ROW]) == lost
+    assert harm.keys() <= {Harm.NEVER_DISPATCHED, Harm.NEVER_SHIPPED, Harm.WRONG_ROW}
+
+
+@pytest.mark.long
+@pytest.mark.server
+@pytest.mark.timeout(600)
+def test_the_run_catches_a_mutant_that_gives_random_ids() -> None:
+    harm = run_mutant("random_id_for_each_delivery").harm
+    assert harm[Harm.EXTRA_COMMANDS] == ["shop", "shipping"]
 
 
 def event(type_: str) -> ReceivedMessage:

@@ -3,8 +3,10 @@
 This file is copied into the environment of an installed example, so it imports no tests.
 """
 
+import json
 import os
 from collections.abc import Callable
+from pathlib import Path
 from time import sleep
 from typing import Any
 from unittest.mock import patch
@@ -16,12 +18,22 @@ from worker.consumer.subscriptions import translation
 
 
 def ack_event_before_commit() -> None:
-    """Acknowledge events when they are taken, instead of after the commit of their commands."""
+    """Acknowledge events when they are taken, instead of after the commit of their commands.
+
+    Each process keeps the order ids of its latest batch in a file in `LAST_BATCHES_FOLDER`.
+    """
+    last_batch = Path(os.environ["LAST_BATCHES_FOLDER"], f"{os.getpid()}.json")
     take, acknowledge = EventIntake.take, EventIntake.acknowledge
 
     def take_and_acknowledge(self: EventIntake, max_count: int) -> Any:
         deliveries = take(self, max_count)
         if deliveries:
+            events = [json.loads(delivery.message.body) for delivery in deliveries]
+            draft = last_batch.with_suffix(".draft")  # A kill must not leave half a file.
+            draft.write_text(
+                json.dumps([event["order_id"] for event in events if "order_id" in event])
+            )
+            draft.replace(last_batch)
             acknowledge(self, [delivery.tag for delivery in deliveries])
             self.flush_acknowledgements()
             sleep(0.5)  # Widens the gap, so that a few kills are enough to hit it.

@@ -63,11 +63,13 @@ def run(
         scene.settle()
         records = _read_records(shop, shipping)
         repeats = {each.example.event_for_other: _count_repeated_events(each) for each in examples}
+        lost = {each.example.name: scene.count_events_in_flight(each) for each in examples}
 
     for each in examples:
         name = each.example.name
         returned = sum(kill.events_returned for kill in kills if kill.victim == name)
-        assert returned > 0, f"No kill of {name} has returned an event to its queue: {kills}"
+        # An event that was acknowledged too early does not return. The checker reports its loss.
+        assert returned > 0 or lost[name], f"No kill of {name} has met an event: {kills}"
     for event_type, count in repeats.items():
         assert count, f"No {event_type} was published twice."
     return Outcome(len(scene.order_ids), kills, repeats, check(scene.order_ids, records))

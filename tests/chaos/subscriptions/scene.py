@@ -123,11 +123,16 @@ class Scene:
         for each in self._examples:
             each.system.stop("consume")
 
+    def count_events_in_flight(self, receiver: RunningExample) -> int:
+        """Count the events for an example that were published, but have not taken effect."""
+        published_ids = set(self._other_than(receiver).ids_of_events_for_other())
+        return max(0, len(published_ids) - receiver.count_applied_events())
+
     def _freeze_if_events_in_flight(self, victim: RunningExample) -> bool:
-        if not self._count_events_in_flight(victim):
+        if not self.count_events_in_flight(victim):
             return False
         victim.signal(signal.SIGSTOP)
-        if self._count_events_in_flight(victim):
+        if self.count_events_in_flight(victim):
             return True
         victim.signal(signal.SIGCONT)
         return False
@@ -139,7 +144,7 @@ class Scene:
         victim.signal(signal.SIGSTOP)
         publisher.signal(signal.SIGSTOP)
         publisher.subscriber.all()
-        in_flight = self._count_events_in_flight(victim)
+        in_flight = self.count_events_in_flight(victim)
         ready_before = victim.system.waiting(victim.subscription_queue)
         victim.kill(roles)
         wait_for(lambda: not victim.is_reading_events(), "the broker to notice the kill")
@@ -165,10 +170,6 @@ class Scene:
 
     def _other_than(self, example: RunningExample) -> RunningExample:
         return self._shipping if example is self._shop else self._shop
-
-    def _count_events_in_flight(self, receiver: RunningExample) -> int:
-        published_ids = set(self._other_than(receiver).ids_of_events_for_other())
-        return max(0, len(published_ids) - receiver.count_applied_events())
 
     def _count_unshipped_orders(self) -> int:
         return len(self.order_ids) - self._shop.count_applied_events()
