@@ -8,9 +8,11 @@ Before its tag, its contract is recorded, too (contract/README.md), and `make co
 """
 
 import json
+import signal
 import sqlite3
 import subprocess
 import sys
+from collections.abc import Callable
 from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
@@ -26,10 +28,11 @@ from tests.sample import order_table
 from tests.support.foreign import SentCommand
 from tests.support.postgresql import PostgreSQLServer
 from tests.support.retrying import make_due
-from tests.support.system import System
+from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import close, create, place, update
-from tests.upgrades.release import NAME, Release, as_text, lines
+from tests.upgrades.release import NAME, STORED_WORK, Release, as_text, lines
+from tests.upgrades.workload import IS_RUN, Workload, copy_component_into
 from tools.postgresql import postgresql_programs
 from tools.rabbitmq import rabbitmq
 from tools.servers import postgresql
@@ -37,6 +40,9 @@ from tools.servers import postgresql
 MISBEHAVING = "tests.support.misbehaving"
 # What a release tells people of what it has kept: the next one shows the same.
 SHOWN = "dead groups", "dead operations", "audit list", "catalog senders"
+# Runs are so rare that none falls into a test.
+CRONS = "0 0 29 2 *\n30 0 29 2 *"
+YEAR_SECONDS = 365 * 24 * 3600
 
 
 class Scene:
@@ -155,6 +161,79 @@ class Scene:
         wait_for(lambda: system.waiting(f"{system.queue}.dead") == 1, "one in the backstop queue")
 
 
+class StoredWorkScene:
+    """The release leaves deadlines, tasks, runs of schedules and a foreign event unfinished."""
+
+    def __init__(self, system: System, root: Path, workload: Workload) -> None:
+        self._system, self._root, self._workload = system, root, workload
+        self._settings = {**workload.settings, "CRONS": CRONS, "RETRY_DELAYS": "3600"}
+
+    def play(self) -> dict[str, object]:
+        """Return what the next release must know to finish and check the work."""
+        system, workload = self._system, self._workload
+        for command in ("migrate", "declare"):
+            self._call(command)
+        workload.make_tables()
+        consumer = self._start("consume", UNKNOWN_PLACE="Atlantis")
+        consumer.wait_for_log("reading subscribed events")
+        self._finish_one_of_each()
+        workload.scan("Atlantis")
+        wait_for(lambda: system.count("dead_letters"), "the dead letter of the event")
+        workload.start_timer(seconds=3600)
+        workload.start_timer(seconds=100 * YEAR_SECONDS)
+        for booking_id in (2, 3, 4, 5):
+            workload.book(booking_id)
+            wait_for(lambda n=booking_id: system.count("bookings") == n, "the booking")
+        self._apply_one_of_two_runs()
+        system.stop("consume")
+        self._kill_task_process(failing=2, held=4)
+        return {
+            "crons": CRONS,
+            "exchange": workload.exchange,
+            "effects": workload.effects,
+            "places": workload.places,
+            "waiting": json.loads(self._call("waiting", "list", "--json")),
+            "messages": [],
+        }
+
+    def _finish_one_of_each(self) -> None:
+        """Finish a deadline, a task and an event. No relay runs, so their events stay unsent."""
+        system, workload = self._system, self._workload
+        self._start("tasks")
+        workload.start_timer(seconds=0)
+        workload.book(1)
+        workload.scan("Brno")
+        wait_for(lambda: system.count("outbox") == len(workload.effects), "their events")
+        system.stop("tasks")
+
+    def _apply_one_of_two_runs(self) -> None:
+        """Leave one run stored, and the tasks of the other."""
+        system = self._system
+        wait_for(lambda: system.count("retries", IS_RUN) == 2, "the runs")
+        runs = json.loads(self._call("waiting", "schedules", "--json"))
+        for run in runs:
+            self._workload.expect_run(int(datetime.fromisoformat(run["planned_at"]).timestamp()))
+        deliveries = system.count("deliveries")
+        self._call("waiting", "now", runs[0]["id"])
+        wait_for(lambda: system.count("deliveries") > deliveries, "the command of the run")
+
+    def _kill_task_process(self, failing: int, held: int) -> None:
+        """Run the tasks one by one, in their order, and kill the process during the held one."""
+        folder = self._workload.folder
+        (folder / f"fail-{failing}").touch()
+        (folder / f"hold-{held}").touch()
+        process = self._start("tasks", TASK_THREADS="1")
+        wait_for((folder / f"held-{held}").exists, "the held attempt")
+        process.signal(signal.SIGKILL)
+        assert process.wait() == -signal.SIGKILL, process.log()
+
+    def _start(self, role: str, **settings: Any) -> Process:
+        return self._system.start(role, root=self._root, **self._settings, **settings)
+
+    def _call(self, *words: str) -> str:
+        return self._system.call(*words, root=self._root, **self._settings)
+
+
 def connection_get(connection: pika.BlockingConnection, queue: str) -> dict[str, object] | None:
     method, properties, body = connection.channel().basic_get(queue, auto_ack=True)
     return as_text(queue, properties, body) if method else None
@@ -173,9 +252,14 @@ def main(commit: str) -> None:
         definitions = json.loads(file.call("doctor", "--definitions", root=root))
         topology = json.dumps(dict.fromkeys("34", declared(definitions)), indent=1)
         files = {"topology.json": topology.replace(file.name, NAME)}
-        files |= _record("sqlite", file, root)
-        with closing(PostgreSQLServer(server)) as own, own.database() as url:
-            files |= _record("postgresql", System(amqp_url, url, folder, **ours), root)
+        files |= _record("sqlite", _play_commands, file, root)
+        file = System(amqp_url, f"sqlite:///{folder}/work.db", folder)
+        files |= _record(f"sqlite{STORED_WORK}", _play_stored_work, file, root)
+        with closing(PostgreSQLServer(server)) as own:
+            for suffix, play in (("", _play_commands), (STORED_WORK, _play_stored_work)):
+                with own.database() as url:
+                    system = System(amqp_url, url, folder, **ours)
+                    files |= _record(f"postgresql{suffix}", play, system, root)
     release.folder.mkdir()
     for name, text in files.items():
         (release.folder / name).write_text(f"{text}\n")
@@ -194,22 +278,34 @@ def declared(definitions: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any
     return [{**declaration, "durable": True} for declaration in exchanges + queues]
 
 
-def _record(kind: str, system: System, root: Path) -> dict[str, str]:
-    """Return the files of this kind of database."""
+def _play_commands(system: System, root: Path) -> dict[str, object]:
+    scene = Scene(system, root)
+    messages = scene.play()
+    return {
+        "entity": scene.entity,
+        "removed": scene.removed,
+        "settled": vars(scene.settled),
+        "failed": scene.failed.command_id,
+        "expected": scene.expected,
+        "shown": scene.shown(),
+        "messages": messages,
+    }
+
+
+def _play_stored_work(system: System, root: Path) -> dict[str, object]:
+    copy_component_into(root)
+    with closing(Workload(system)) as workload:
+        return StoredWorkScene(system, root, workload).play()
+
+
+def _record(
+    stem: str, play: Callable[[System, Path], dict[str, object]], system: System, root: Path
+) -> dict[str, str]:
+    """Play one scene on one kind of database, and return its two files."""
     with closing(system):
-        scene = Scene(system, root)
-        messages = scene.play()
-        content = {
-            "recorded_at": datetime.now(UTC).isoformat(timespec="seconds"),
-            "entity": scene.entity,
-            "removed": scene.removed,
-            "settled": vars(scene.settled),
-            "failed": scene.failed.command_id,
-            "expected": scene.expected,
-            "shown": scene.shown(),
-            "messages": messages,
-        }
-        files = {f"{kind}.json": json.dumps(content, indent=1), f"{kind}.sql": _dump(system)}
+        known = play(system, root)
+        content = {"recorded_at": datetime.now(UTC).isoformat(timespec="seconds"), **known}
+        files = {f"{stem}.json": json.dumps(content, indent=1), f"{stem}.sql": _dump(system)}
     return {name: _anywhere(text, root).replace(system.name, NAME) for name, text in files.items()}
 
 

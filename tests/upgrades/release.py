@@ -2,7 +2,8 @@
 
 Each has a folder: `topology.json` holds what it declares, and for each kind of database there is a
 dump (`.sql`), and what it knew of its commands, with the messages in its queues and what it showed
-people of its tables (`.json`).
+people of its tables (`.json`). A release that has tasks has a second pair, `-stored-work`, with
+unfinished deadlines, tasks, runs of schedules and foreign events.
 """
 
 import base64
@@ -23,6 +24,7 @@ from tests.support.system import ROOT, System
 
 FOLDER = Path(__file__).parent / "releases"
 NAME = "t0123456789"  # stands for the component's name in the files
+STORED_WORK = "-stored-work"  # follows the kind of database in the names of files
 
 
 @dataclass(frozen=True)
@@ -57,10 +59,14 @@ class Release:
         """When; the first one does not say it."""
         return str(json.loads((self.folder / "sqlite.json").read_text()).get("recorded_at", ""))
 
-    def left_behind(self, kind: str, system: System) -> dict[str, Any]:
+    @property
+    def has_stored_work(self) -> bool:
+        return (self.folder / f"sqlite{STORED_WORK}.json").exists()
+
+    def left_behind(self, stem: str, system: System) -> dict[str, Any]:
         """Put back database and queues as it left them; return what it knew of its commands."""
-        recorded = (self.folder / f"{kind}.json").read_text().replace(NAME, system.name)
-        dump = (self.folder / f"{kind}.sql").read_text().replace(NAME, system.name)
+        recorded = (self.folder / f"{stem}.json").read_text().replace(NAME, system.name)
+        dump = (self.folder / f"{stem}.sql").read_text().replace(NAME, system.name)
         _restore(system.database_url, dump)
         content: dict[str, Any] = json.loads(recorded)
         with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
@@ -85,6 +91,8 @@ RELEASES = sorted(
     (Release(folder.name) for folder in FOLDER.glob("*") if folder.is_dir()),
     key=lambda release: release.recorded_at,
 )
+# Those from which an upgrade needs no stop.
+RUNNING_BESIDE = RELEASES[RELEASES.index(Release("9cf2ed87")) :]
 
 
 def call_old(system: System, old: Path, *arguments: str, **settings: str) -> tuple[int, str]:

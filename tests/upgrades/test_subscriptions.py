@@ -1,4 +1,4 @@
-"""What the last release without subscriptions does with events and with their commands."""
+"""What 9cf2ed87, which has no subscriptions, does with events and with their commands."""
 
 import json
 from collections.abc import Callable, Iterator

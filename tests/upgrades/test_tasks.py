@@ -1,4 +1,4 @@
-"""What the last release without tasks does with tasks, their results and the runs of schedules."""
+"""What 9cf2ed87, which has no tasks, does with tasks, their results and the runs of schedules."""
 
 import json
 import shutil

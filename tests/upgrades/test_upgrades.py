@@ -17,15 +17,17 @@ from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import TABLE, create, place, update, where_it_is_there
-from tests.upgrades.release import RELEASES, Release
+from tests.upgrades.release import RELEASES, RUNNING_BESIDE, Release
 
 pytestmark = where_it_is_there
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.commit)
-each_older_release = pytest.mark.parametrize(
-    "release", RELEASES[:-1], ids=lambda release: release.commit
+each_that_must_stop = pytest.mark.parametrize(
+    "release",
+    [release for release in RELEASES if release not in RUNNING_BESIDE],
+    ids=lambda release: release.commit,
 )
-previous_release = pytest.mark.parametrize(
-    "release", RELEASES[-1:], ids=lambda release: release.commit
+each_running_beside = pytest.mark.parametrize(
+    "release", RUNNING_BESIDE, ids=lambda release: release.commit
 )
 each_with_older_queues = pytest.mark.parametrize(
     "release",
@@ -105,7 +107,7 @@ def test_what_a_release_left_behind_is_worked_off(
     assert worker.code is None
 
 
-@previous_release
+@each_running_beside
 def test_a_release_and_the_next_work_side_by_side(
     release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
@@ -143,7 +145,7 @@ def test_a_release_and_the_next_work_side_by_side(
 
 
 @pytest.mark.long
-@each_older_release
+@each_that_must_stop
 def test_the_work_of_an_older_release_is_continued_after_it_has_stopped(
     old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:
@@ -173,7 +175,7 @@ def test_the_work_of_an_older_release_is_continued_after_it_has_stopped(
 
 
 @pytest.mark.long
-@previous_release
+@each_running_beside
 def test_a_release_goes_on_where_the_next_has_been_taken_back(
     release: Release, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
 ) -> None:

@@ -1,4 +1,4 @@
-"""This release and the previous one apply each other's waiting commands in the same order."""
+"""This release and an earlier one apply each other's waiting commands in the same order."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -10,11 +10,11 @@ from tests.support.foreign import SentCommand
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import create, update, where_it_is_there
-from tests.upgrades.release import RELEASES
+from tests.upgrades.release import RUNNING_BESIDE, Release
 
 pytestmark = [
     where_it_is_there,
-    pytest.mark.parametrize("release", RELEASES[-1:], ids=lambda release: release.commit),
+    pytest.mark.parametrize("release", RUNNING_BESIDE, ids=lambda release: release.commit),
 ]
 HOUR_MS = 3_600_000
 
@@ -96,9 +96,13 @@ def let_four_hours_pass(system: System) -> None:
     )
 
 
-@pytest.mark.parametrize("written_by", ["this release", "the previous release"])
+@pytest.mark.parametrize("written_by", ["this release", "the earlier release"])
 def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
-    written_by: str, old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
+    written_by: str,
+    release: Release,
+    old: Path,
+    make_bare_system: Callable[[str], System],
+    postgresql_database: str,
 ) -> None:
     system = make_bare_system(postgresql_database)
     for command in ("migrate", "declare"):
@@ -111,7 +115,8 @@ def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
 
     let_four_hours_pass(system)
     followed = [writer.blocked, writer.dated]
-    if written_by == "this release":  # The replays of the previous one name no wait list.
+    # The replays of 9cf2ed87 name no wait list.
+    if written_by == "this release" or release.commit != "9cf2ed87":
         followed.append(writer.replayed)
     for entity in followed:
         expected[entity].append(update(entity, "from the queue"))

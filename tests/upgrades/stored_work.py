@@ -1,0 +1,69 @@
+"""Deadlines, tasks, schedules and a subscription: `AGGREGATES=tests.upgrades.stored_work`.
+
+Tasks, runs and foreign events all end as scans of deliveries. No handler guards against a repeat,
+so that a repeat shows as an event.
+
+Tests copy this file into an earlier release, so it imports only what that release has.
+"""
+
+import os
+from contextlib import suppress
+from datetime import datetime, timedelta
+from pathlib import Path
+
+from domain import Command, handles
+from tests.sample import bookings, deliveries, timers
+from tests.sample.bookings import Charge
+from tests.sample.deliveries import RecordScan, Scanned
+from worker import Schedule, Subscription, TaskHandler
+from worker.testing import wait_for
+
+TASK_PLACES = ("depot", "van", "van")  # Two results of each task are equal.
+RUN_AMOUNTS = (1, 2, 3)
+RUN_PLACE = "planned"
+HOLD_SECONDS = 120
+
+
+class Payments(TaskHandler):
+    """Notes each attempt in `ATTEMPTS_FOLDER`, where a file can make the next one fail or wait."""
+
+    concurrency = int(os.environ.get("TASK_THREADS", "8"))
+    timeout = timedelta(seconds=HOLD_SECONDS)
+
+    @handles(Charge)
+    def charge(self, task: Charge) -> list[RecordScan]:
+        folder = Path(os.environ["ATTEMPTS_FOLDER"])
+        with (folder / "attempts").open("a") as file:
+            file.write(f"{task.booking_id} {task.amount} {task.command_id}\n")
+        if (folder / f"fail-{task.booking_id}").exists():
+            raise ConnectionError("The provider does not answer.")
+        held = folder / f"held-{task.booking_id}"
+        with suppress(FileNotFoundError):  # Only the attempt that finds the file waits.
+            (folder / f"hold-{task.booking_id}").rename(held)
+            wait_for(lambda: not held.exists(), "the end of the hold", HOLD_SECONDS)
+        return [
+            RecordScan(delivery_id=task.booking_id, place=f"{place} {task.amount}")
+            for place in TASK_PLACES
+        ]
+
+
+def charge_fees(at: datetime) -> list[Command]:
+    """Return a command and several tasks, for the delivery whose id is the planned time."""
+    run_id = int(at.timestamp())
+    tasks = [Charge(booking_id=run_id, amount=amount) for amount in RUN_AMOUNTS]
+    return [RecordScan(delivery_id=run_id, place=RUN_PLACE), *tasks]
+
+
+def scanned(event: Scanned) -> RecordScan:
+    if event.place == os.environ.get("UNKNOWN_PLACE"):
+        raise ValueError("The code has not been corrected yet.")
+    return RecordScan(delivery_id=event.parcel, place=event.place)
+
+
+AGGREGATES = (bookings.BOOKING, timers.TIMER, deliveries.DELIVERY)
+TASK_HANDLERS = (Payments,)
+SCHEDULES = tuple(
+    Schedule(f"fees-{number}", cron, charge_fees)
+    for number, cron in enumerate(os.environ.get("CRONS", "").splitlines())
+)
+SUBSCRIPTIONS = (Subscription(deliveries.EXCHANGE, "parcel.Scanned", scanned),)
