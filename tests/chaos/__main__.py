@@ -39,7 +39,7 @@ from worker.dev.errors import ServerFailed
     is_flag=True,
     help="Run only the part on subscriptions.",
 )
-@click.option("--beside", metavar="COMMIT", help="A release that runs a consumer and a relay.")
+@click.option("--beside", metavar="COMMIT", help="A release that runs some of the processes.")
 @click.option("--rabbitmq", metavar="VERSION", help="A version that `make compat` has (as root).")
 def main(
     minutes: float,
@@ -52,12 +52,13 @@ def main(
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
     only_orders = only_deadlines or only_tasks or only_subscriptions
-    if only_orders and (beside or on_clusters is not None):
+    if only_orders and on_clusters is not None:
         raise click.UsageError(
-            "--deadlines, --tasks and --subscriptions exclude --beside, --cluster and --no-cluster."
+            "--deadlines, --tasks and --subscriptions exclude --cluster and --no-cluster."
         )
-    # The previous release has no deadlines, tasks or subscriptions.
-    runs_all_parts = not only_orders and not beside and on_clusters is None
+    if beside and only_subscriptions:
+        raise click.UsageError("--subscriptions excludes --beside: it installs only this release.")
+    runs_all_parts = not only_orders and on_clusters is None
     console = Console()
     try:
         if rabbitmq and not compat.is_installed(rabbitmq):
@@ -65,12 +66,16 @@ def main(
             sys.exit(compat.run_on(rabbitmq, [sys.executable, "-m", "tests.chaos", *sys.argv[1:]]))
         with TemporaryDirectory() as folder:
             root = Release(beside).check_out(Path(folder)) if beside else ROOT
+            if (runs_all_parts or only_orders) and not (root / "tests/chaos/tasks").exists():
+                raise click.UsageError(
+                    f"{beside} has no deadlines or tasks. Use --cluster or --no-cluster with it."
+                )
             results = []
             if runs_all_parts or only_deadlines:
-                results.append(_run_deadlines(console))
+                results.append(_run_deadlines(console, root))
             if runs_all_parts or only_tasks:
-                results.append(_run_tasks(console))
-            if runs_all_parts or only_subscriptions:
+                results.append(_run_tasks(console, root))
+            if (runs_all_parts and not beside) or only_subscriptions:
                 results.append(_run_subscriptions(console))
             if on_clusters is not True and not only_orders:
                 results.append(_run_on_single_servers(console, minutes, root))
@@ -82,16 +87,16 @@ def main(
     sys.exit(0 if all(results) else 1)
 
 
-def _run_deadlines(console: Console) -> bool:
+def _run_deadlines(console: Console, beside: Path) -> bool:
     with _progress(console) as say:
-        outcome = deadlines.run_on_private_servers(say)
+        outcome = deadlines.run_on_private_servers(say, beside)
     deadlines.print_outcome(console, outcome)
     return not outcome.report.harm
 
 
-def _run_tasks(console: Console) -> bool:
+def _run_tasks(console: Console, beside: Path) -> bool:
     with _progress(console) as say:
-        outcome = tasks.run_on_private_servers(say)
+        outcome = tasks.run_on_private_servers(say, beside)
     tasks.print_outcome(console, outcome)
     return not outcome.harm
 

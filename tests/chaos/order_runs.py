@@ -4,6 +4,7 @@ import signal
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from enum import Enum
+from itertools import cycle
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -93,13 +94,22 @@ def count_orders(system: System, order_ids: range, condition: str = "true") -> i
 
 
 class ProcessGroup:
-    """Starts equal processes of one role. `options` are passed to `System.start`."""
+    """Starts processes of one role. `options` are passed to `System.start`."""
 
-    def __init__(self, system: System, role: str, count: int, options: Mapping[str, Any]) -> None:
+    def __init__(
+        self,
+        system: System,
+        role: str,
+        count: int,
+        options: Mapping[str, Any],
+        roots: Sequence[Path],
+    ) -> None:
+        """Start `count` processes. They and their successors run the code in `roots`, in turn."""
         self._system = system
         self._role = role
         self._options = options
-        self.processes = [system.start(role, **options) for _ in range(count)]
+        self._roots = cycle(roots)
+        self.processes = [self._start() for _ in range(count)]
 
     def signal(self, number: signal.Signals) -> None:
         for process in self.processes:
@@ -114,9 +124,11 @@ class ProcessGroup:
     def replace_ended(self) -> None:
         """Start a new process for each one that has ended."""
         self.processes = [
-            process if process.code is None else self._system.start(self._role, **self._options)
-            for process in self.processes
+            process if process.code is None else self._start() for process in self.processes
         ]
+
+    def _start(self) -> Process:
+        return self._system.start(self._role, root=next(self._roots), **self._options)
 
 
 def wait_while_running(

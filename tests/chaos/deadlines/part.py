@@ -1,6 +1,7 @@
 """The part of `make chaos` on deadlines: starts a private broker, runs, and prints the counts."""
 
 from collections.abc import Callable
+from pathlib import Path
 
 from rich.console import Console
 from rich.table import Table
@@ -11,10 +12,10 @@ from tests.chaos.deadlines.run import Outcome, Plan, run
 from tests.chaos.order_runs import harm_table, private_broker
 
 
-def run_on_private_servers(say: Callable[[str], None]) -> Outcome:
+def run_on_private_servers(say: Callable[[str], None], beside: Path) -> Outcome:
     """Run the full size on a RabbitMQ and a PostgreSQL that are started for it."""
     with private_broker() as amqp_url:
-        return run(Plan(), amqp_url, say)
+        return run(Plan(), amqp_url, say, beside=beside)
 
 
 def print_outcome(console: Console, outcome: Outcome) -> None:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from itertools import product
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from tests.chaos.deadlines.checker import Report, check, read_records
@@ -18,7 +19,7 @@ from tests.chaos.order_runs import (
     system_on_private_database,
     wait_while_running,
 )
-from tests.support.system import System
+from tests.support.system import ROOT, System
 from tools.postgresql import PostgreSQLCluster
 
 AGGREGATES_MODULE = "tests.chaos.deadlines.aggregate"
@@ -87,7 +88,11 @@ class Outcome:
 
 
 def run(
-    plan: Plan, amqp_url: str, say: Callable[[str], None], mutant: str | None = None
+    plan: Plan,
+    amqp_url: str,
+    say: Callable[[str], None],
+    mutant: str | None = None,
+    beside: Path = ROOT,
 ) -> Outcome:
     """Run the orders and the faults on a private PostgreSQL.
 
@@ -96,6 +101,7 @@ def run(
         amqp_url: The broker. No fault touches it, so it may serve others.
         say: Receives a line of progress for each step.
         mutant: The name of a mutant of `tests.chaos.mutants`, to run as the consumers.
+        beside: The folder of another release. After each kill, the consumers change their release.
 
     Raises:
         AssertionError: A fault has missed its moment, a process has ended by itself, or the
@@ -105,7 +111,7 @@ def run(
     consumer_options = {"AGGREGATES": AGGREGATES_MODULE, "BATCH_SIZE": str(batch_size)}
     consumer_options |= mutant_options(mutant)
     with system_on_private_database(amqp_url) as (system, database):
-        scene = Scene(system, database, consumer_options)
+        scene = Scene(system, database, consumer_options, beside)
         subscriber = scene.system.subscriber()
         customers = Customers(scene.system, subscriber)
         injections = []
@@ -128,13 +134,18 @@ class Scene:
     """A relay and consumers on a private PostgreSQL, and the faults that can be done to them."""
 
     def __init__(
-        self, system: System, database: PostgreSQLCluster, consumer_options: Mapping[str, Any]
+        self,
+        system: System,
+        database: PostgreSQLCluster,
+        consumer_options: Mapping[str, Any],
+        beside: Path,
     ) -> None:
         """Start the processes. `consumer_options` are passed to `System.start`."""
         self.system = system
         self._database = database
         self._relay = system.start("relay", AGGREGATES=AGGREGATES_MODULE)
-        self._consumers = ProcessGroup(system, "consume", CONSUMER_COUNT, consumer_options)
+        roots = [ROOT] * CONSUMER_COUNT + [beside] * CONSUMER_COUNT
+        self._consumers = ProcessGroup(system, "consume", CONSUMER_COUNT, consumer_options, roots)
 
     def wait_for_moment(self, moment: Moment, order_ids: range) -> None:
         """Wait until a third of these orders is placed, or until the first of them has expired."""

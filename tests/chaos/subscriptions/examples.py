@@ -8,7 +8,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from tests.chaos.order_runs import ProcessGroup, private_postgresql
 from tests.chaos.subscriptions import mutants
@@ -69,10 +68,10 @@ class RunningExample:
         self.subscriber = system.subscriber()
         self._groups: dict[str, ProcessGroup] = {}
         for role in example.roles:
-            options: dict[str, Any] = {"root": system.folder}
+            options = {}
             if mutant and role == "consume":
-                options |= {"module": MUTANTS_MODULE, "MUTANT": mutant}
-            self._groups[role] = ProcessGroup(system, role, 1, options)
+                options = {"module": MUTANTS_MODULE, "MUTANT": mutant}
+            self._groups[role] = ProcessGroup(system, role, 1, options, [system.folder])
 
     @property
     def processes(self) -> list[Process]:

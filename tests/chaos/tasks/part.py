@@ -1,6 +1,7 @@
 """The part of `make chaos` on tasks: starts a private broker, runs, and prints the counts."""
 
 from collections.abc import Callable
+from pathlib import Path
 
 from rich.console import Console
 from rich.table import Table
@@ -11,10 +12,10 @@ from tests.chaos.tasks.provider import Behaviour
 from tests.chaos.tasks.run import Outcome, Plan, run
 
 
-def run_on_private_servers(say: Callable[[str], None]) -> Outcome:
+def run_on_private_servers(say: Callable[[str], None], beside: Path) -> Outcome:
     """Run the full size on a RabbitMQ and a PostgreSQL that are started for it."""
     with private_broker() as amqp_url:
-        return run(Plan(), amqp_url, say)
+        return run(Plan(), amqp_url, say, beside=beside)
 
 
 def print_outcome(console: Console, outcome: Outcome) -> None:

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from uuid import uuid4
 
 from tests.chaos.order_runs import split_into_waves, system_on_private_database
@@ -10,7 +11,7 @@ from tests.chaos.tasks.checker import Harm, check, read_records
 from tests.chaos.tasks.provider import Behaviour, running_provider
 from tests.chaos.tasks.scene import DROPPED_RESULT_LOG, Fault, Injection, Scene
 from tests.support.foreign import SentCommand
-from tests.support.system import System
+from tests.support.system import ROOT, System
 
 
 @dataclass(frozen=True)
@@ -50,7 +51,11 @@ class Outcome:
 
 
 def run(
-    plan: Plan, amqp_url: str, say: Callable[[str], None], mutant: str | None = None
+    plan: Plan,
+    amqp_url: str,
+    say: Callable[[str], None],
+    mutant: str | None = None,
+    beside: Path = ROOT,
 ) -> Outcome:
     """Run the orders and the faults on a private PostgreSQL, with a private provider.
 
@@ -59,13 +64,15 @@ def run(
         amqp_url: The broker. No fault touches it, so it may serve others.
         say: Receives a line of progress for each step.
         mutant: The name of a mutant of `tests.chaos.mutants`, to run as the task processes.
+        beside: The folder of another release. Every second task process that starts runs it, and
+            after each kill, the consumers change their release.
 
     Raises:
         AssertionError: A fault has not happened, a process has ended by itself, or the component
             has not settled.
     """
     with running_provider() as provider, system_on_private_database(amqp_url) as (system, database):
-        scene = Scene(system, database, provider, mutant)
+        scene = Scene(system, database, provider, mutant, beside)
         subscriber, sender = system.subscriber(), system.sender()
         injections = []
         order_ids = range(0)

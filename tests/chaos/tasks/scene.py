@@ -3,6 +3,7 @@
 import signal
 from collections.abc import Callable
 from enum import Enum
+from pathlib import Path
 from typing import NamedTuple
 
 from tests.chaos.order_runs import (
@@ -13,7 +14,7 @@ from tests.chaos.order_runs import (
     wait_while_running,
 )
 from tests.chaos.tasks.provider import Provider
-from tests.support.system import Process, System
+from tests.support.system import ROOT, Process, System
 from tests.support.waiting import hold, wait_for
 from tools.postgresql import PostgreSQLCluster
 from worker.runtime.watchdog import HUNG_EXIT_CODE
@@ -50,7 +51,12 @@ class Scene:
     """
 
     def __init__(
-        self, system: System, database: PostgreSQLCluster, provider: Provider, mutant: str | None
+        self,
+        system: System,
+        database: PostgreSQLCluster,
+        provider: Provider,
+        mutant: str | None,
+        beside: Path,
     ) -> None:
         """Start the processes. `mutant` runs as the task processes."""
         self._system = system
@@ -60,8 +66,11 @@ class Scene:
         task_options = options | {"PROVIDER_PORT": str(provider.server_port)}
         task_options |= mutant_options(mutant)
         self._relay = system.start("relay", AGGREGATES=AGGREGATES_MODULE)
-        self._consumers = ProcessGroup(system, "consume", PROCESSES_PER_ROLE, options)
-        self._task_processes = ProcessGroup(system, "tasks", PROCESSES_PER_ROLE, task_options)
+        roots = [ROOT] * PROCESSES_PER_ROLE + [beside] * PROCESSES_PER_ROLE
+        self._consumers = ProcessGroup(system, "consume", PROCESSES_PER_ROLE, options, roots)
+        self._task_processes = ProcessGroup(
+            system, "tasks", PROCESSES_PER_ROLE, task_options, [ROOT, beside]
+        )
 
     def inject(self, fault: Fault) -> Injection:
         """Wait until the provider withholds an answer, inject a fault, and prove its effect."""
