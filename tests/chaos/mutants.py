@@ -18,6 +18,7 @@ import pika
 from sqlalchemy import select
 
 from domain.follow_ups import follow_ups_from_result
+from domain.messages import Task
 from persistence.engine import locks
 from persistence.engine.bulk import TableRowsToWrite
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
@@ -239,7 +240,7 @@ def keep_results_of_ended_tasks() -> None:
             follow_ups = follow_ups_from_result(commands, source="the mutant")
             cause = message_from_stored_command(attempt.task.message)
             encoder = FollowUpEncoder(self._component)
-            for follow_up in encoder.encode(follow_ups, uuid4(), cause, self._unit.now()):
+            for follow_up in encoder.encode(follow_ups, Task(), cause, self._unit.now()):
                 store_follow_up(self._unit, self._component, follow_up)
         return state
 

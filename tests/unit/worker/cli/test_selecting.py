@@ -57,7 +57,7 @@ class Firm:
         self.deliver("client.Register", client_id=ID, days=days)
 
     def apply_due_commands(self) -> None:
-        scheduler = WaitingCommandScheduler(self.database, "tests", self.decoder, lambda: True)
+        scheduler = WaitingCommandScheduler(self.database, "tests", lambda: True)
         for _ in range(10):
             if batch := scheduler.take_due(100):
                 self.processor.apply(batch)
