@@ -61,8 +61,9 @@ def _partial_index_options(condition: str) -> dict[str, Any]:
 # The rows of `retries` that are neither deadlines nor tasks. A query uses their partial index only
 # if it has this very condition, without bound parameters.
 UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
-# The same for the commands that wait for their turn behind dated rows.
-BEHIND_DATED_ROWS_SQL = "joins IS NOT NULL AND reason = 'turn'"
+# The same for the dated rows whose date is only the time at which they have joined their list:
+# commands that wait for their turn, and replayed ones.
+JOINED_ROW_SQL = "joins IS NOT NULL AND (reason = 'turn' OR (reason = 'attempt' AND error IS NULL))"
 
 # Messages that were committed and not yet published. The relay deletes a row after the confirm.
 outbox = _table_with_serial_id(
@@ -162,9 +163,7 @@ retries = _table_with_serial_id(
         "id",
         **_partial_index_options("joins IS NOT NULL"),
     ),
-    sa.Index(
-        "ix_retries_joins_turn", "joins", "due_at", **_partial_index_options(BEHIND_DATED_ROWS_SQL)
-    ),
+    sa.Index("ix_retries_joined", "joins", "due_at", **_partial_index_options(JOINED_ROW_SQL)),
     sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
 )
 

@@ -138,6 +138,11 @@ class MessageCodec:
         """Return the schema of a known command, by its public name and version."""
         return self._catalogue.commands[type, version]
 
+    def has_upcaster(self, type: str, version: int) -> bool:
+        """Tell whether this is an older version of a command, which an upcaster converts."""
+        schema = self._catalogue.commands.get((type, version))
+        return schema is not None and schema.__class__.upcast is not None
+
     def newest_schema(self, command: Command) -> CommandSchema:
         """Return the schema with which a command is written."""
         schema = self._catalogue.by_class[type(command)]

@@ -53,8 +53,8 @@ class WaitingCommandRow(NamedTuple):
 
     The wait list of an aggregate consists of the rows with its key in `line`, ordered by `place`,
     followed by the due rows with its key in `joins`, ordered by `due_at`. The latter are called
-    dated rows. One that only waits for its turn stays in the list even if the clock steps back.
-    A row with neither key is a wait list of its own. `starts` is the crash count.
+    dated rows. One that waits for its turn, or was replayed, stays in the list if the clock steps
+    back. A row with neither key is a wait list of its own. `starts` is the crash count.
     """
 
     id: int

@@ -15,7 +15,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.tables import BEHIND_DATED_ROWS_SQL, NEVER_DUE_TIMESTAMP, retries
+from persistence.tables import JOINED_ROW_SQL, NEVER_DUE_TIMESTAMP, retries
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
@@ -69,7 +69,7 @@ def select_ids_ahead_of_clock(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     query = sa.select(_retries_table_alias.c.id).where(
         _retries_table_alias.c.joins == key,
         _retries_table_alias.c.due_at > NOW_BIND_PARAMETER,
-        sa.text(BEHIND_DATED_ROWS_SQL),
+        sa.text(JOINED_ROW_SQL),
         _IS_OWN_ROW,
     )
     latest_first = query.order_by(_retries_table_alias.c.due_at.desc())

@@ -120,9 +120,8 @@ class AggregateDataEraser(PersonalDataEraser):
             return is_command | build_id_in_list_condition(dialect, table.c.id, task_row_ids)
         if table is tables.outbox:
             kind = table.c.headers[AGGREGATE_TYPE_HEADER].as_string()
-            return sa.and_(
-                table.c.aggregate_id == self._aggregate.key, kind == self._aggregate.type
-            )
+            may_be_own = kind.is_(None) | (kind == self._aggregate.type)  # An outcome has no kind.
+            return sa.and_(table.c.aggregate_id == self._aggregate.key, may_be_own)
         if table is tables.dead_letters:
             return sa.and_(*self._letters.conditions())
         if table is tables.inbox:

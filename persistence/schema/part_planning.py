@@ -47,11 +47,20 @@ class PartsPlan:
         ]
         self._parts = parts
         self._changes = parts.changes(new_tables)
-        self.differences = [f"no record of the parts of {column}" for column in parts.unrecorded]
+        self.differences = [
+            f"no record of the parts of {column}, so a rename among them is not detected"
+            for column in parts.unrecorded
+        ]
         self.record = parts.next_record(dropped)
         self.before_upgrade: list[str] = []
         self.after_upgrade: list[str] = []
         self.before_downgrade: list[str] = []
+        for column in parts.unrecorded:
+            self.after_upgrade += format_comment_lines(
+                f"This is the first record of the parts of {column}. If you have renamed one since"
+                " the last release, add `steps.rename_part` here: otherwise its stored values are"
+                " not loaded. `verify` lists the stored parts that the classes do not know."
+            )
         for column in dropped:
             self._plan_dropped_column(column)
         for change in self._changes:
@@ -102,9 +111,9 @@ class PartsPlan:
         table, _ = split_column_name(change.column)
         if change.source != change.column:
             return bool(change.new - change.old)
-        if self._new_parts(table):
+        if self._new_parts(table) or self._added_columns(table):
             return True
-        # A new column, or a part in another table, counts only if it has the same name.
+        # A new column or part in another table counts only if it has the same name.
         new_parts = [part for one in self._changes for part in one.new - one.old]
         new_names = {*self._added, *new_parts}
         return not set(map(_name_of, vanished)).isdisjoint(map(_name_of, new_names))

@@ -1,8 +1,9 @@
 """Clients and bills, which may have the same UUID, and vouchers, whose class changes their id."""
 
+import os
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Annotated
+from typing import Annotated, Any
 from uuid import UUID
 
 from sqlalchemy import Engine
@@ -17,10 +18,12 @@ from domain import (
     Task,
     handles,
 )
+from schemas import CommandSchema, fields
 from worker import Aggregate, TaskHandler
 
 CREATED: list[Command] = []  # each object that the classes below have made
 APPLIED_DAYS: list[int] = []
+FATAL_VOUCHER = "FATAL"
 
 
 class Recorded:
@@ -75,6 +78,32 @@ class Redeem(Command):
         object.__setattr__(self, "voucher_id", self.voucher_id.upper())
 
 
+@dataclass(frozen=True, kw_only=True)
+class Check(Command):
+    client_id: UUID
+
+
+@dataclass(frozen=True, kw_only=True)
+class Post(Task):
+    voucher_id: str
+    text: str
+
+
+class FirstPostSchema(CommandSchema):
+    """The version in which the voucher's id had another name. One id ends the process."""
+
+    message = Post
+
+    code = fields.Text(required=True)
+    text = fields.Text(required=True)
+
+    @staticmethod
+    def upcast(content: dict[str, Any]) -> dict[str, Any]:
+        if content["code"] == FATAL_VOUCHER:
+            os._exit(9)
+        return {"voucher_id": content["code"], "text": content["text"]}
+
+
 @dataclass
 class ClientDTO:
     id: UUID
@@ -121,6 +150,10 @@ class ClientHandler(CommandHandler[Client]):
             change = change.then(Charge(client_id=command.client_id, day=day), after=delay)
         return change
 
+    @handles(Check)
+    def check(self, command: Check) -> Change:
+        return self.unchanged()
+
     @handles(Remind)
     def remind(self, command: Remind) -> Change:
         APPLIED_DAYS.append(command.day)
@@ -146,6 +179,12 @@ class VoucherHandler(CommandHandler[Voucher]):
 
 
 class Office(TaskHandler):
+    schemas = (FirstPostSchema,)
+
+    @handles(Post)
+    def post(self, task: Post) -> None:
+        return None
+
     @handles(Charge)
     def charge(self, task: Charge) -> None:
         return None

@@ -18,7 +18,7 @@ from worker import Subscription
 from worker.amqp.event_intake import as_foreign_event
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.decoding import CommandMessageDecoder, undecoded_row
 from worker.consumer.subscriptions.translation import EventTranslator
 
 _release_numbers = count()
@@ -81,9 +81,8 @@ class Billing:
         commands = DueCommands(self.database, "tests")
         due = [candidate.row for candidate in commands.due_rows(self.database.now(), 100)]
         messages = commands.messages(row.id for row in due)
-        decoder = CommandMessageDecoder(self.component.codec, 10_000)
         if due:
-            batch = [decoder.decode_row(row, messages[row.id]) for row in due]
+            batch = [undecoded_row(row, messages[row.id]) for row in due]
             BatchProcessor(self.component).apply(batch)
 
     def cents_by_order(self) -> dict[int, int]:

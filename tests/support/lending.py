@@ -13,7 +13,7 @@ from tests.support.messages import message
 from tests.support.retrying import make_due
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 AGGREGATES = (*natural_ids.AGGREGATES, *reviewed_loans.AGGREGATES)
 
@@ -45,9 +45,7 @@ class Lending:
         commands = DueCommands(self.database, "tests")
         rows = [candidate.row for candidate in commands.due_rows(self.database.now(), 1000)]
         messages = commands.messages(row.id for row in rows)
-        return self.processor.apply(
-            [self._decoder.decode_row(row, messages[row.id]) for row in rows]
-        )
+        return self.processor.apply([undecoded_row(row, messages[row.id]) for row in rows])
 
 
 @contextmanager

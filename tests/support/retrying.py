@@ -6,7 +6,7 @@ from persistence.engine.database import Database
 from persistence.messages.due_commands import DueCommands
 from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 from tests.support.messages import MAX_BYTES, codec
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the database's differ
 
@@ -25,4 +25,4 @@ def read_due(database: Database, most: int = 1000) -> list[DecodedMessage]:
     commands = DueCommands(database, "tests")
     rows = [candidate.row for candidate in commands.due_rows(database.now(), most)]
     messages = commands.messages(row.id for row in rows)
-    return [decoder.decode_row(row, messages[row.id]) for row in rows]
+    return [decoder.finish_decoding(undecoded_row(row, messages[row.id])) for row in rows]

@@ -210,6 +210,8 @@ def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_
     for command_line in re.findall("`shop (.*?)`", finding["way_out"]):
         current.call(*shlex.split(command_line))
     assert current.findings_about_parts() == []
+    (record,) = folder.glob("shop/persistence/migrations/*_record_parts.py")
+    assert "If you have renamed" in record.read_text()
 
     # After a rollback of the component, the record is ignored.
     assert "No migration is needed" in earlier.call("new", "migration", "nothing")

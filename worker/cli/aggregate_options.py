@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from typing import Any
 
 import click
@@ -42,10 +41,7 @@ def selected_aggregates(
     if id_text is None:
         return None
     with invalid_input_as_usage_error():
-        aggregates = parse_aggregate_id(component, id_text, aggregate_type)
-    if aggregate_type is None:  # A kind that this release does not know is meant as well.
-        return [replace(aggregate, owns_type=None) for aggregate in aggregates]
-    return aggregates
+        return parse_aggregate_id(component, id_text, aggregate_type)
 
 
 def select_dead_letters(

@@ -153,6 +153,9 @@ def _print_replay_preview(actions: OperatorActions, letter_ids: list[int]) -> No
     preview = letters.preview_replay(actions.component, actions.letters, letter_ids)
     sendable = format_count_with_noun(preview.readable, "dead letter")
     click.echo(f"{sendable} can be read and would be sent; {len(preview.left)} would be skipped.")
+    if preview.unvalidated:
+        unvalidated = format_count_with_noun(preview.unvalidated, "cancelled or crashed command")
+        click.echo(f"Of {unvalidated}, only the JSON was read; the consumer validates the fields.")
     for reason, count in preview.reasons[: printing.MAX_LISTED_PROBLEMS]:
         click.echo(f"{count:8}  {escape_line(reason)}")
     if preview.dropped:

@@ -130,10 +130,6 @@ class CommandMessageDecoder:
             message, command_id, content_digest, command, None, delivery_tag, is_suspected_poison
         )
 
-    def decode_row(self, row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
-        """Decode a stored waiting command."""
-        return self.finish_decoding(undecoded_row(row, command))
-
     def finish_decoding(self, stored: DecodedMessage) -> DecodedMessage:
         """Decode the result of `undecoded_row`. It keeps the row's id: the body may be damaged."""
         item = self.decode(stored.message)

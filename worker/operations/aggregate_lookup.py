@@ -185,7 +185,9 @@ def possible_owners(component: Component, message_type: str | None) -> list[Aggr
 
 
 def _owns_type(component: Component, aggregate_type: str, message_type: str | None) -> bool:
-    return any(each.name == aggregate_type for each in possible_owners(component, message_type))
+    """Tell whether a type may be that of a command for this kind. One without an owner may be."""
+    owners = possible_owners(component, message_type)
+    return not owners or any(each.name == aggregate_type for each in owners)
 
 
 def _aggregate_of_event(component: Component, headers: Any) -> AggregateReference | None:

@@ -10,10 +10,13 @@ from persistence.messages.models import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
+from worker.consumer.crash_probe import find_crashing_messages
 from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
 from worker.consumer.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
+from worker.consumer.headers import schema_version_from_headers
 from worker.consumer.inspection import inspect_message
 from worker.consumer.origin import has_origin, is_foreign_event
+from worker.dispatch import noop_heartbeat
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
 from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
@@ -28,6 +31,26 @@ def decode_stored_command(component: Component, command: StoredCommand) -> Decod
     """Decode a stored command as a consumer of this release would."""
     decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
     return decoder.decode(message_from_stored_command(command))
+
+
+def upcast_body(component: Component, stored: StoredCommand) -> bytes:
+    """Return a stored command's JSON in its newest version, or else as it is.
+
+    Only the project's upcasters know the old names of the fields. They may end the process or hang,
+    so a child process tries them first.
+    """
+    message = message_from_stored_command(stored)
+    version = schema_version_from_headers(message.headers)
+    if not component.codec.has_upcaster(message.type or "", version or 0):
+        return stored.body
+    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    if find_crashing_messages([message], decoder.decode, noop_heartbeat):
+        return stored.body
+    command = decoder.decode(message).command
+    if command is None:
+        return stored.body
+    _, _, body = component.codec.encode(command)
+    return body.encode()
 
 
 def _inspect_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:

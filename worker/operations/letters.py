@@ -17,7 +17,7 @@ from persistence.operations.letters import DeadLetterReader
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage
+from worker.consumer.decoding import DecodedMessage, NotDecoded
 from worker.consumer.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.decoding import decode_for_replay
@@ -42,12 +42,15 @@ class ReplayPreview:
         reasons: Each distinct reason with its number of dead letters, the most frequent first.
         dropped: Why dead letters of subscribed events would be deleted without a command, by their
             id. They are counted neither in `readable` nor in `left`.
+        unvalidated: How many of the readable ones were cancelled or have crashed. The project's
+            classes have not seen these, so the consumer may still find them invalid.
     """
 
     readable: int
     left: dict[int, str]
     reasons: list[tuple[str, int]]
     dropped: dict[int, str] = field(default_factory=dict)
+    unvalidated: int = 0
 
 
 class DeadLetterImpact(NamedTuple):
@@ -111,6 +114,7 @@ def preview_replay(
     """
     skip_reasons = dict.fromkeys(ids, "There is no such dead letter.")
     drop_reasons: dict[int, str] = {}
+    unvalidated = 0
     events = _EventReplaySimulation(component)
     for letter in views.find_many(ids):
         try:
@@ -119,6 +123,8 @@ def preview_replay(
             skip_reasons[letter.id] = str(error)
             continue
         del skip_reasons[letter.id]
+        if decoded and isinstance(decoded.error, NotDecoded):
+            unvalidated += 1
         if decoded is None or stored_foreign_event(letter) is None:
             continue
         if drop_reason := events.replay(letter, decoded):
@@ -128,6 +134,7 @@ def preview_replay(
         left=skip_reasons,
         reasons=Counter(skip_reasons.values()).most_common(),
         dropped=drop_reasons,
+        unvalidated=unvalidated,
     )
 
 

@@ -2,6 +2,8 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
+from uuid import UUID
 
 from domain.messages import Task
 from persistence.engine.errors import ConcurrentWrite
@@ -77,13 +79,22 @@ class DeadLetterResender:
                     skip_reasons[letter_id] = str(error)
             commands = [decoded for _, decoded in prepared.values() if decoded]
             unit.inbox.read([command.command_id for command in commands if command.command_id])
+            keys = {
+                letter.id: self._wait_list_of(letter, item) for letter, item in prepared.values()
+            }
+            now = unit.now()
+            heads = unit.list_heads(set(filter(None, keys.values())), (), now)
             for letter_id, (letter, decoded) in prepared.items():
+                key = keys[letter.id]
+                due_at = heads[key].last_date if key in heads else now
                 if drop_reason := _why_letter_is_dropped(unit, letter, decoded):
                     drop_reasons[letter_id] = drop_reason
                     sent[letter_id] = None
                     continue
                 try:
-                    sent[letter_id] = self._store_as_waiting_or_in_outbox(unit, letter, decoded)
+                    sent[letter_id] = self._store_as_waiting_or_in_outbox(
+                        unit, letter, decoded, key, due_at
+                    )
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             if sent:
@@ -102,10 +113,20 @@ class DeadLetterResender:
             return letter, decode_for_replay(self.component, letter)
         return with_corrected_body(self.component, letter, self.corrected_body)
 
+    def _wait_list_of(self, letter: DeadLetterView, decoded: DecodedMessage | None) -> UUID | None:
+        if decoded is None:
+            return None
+        return kept_aggregate_key(letter) or wait_list_key(self.component, decoded)
+
     def _store_as_waiting_or_in_outbox(
-        self, unit: UnitOfWork, letter: DeadLetterView, decoded: DecodedMessage | None
+        self,
+        unit: UnitOfWork,
+        letter: DeadLetterView,
+        decoded: DecodedMessage | None,
+        wait_list: UUID | None,
+        due_at: datetime,
     ) -> ReplayedCommand | None:
-        """Store a command as waiting and due now, or put an event or a reply into the outbox."""
+        """Store a command at the end of its wait list, or an event or a reply in the outbox."""
         if decoded is None:
             return_dead_letter_to_outbox(unit, letter.type or "", letter.body, letter.properties)
             return None
@@ -124,13 +145,10 @@ class DeadLetterResender:
             # Always set, because the dead letter may have this header from an earlier replay.
             headers[wire.LAST_TASK_ATTEMPT_HEADER] = int(self.is_last_task_attempt)
             task = decoded.message.to_stored_command(**headers)
-            unit.retries.add(
-                task, unit.now(), entry.command_id, entry.attempt, reason=WAITS_FOR_TASK
-            )
+            unit.retries.add(task, due_at, entry.command_id, entry.attempt, reason=WAITS_FOR_TASK)
         else:
             command = decoded.message.to_stored_command(**headers)
-            wait_list = kept_aggregate_key(letter) or wait_list_key(self.component, decoded)
-            unit.retries.add(command, unit.now(), entry.command_id, entry.attempt, joins=wait_list)
+            unit.retries.add(command, due_at, entry.command_id, entry.attempt, joins=wait_list)
         cause = letter.fingerprint
         if not cause:  # An older release has stored the dead letter.
             cause = hash_dead_letter_cause(

@@ -24,6 +24,7 @@ from worker.consumer.origin import (
     was_stored_as_internal,
 )
 from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
+from worker.operations.decoding import upcast_body
 from worker.task_checks import derive_task_schemas
 
 
@@ -34,7 +35,12 @@ def is_task_naming(
 
     `has_id_among` explains which fields count.
     """
-    return has_id_among(component, aggregate, _task_values(component, stored))
+    values = _task_values(component, stored)
+    # Upcasting takes a child process, so it is only tried if the id stands in some field.
+    if any(str(value) == str(aggregate.id) for _, value in values):
+        upcast = StoredCommand(upcast_body(component, stored), stored.properties)
+        values = _task_values(component, upcast)
+    return has_id_among(component, aggregate, values)
 
 
 def has_id_among(
@@ -42,7 +48,7 @@ def has_id_among(
 ) -> bool:
     """Return whether one of these named values is the id of an aggregate.
 
-    A UUID counts in any field, except one that is named after another kind of aggregate. An integer
+    A UUID counts in any field, except one that is named after another kind with UUIDs. An integer
     or a text counts only in a field that is named after this kind, because 7 may also be an amount.
     Any spelling of a name counts: `order_id`, `orderId` or `OrderId`.
     """
@@ -53,7 +59,7 @@ def has_id_among(
     foreign_names = {
         _normalize_name(name)
         for entry in component.aggregates
-        if entry.name != aggregate.type
+        if entry.name != aggregate.type and entry.id_type is UUID
         for name in (entry.name, *id_field_names(component, entry.name))
     }
     names = [name for name, value in values if uuid_or_none(str(value)) == aggregate.id]

@@ -21,7 +21,7 @@ from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 from worker.consumer.follow_ups import store_follow_up
 from worker.consumer.origin import cause_of
 from worker.consumer.schedule_planner import encode_run
@@ -332,7 +332,7 @@ class Wire:
             unit.commit()
         columns = retries.select().with_only_columns(*WAITING_COMMAND_COLUMNS)
         (row,) = component.database.read(columns.where(retries.c.command_id == run.command_id))
-        item = self._create_decoder().decode_row(waiting_row_from_result(row), encoded.message)
+        item = undecoded_row(waiting_row_from_result(row), encoded.message)
         BatchProcessor(component).apply([item])
         self._schedule_runs.finish(run)
 

@@ -366,8 +366,9 @@ def test_a_part_is_not_lost_when_its_table_was_renamed_by_hand(sold_out):
     assert_nothing_is_missing(sold_out)
 
 
-def test_a_part_that_moves_to_another_column_stops_the_migration(sold_out):
-    sold_out.define(BATCHES, "sold: int = 0", classes=batch())
+@pytest.mark.parametrize("column", ["sold", "allocated"])
+def test_a_part_that_moves_to_another_column_stops_the_migration(sold_out, column):
+    sold_out.define(BATCHES, f"{column}: int = 0", classes=batch())
     sold_out.write_migration()
     sold_out.migration_stops("The part *.sold of orders.batches has vanished")
 

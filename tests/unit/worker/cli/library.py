@@ -19,7 +19,7 @@ from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 NEXT_YEAR = {"deliver-at": (datetime.now(UTC) + timedelta(days=365)).isoformat()}
 
@@ -58,7 +58,7 @@ class Library:
         commands = DueCommands(self.database, "tests")
         rows = [candidate.row for candidate in commands.due_rows(self.database.now(), 100)]
         messages = commands.messages(row.id for row in rows)
-        self.processor.apply([self._decoder.decode_row(row, messages[row.id]) for row in rows])
+        self.processor.apply([undecoded_row(row, messages[row.id]) for row in rows])
 
 
 def run(*words: str, input: str | None = None) -> str:

@@ -1,5 +1,6 @@
 """An operator's action touches only what was meant, and runs none of the project's code on it."""
 
+import json
 import re
 import shlex
 from collections.abc import Iterator
@@ -10,6 +11,8 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
+from persistence.messages.inbox import InboxEntry
+from persistence.messages.models import StoredCommand
 from persistence.messages.tasks import ClaimedTask, Lease, TaskClaimer
 from persistence.operations import waiting
 from persistence.operations.work_status import read_work_status
@@ -24,6 +27,7 @@ from worker.component import Component
 from worker.consumer.batch import BatchProcessor
 from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 from worker.consumer.scheduler import WaitingCommandScheduler
+from worker.contract.stored_commands import count_undecodable_commands
 from worker.doctor.tasks import check_tasks
 from worker.tasks.recording import record_attempts
 from worker.tasks.results import AttemptFailed, FinishedAttempt
@@ -55,6 +59,17 @@ class Firm:
 
     def register(self, *days: int) -> None:
         self.deliver("client.Register", client_id=ID, days=days)
+
+    def store_task(self, type: str, version: int, **fields: Any) -> None:
+        """Store a task as a release does whose newest version of it is this one."""
+        task_id = uuid4()
+        headers = {"schema-version": version, "retry-cause": str(uuid4()), "retry-internal": 1}
+        body = json.dumps({"command_id": str(task_id), **fields}).encode()
+        task = StoredCommand(body, {"type": type, "headers": headers})
+        with self.component.unit_of_work() as unit:
+            unit.inbox.record(InboxEntry(task_id, "", "retrying", 1))
+            unit.retries.add(task, unit.now(), task_id, 1, reason="task")
+            unit.commit()
 
     def apply_due_commands(self) -> None:
         scheduler = WaitingCommandScheduler(self.database, "tests", lambda: True)
@@ -256,12 +271,43 @@ def test_a_command_of_an_unknown_type_belongs_to_the_kind_that_its_name_begins_w
         update = retries.update().where(retries.c.id == row["id"])
         firm.database.write(update.values(properties=row["properties"] | {"type": name}))
     firm.forget(ID, "client")
-    assert types_in("waiting", "list", "--aggregate", ID) == ["bill.New", "parcel.New"]
+    # No kind has the prefix `parcel`, so that may be an earlier name of the client.
+    assert types_in("waiting", "list", "--aggregate", ID) == ["bill.New"]
     assert types_in("dead", "list") == []
 
     run("waiting", "cancel", "--all", "--yes")
     firm.forget(ID, "client")
-    assert types_in("dead", "list") == ["bill.New", "parcel.New"]
+    assert types_in("dead", "list") == ["bill.New"]
+
+
+def test_forgetting_finds_a_task_by_the_old_name_of_its_field(firm):
+    for voucher_id in ("LAMP", "DESK", same_ids.FATAL_VOUCHER):
+        firm.store_task("task.Post", 1, code=voucher_id, text="LAMP")
+    assert len(waiting_ids()) == 3
+    firm.forget("LAMP", "voucher")
+    bodies = [json.loads(row["body"]) for row in rows(firm.database, retries)]
+    assert [body["code"] for body in bodies] == ["DESK", same_ids.FATAL_VOUCHER]
+
+
+def test_a_uuid_counts_in_a_field_that_is_named_after_a_kind_without_uuids(firm):
+    firm.store_task("task.Post", 2, voucher_id=ID, text="")
+    firm.forget(ID, "client")
+    assert waiting_ids() == []
+
+
+def test_the_live_check_reports_a_stored_command_that_ends_the_process(firm):
+    for voucher_id in ("LAMP", same_ids.FATAL_VOUCHER):
+        firm.store_task("task.Post", 1, code=voucher_id, text="")
+    reason = "Decoding this message crashes or hangs the process."
+    assert count_undecodable_commands(firm.component, firm.database) == {
+        f"retries of task.Post version 1 cannot be read: {reason}": 1
+    }
+
+
+def test_forgetting_counts_an_unsent_outcome_of_the_aggregate(firm):
+    firm.deliver("client.Check", client_id=ID)
+    counts = as_json("forget", ID, "--aggregate-type", "client", "--dry-run")["rows"]
+    assert counts == {"outbox": 1, "inbox": 1}
 
 
 def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
@@ -293,7 +339,9 @@ def test_a_dead_letter_that_may_end_the_process_is_shown_and_replayed_undecoded(
         for url in (f"/letters/{letter['id']}", f"/groups/{letter['group']}"):
             assert letter["type"] in firm.page(url)
         assert REMIND in firm.page(f"/aggregate?id={ID}")
-        assert "1 dead letter can" in run("dead", "replay", str(letter["id"]), "--dry-run")
+        preview = run("dead", "replay", str(letter["id"]), "--dry-run")
+        assert "1 dead letter can" in preview
+        assert "Of 1 cancelled or crashed command, only the JSON was read" in preview
         run("dead", "replay", str(letter["id"]))
     assert same_ids.CREATED == []
     assert types_in("waiting", "list", *OF_CLIENT) == [REMIND]

@@ -22,7 +22,7 @@ from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
 from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.consumer.decoding import CommandMessageDecoder, undecoded_row
 from worker.consumer.origin import cause_origin_headers
 from worker.consumer.schedule_planner import SchedulePlanner
 from worker.operations import replaying
@@ -76,7 +76,7 @@ class Hotel:
         commands = DueCommands(self.database, "tests")
         due = [candidate.row for candidate in commands.due_rows(self.database.now(), 100)]
         messages = commands.messages(row.id for row in due)
-        batch = [self.decoder.decode_row(row, messages[row.id]) for row in due]
+        batch = [undecoded_row(row, messages[row.id]) for row in due]
         BatchProcessor(self.component).apply(batch)
 
     def letters(self) -> list[dict[str, Any]]:

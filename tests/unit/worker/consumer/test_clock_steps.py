@@ -6,6 +6,8 @@ from uuid import uuid4
 import pytest
 
 from tests.support.notes import Notes
+from worker.operations.replaying import replay_dead_letter
+from worker.operations.waiting import cancel_waiting_command
 
 START = datetime(2027, 6, 1, tzinfo=UTC)
 
@@ -53,6 +55,20 @@ def test_the_order_holds_if_the_deadline_has_been_applied_meanwhile(notes):
     notes.set_clock(40)
     notes.apply(notes.sent("second"))
     assert notes.text_after_all() == "cause deadline first second"
+
+
+def test_replayed_commands_keep_their_places(notes):
+    assert notes.text_after_all() == "cause deadline first"
+    for text in ("second", "fourth"):
+        command = notes.sent(text, headers={"x-delay": 5000})
+        notes.apply(command)
+        assert cancel_waiting_command(notes.component, command.command_id)
+    second, fourth = notes.letters()
+    replay_dead_letter(notes.component, second["id"], "ann")
+    notes.set_clock(40)
+    notes.apply(notes.sent("third"))
+    replay_dead_letter(notes.component, fourth["id"], "ann")
+    assert notes.text_after_all() == "cause deadline first second third fourth"
 
 
 def test_other_aggregates_go_on_and_no_deadline_is_early(notes):
