@@ -13,6 +13,7 @@ from persistence.engine.database import Database
 from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.letters import DeadLetterReader
 from persistence.operations.selection import ALL_DEAD_LETTERS
+from persistence.tables import retries
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
@@ -431,7 +432,7 @@ def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
 ) -> None:
     create_waiting_command(world.database)
     page.goto("/waiting")
-    page.get_by_role("checkbox").check()
+    page.get_by_role("checkbox", name="Choose command").check()
     time = page.locator("form[data-choice]").get_by_label("Move to")
     time.press("Enter")
     page.get_by_role("button", name="Move 1 selected").click()
@@ -441,8 +442,21 @@ def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
     moved = page.get_by_text(re.compile("attempt 2 of 3, in (119|120) min"))
     expect(moved).to_be_visible()
     page.go_back()
-    page.get_by_role("checkbox").press("Enter")
+    page.get_by_role("checkbox", name="Choose command").press("Enter")
     expect(moved).to_be_visible()
+
+
+@pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
+def test_choosing_a_planned_command_shows_a_warning(page: Page, world: ReplayScenario) -> None:
+    create_waiting_command(world.database)
+    properties = {"type": "thing.UpdateValue", "headers": {}}
+    planned = retries.update().values(reason="date", error=None, properties=properties)
+    world.database.write(planned)
+    page.goto("/waiting")
+    warning = page.get_by_text("Selected commands that are only planned")
+    expect(warning).to_be_hidden()
+    page.get_by_role("checkbox", name="Choose command").check()
+    expect(warning).to_contain_text("have not failed: 1")
 
 
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)

@@ -204,6 +204,7 @@ def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_
     current = Project(system, folder, ROOT)
     assert re.search(r"sqlite\S* PASSED", current.run_tests())
 
+    current.call("migrate")
     (finding,) = current.findings_about_parts()
     assert finding["state"] == "warning"
     assert "orders.address, orders.lines" in finding["sentence"]

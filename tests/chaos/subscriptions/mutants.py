@@ -22,13 +22,13 @@ def ack_event_before_commit() -> None:
 
     Each process keeps the order ids of its latest batch in a file in `LAST_BATCHES_FOLDER`.
     """
-    last_batch = Path(os.environ["LAST_BATCHES_FOLDER"], f"{os.getpid()}.json")
     take, acknowledge = EventIntake.take, EventIntake.acknowledge
 
     def take_and_acknowledge(self: EventIntake, max_count: int) -> Any:
         deliveries = take(self, max_count)
         if deliveries:
             events = [json.loads(delivery.message.body) for delivery in deliveries]
+            last_batch = Path(os.environ["LAST_BATCHES_FOLDER"], f"{os.getpid()}.json")
             draft = last_batch.with_suffix(".draft")  # A kill must not leave half a file.
             draft.write_text(
                 json.dumps([event["order_id"] for event in events if "order_id" in event])

@@ -311,6 +311,7 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_outbox_replies",
         "ix_retries_due",
         "ix_retries_component_command_id",
+        "ix_retries_joined",
         "ix_retries_joins_order",
         "ix_retries_line_order",
         "ix_retries_sent",

@@ -342,7 +342,7 @@ def test_a_dead_letter_that_may_end_the_process_is_shown_and_replayed_undecoded(
         preview = run("dead", "replay", str(letter["id"]), "--dry-run")
         assert "1 dead letter can" in preview
         assert "Of 1 cancelled or crashed command, only the JSON was read" in preview
-        assert "only the JSON was read" in firm.page(f"?kind={kind}")
+        assert "only the JSON was read" in firm.page(f"/letters/chosen?kind={kind}")
         run("dead", "replay", str(letter["id"]))
     assert same_ids.CREATED == []
     assert types_in("waiting", "list", *OF_CLIENT) == [REMIND]
