@@ -61,6 +61,7 @@ listen_addr = {LOOPBACK}
 listen_port = {port}
 unix_socket_dir =
 auth_type = any
+admin_users = anybody
 pool_mode = {pool_mode}
 default_pool_size = {pool_size}
 """

@@ -102,13 +102,14 @@ def read_url_from_env_or_file(
         return value or default
     if value is not None:
         raise InvalidVariable(f'Environment variables "{name}" and "{name}_FILE" are both set.')
+    file = Path(path).absolute()  # The project's code may call `os.chdir`.
     last_valid_url = ""
     last_warning = ""
 
     def read_url_file() -> str:
         nonlocal last_valid_url, last_warning
         try:
-            url = _validate_env_var_syntax(text_files.read_text_file(Path(path)).strip())
+            url = _validate_env_var_syntax(text_files.read_text_file(file).strip())
             check(url)
             last_valid_url = url
         except (OSError, ValueError) as error:

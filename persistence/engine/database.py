@@ -1,5 +1,6 @@
 """A process's connection pool and clock for one database, and transactions on it."""
 
+import os
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -22,18 +23,22 @@ _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
 _SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SYNC_INTERVAL_SECONDS = 60.0
+_FILE_PARAMETERS = ("passfile", "sslcert", "sslcrl", "sslcrldir", "sslkey", "sslrootcert")
 _DATABASE_KIND_CHANGED_MESSAGE = "the URL now names another kind of database: restart the process"
 
 
 class Database(AbstractContextManager["Database"]):
     """The connection pool for a PostgreSQL or SQLite database. Connections open on first use.
 
+    A forked process opens connections of its own, and leaves those of its parent alone.
+
     Args:
         url: The database URL. The file of a `ReloadableUrl` is read again for each connection to
             PostgreSQL.
         deadline: The seconds that a statement may take. A wait for a lock gets a third of it. None
             means no limit, as migrations need it.
-        read_only: On SQLite, begin transactions without taking the write lock.
+        read_only: Test a pooled connection before each use, and replace it if its session has
+            ended. On SQLite, also begin transactions without taking the write lock.
         connections: The maximum number of open connections: by default 2, and 15 on SQLite. A
             caller that needs one more waits for up to 30 seconds.
         lock_timeout: The seconds to wait for a lock on PostgreSQL, instead of a third of the
@@ -57,6 +62,7 @@ class Database(AbstractContextManager["Database"]):
         self.url: sa.URL = sa.make_url(url)
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
         self._deadline = deadline
+        self._folder = _working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
         self._sqlite_begin_statement = "BEGIN" if read_only else "BEGIN IMMEDIATE"
         self._clock_synced_at = -inf
@@ -69,7 +75,9 @@ class Database(AbstractContextManager["Database"]):
         pool = {"pool_size": 1, "max_overflow": connections - 1} if connections else {}
         self.engine = sa.create_engine(
             self.url,
-            creator=self._open_connection,
+            creator=self.open_session,
+            poolclass=_ForkSafePool,
+            pool_pre_ping=read_only,
             execution_options=_PRESERVE_ROWCOUNT_OPTIONS,
             **pool,
         )
@@ -174,17 +182,18 @@ class Database(AbstractContextManager["Database"]):
         self._clock_synced_at = monotonic()
         self._clock_offset_seconds = server_time - (started_at + self._clock_synced_at) / 2
 
-    def _open_connection(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
-        """Open and configure a driver connection, before SQLAlchemy runs any query on it."""
+    def open_session(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
+        """Open and configure a driver connection outside the pool. The caller closes it."""
         self._clock_synced_at = -inf  # After a failover, this is another server's clock.
         if not self.is_postgresql:
-            return sessions.open_sqlite(self.url, self._deadline)
+            return sessions.open_sqlite(_resolve_paths(self.url, self._folder), self._deadline)
         try:
             url = sa.make_url(reload_url_if_from_file(self.configured_url))
         except ValueError as error:
             raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
             raise sessions.UrlUnavailable(_DATABASE_KIND_CHANGED_MESSAGE)
+        url = _resolve_paths(url, self._folder)
         return sessions.open_postgresql(url, self._deadline, self._lock_timeout)
 
     def _begin_sqlite_transaction(self, connection: sa.Connection) -> None:
@@ -192,6 +201,55 @@ class Database(AbstractContextManager["Database"]):
         # write.
         if connection.get_execution_options().get("begin", True):
             connection.exec_driver_sql(self._sqlite_begin_statement)
+
+
+class _ForkSafePool(sa.QueuePool):
+    """A pool that passes the requests of a forked process on to a new pool.
+
+    It compares process ids, because servers that fork in C, such as uWSGI, skip Python's hooks.
+    """
+
+    _sqla_logger_namespace = "sqlalchemy.pool.impl.QueuePool"  # keeps SQLAlchemy's log level
+
+    def __init__(self, creator: Any, **options: Any) -> None:
+        super().__init__(creator, **options)
+        self._process_id = os.getpid()
+        self._pools_of_forks: dict[int, sa.QueuePool] = {}
+
+    def connect(self) -> sa.PoolProxiedConnection:
+        process_id = os.getpid()
+        if process_id == self._process_id:
+            return super().connect()
+        if process_id not in self._pools_of_forks:
+            self._pools_of_forks.setdefault(process_id, self.recreate())
+        return self._pools_of_forks[process_id].connect()
+
+    def dispose(self) -> None:
+        process_id = os.getpid()
+        if process_id == self._process_id:
+            super().dispose()
+        elif process_id in self._pools_of_forks:
+            self._pools_of_forks[process_id].dispose()
+
+
+def _working_folder() -> Path:
+    try:
+        return Path.cwd()
+    except FileNotFoundError:  # It was deleted. Absolute paths still work.
+        return Path()
+
+
+def _resolve_paths(url: sa.URL, folder: Path) -> sa.URL:
+    """Return the URL with absolute paths for SQLite's file, or for the files that libpq reads."""
+    if url.get_backend_name() == "sqlite":
+        is_file = url.database and not url.database.startswith((":memory:", "file:"))
+        return url.set(database=str(folder / str(url.database))) if is_file else url
+    paths = {
+        name: str(folder / str(path))
+        for name, path in url.query.items()
+        if name in _FILE_PARAMETERS and path != "system"
+    }
+    return url.update_query_dict(paths)
 
 
 def _execute_if_copy_statement(

@@ -224,7 +224,7 @@ def translate_error_if_from_our_database(error: Exception) -> PersistenceError |
     """
     if isinstance(error, PersistenceError):
         return error
-    if getattr(error, "is_from_own_database", False):
+    if isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False):
         return _to_persistence_error(error)
     return None
 

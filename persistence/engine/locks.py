@@ -16,6 +16,11 @@ from typing import IO, Any, Self
 from sqlalchemy import Connection, func, select, text
 
 from persistence.engine.database import Database, sqlite_file_path
+from persistence.engine.database_checks import (
+    read_session_id,
+    require_own_session,
+    shared_session_error,
+)
 from persistence.engine.errors import PersistenceError, translate_driver_errors
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 
@@ -140,6 +145,7 @@ class LockHoldingConnection:
             self._connection = database.autocommit_connection()
         self._name = name
         self._locks: dict[str, InterProcessLock] = {}
+        self._session_id: int | None = None  # on PostgreSQL, from the first request for a lock
 
     def __enter__(self) -> Self:
         return self
@@ -180,6 +186,8 @@ class LockHoldingConnection:
         """Try to take a named lock, by default the connection's own; return False if held."""
         name = name or self._name
         with self._translating_errors():
+            if self._database.is_postgresql and self._session_id is None:
+                self._session_id = require_own_session(self._database, self._connection)
             if name not in self._locks:
                 self._locks[name] = create_inter_process_lock(
                     self._database, self._connection, name
@@ -187,8 +195,14 @@ class LockHoldingConnection:
             if not self._locks[name].acquire(wait=False):
                 return False
             if self._database.is_postgresql:
+                self._require_same_session()
                 self._configure_session()
             return True
+
+    def _require_same_session(self) -> None:
+        """Raise if a pooler has replaced the session that has the locks: its mode can change."""
+        if read_session_id(self._driver_connection()) != self._session_id:
+            raise shared_session_error()
 
     def _configure_session(self) -> None:
         """Make the server end the session if this process freezes or its host disappears."""
@@ -200,9 +214,12 @@ class LockHoldingConnection:
         self._connection.execute(text("SET tcp_keepalives_interval = 5"))
 
     def keep_alive(self) -> None:
-        """Run a query, so that the server does not end the session for being idle."""
+        """Keep the server from ending the idle session, and check that it is still the same."""
         with self._translating_errors():
-            self._connection.execute(select(1))
+            if self._session_id is None:
+                self._connection.execute(select(1))
+            else:
+                self._require_same_session()
 
     def listen(self, channel: str) -> None:
         """Start to LISTEN on a PostgreSQL notification channel. Do nothing on SQLite."""

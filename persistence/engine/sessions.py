@@ -13,6 +13,7 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from time import monotonic
 from typing import Any, LiteralString
+from weakref import WeakValueDictionary
 
 import psycopg
 from psycopg import errors, pq
@@ -149,6 +150,14 @@ class PostgresConnection(psycopg.Connection[Any]):
     deadline: float | None = None  # seconds
     _discard_plans_at = 0.0
 
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        super().__init__(*arguments, **options)
+        self._process_id = os.getpid()
+
+    def close(self) -> None:
+        if self._process_id == os.getpid():  # A forked process would end its parent's session.
+            super().close()
+
     def cursor(self, *arguments: Any, **options: Any) -> Any:
         # The server caches plans. One made for an empty table would scan it after it has grown.
         if (
@@ -163,11 +172,14 @@ class PostgresConnection(psycopg.Connection[Any]):
         """Run a query outside any transaction, and return its first value."""
         was_autocommit = self.autocommit
         self.autocommit = True
-        row = self.execute(query, parameters).fetchone()
+        # Not prepared, so that it also works through a pooler that shares sessions.
+        row = self.execute(query, parameters, prepare=False).fetchone()
         self.autocommit = was_autocommit
         return row and row[0]
 
     def wait(self, gen: Any, interval: float = 0.1, timeout: float | None = None) -> Any:
+        if self._process_id != os.getpid():
+            raise psycopg.InterfaceError("the connection belongs to the parent of this process")
         if timeout is not None or self.deadline is None:
             return super().wait(gen, interval, timeout)
         try:
@@ -232,6 +244,7 @@ class SQLiteConnection(sqlite3.Connection):
     """An SQLite connection that refuses to work after its file was deleted or replaced."""
 
     path = Path()
+    process_id = 0
     opened_file_id: tuple[int, int] | None = None
 
     def cursor(self, *arguments: Any) -> Any:
@@ -241,12 +254,31 @@ class SQLiteConnection(sqlite3.Connection):
         return super().cursor(*arguments)
 
 
+_sqlite_connections: WeakValueDictionary[int, SQLiteConnection] = WeakValueDictionary()
+
+
+def _close_inherited_sqlite_connections() -> None:
+    """Close the idle connections that a fork has copied into this process.
+
+    SQLite counts its file locks for the whole process, but a fork does not copy the locks. Beside
+    an inherited connection, a new one would take none, and could go on reading a deleted log.
+    """
+    for reference in _sqlite_connections.valuerefs():
+        connection = reference()
+        if connection is None or connection.process_id == os.getpid():
+            continue
+        with suppress(sqlite3.ProgrammingError):  # It is closed already.
+            if not connection.in_transaction:  # A rollback would damage the parent's transaction.
+                connection.close()
+
+
 def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
     """Open an SQLite file with the same durability and integrity as on PostgreSQL.
 
     Raises:
         OSError: The file cannot be created.
     """
+    _close_inherited_sqlite_connections()
     _create_private_file(Path(os.path.realpath(url.database or "")))
     (path, *_), options = url.get_dialect()().create_connect_args(url)
     connection = SQLiteConnection(
@@ -254,6 +286,8 @@ def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
     )
     with ExitStack() as close_on_error:
         close_on_error.callback(connection.close)
+        connection.process_id = os.getpid()
+        _sqlite_connections[id(connection)] = connection
         connection.path = Path(url.database or "")
         connection.opened_file_id = _file_device_and_inode(connection.path)
         connection.execute("PRAGMA synchronous = FULL")

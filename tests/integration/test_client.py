@@ -16,6 +16,7 @@ import pytest
 from opentelemetry import trace
 
 from domain.messages import CancelCommand
+from tests.integration.test_forks import each_fork
 from tests.sample.thing import Create, UpdateValue, new_thing_id
 from tests.support import interpreter
 from tests.support.project import environment
@@ -184,6 +185,23 @@ def test_a_wrong_password_fails_without_a_timeout(system, make_client):
         client.send(Create())
 
 
+@pytest.mark.parametrize("problem", ["not found", "refused for user", "connection limit"])
+def test_a_refused_virtual_host_is_an_outage_only_at_a_limit(
+    system, make_client, managed_broker, problem
+):
+    url = urlsplit(managed_broker.user())._replace(path=f"/{system.name}")
+    expected = PermissionError
+    if problem != "not found":
+        managed_broker.put(f"vhosts/{system.name}", {})
+    if problem == "connection limit":
+        rights = dict.fromkeys(("configure", "write", "read"), ".*")
+        managed_broker.put(f"permissions/{system.name}/{url.username}", rights)
+        managed_broker.put(f"vhost-limits/{system.name}/max-connections", {"value": 0})
+        expected = TimeoutError
+    with pytest.raises(expected, match=problem):
+        make_client(system, url.geturl()).send(Create(), timeout=5)
+
+
 def test_the_first_call_waits_for_the_broker(system, make_client):
     with proxy_to(system.amqp_url) as (proxy, url), ThreadPoolExecutor() as pool:
         proxy.down()
@@ -257,13 +275,13 @@ def test_a_forgotten_client_closes_its_connection(system, monkeypatch):
 
 
 FORKING_PROGRAM = """
-import os, sys
+import ctypes, os, sys
 from tests.sample.thing import Create
 from worker import Client
 
 client = Client()
 client.send(Create())
-child = os.fork()
+child = {fork}()
 client.send(Create(), timeout=10)
 if child == 0:
     sys.exit()
@@ -272,10 +290,11 @@ client.send(Create(), timeout=10)
 """
 
 
-def test_a_forked_process_has_its_own_connection_and_exits_without_closing(system):
+@each_fork
+def test_a_forked_process_has_its_own_connection_and_exits_without_closing(system, fork):
     with proxy_to(system.amqp_url) as (proxy, url):
         variables = environment(PYTHONWARNINGS="ignore", **client_variables(system, url))
-        result = interpreter.script(FORKING_PROGRAM, variables)
+        result = interpreter.script(FORKING_PROGRAM.format(fork=fork), variables)
         assert (result.returncode, result.stdout, result.stderr) == (0, "", "")
         assert proxy.accepted == 2
     assert system.waiting() == 4

@@ -16,16 +16,6 @@ from worker.settings import Settings, read_settings
 
 DEFAULT_TIMEOUT_SECONDS = 30.0
 
-_connection_threads: weakref.WeakSet[ConnectionThread] = weakref.WeakSet()
-
-
-def _reset_clients_after_fork() -> None:
-    for connection_thread in _connection_threads:
-        connection_thread.reset_after_fork()
-
-
-os.register_at_fork(after_in_child=_reset_clients_after_fork)
-
 
 class Client:
     """Sends commands to the project's component, and waits for their outcomes.
@@ -56,10 +46,9 @@ class Client:
             settings = read_settings()
         codec = build_message_codec(import_definition())
         self._encoder = CommandEncoder(codec, settings.max_message_bytes)
-        self._connection_thread = ConnectionThread(settings)
-        _connection_threads.add(self._connection_thread)
+        self._threads = _ThreadPerProcess(settings)
         # Also runs when the program exits.
-        weakref.finalize(self, self._connection_thread.close)
+        weakref.finalize(self, self._threads.close)
 
     def __enter__(self) -> Self:
         return self
@@ -91,12 +80,12 @@ class Client:
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
             QueueMissing: The command queue does not exist.
-            PermissionError: The broker refuses the login, or the right to publish.
+            PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """
         message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
         request = Request(message, wants_outcome=False)
-        self._connection_thread.perform(request, _checked_timeout(timeout))
+        self._threads.current().perform(request, _checked_timeout(timeout))
 
     def call(
         self,
@@ -127,18 +116,43 @@ class Client:
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
             QueueMissing: The command queue does not exist.
-            PermissionError: The broker refuses the login, or the right to publish.
+            PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """
         message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
         request = Request(message, wants_outcome=True)
-        self._connection_thread.perform(request, _checked_timeout(timeout))
+        self._threads.current().perform(request, _checked_timeout(timeout))
         assert request.reply is not None
         return read_outcome(request.reply)
 
     def close(self) -> None:
         """Close the connection. Calls that still wait, and all later ones, raise `ClientClosed`."""
-        self._connection_thread.close()
+        self._threads.close()
+
+
+class _ThreadPerProcess:
+    """Gives each process a connection thread of its own, and leaves that of its parent alone.
+
+    It compares process ids, because servers that fork in C, such as uWSGI, skip Python's hooks.
+    """
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
+        self._threads: dict[int, ConnectionThread] = {}
+        self._is_closed = False
+
+    def current(self) -> ConnectionThread:
+        process_id = os.getpid()
+        if process_id not in self._threads:
+            thread = ConnectionThread(self._settings)
+            if self._is_closed:
+                thread.close()
+            self._threads.setdefault(process_id, thread)
+        return self._threads[process_id]
+
+    def close(self) -> None:
+        self._is_closed = True
+        self.current().close()
 
 
 def _checked_timeout(timeout: object) -> float | None:

@@ -36,9 +36,6 @@ class ConnectionThread:
         self._settings = settings
         self._sends_user_id = True
         self._requests = OpenRequests()
-        self._reset_thread_state()
-
-    def _reset_thread_state(self) -> None:
         self._lock = RLock()  # guards `_thread` and `_wake_up_socket`
         self._thread: Thread | None = None
         self._wake_up_socket: socket.socket | None = None
@@ -47,14 +44,6 @@ class ConnectionThread:
         self._is_connecting = False
         self._connection_problem: str | None = "it has not answered yet"
         self._reconnect_delay = FIRST_RECONNECT_DELAY_SECONDS
-
-    def reset_after_fork(self) -> None:
-        """Forget the parent's thread, locks and requests. Its connection is left untouched."""
-        was_closed = self._requests.is_closed
-        self._requests = OpenRequests()
-        self._reset_thread_state()
-        if was_closed:
-            self._requests.close()
 
     def perform(self, request: Request, timeout: float | None) -> None:
         """Hand a request to the thread, and wait for its end.
@@ -179,6 +168,9 @@ class ConnectionThread:
         elif "ACCESS_REFUSED" in reason:  # pika gives a refused login no reply code.
             message = f"The broker refuses the user of AMQP_URL: {reason}"
             self._fail_open_requests(PermissionError, message, error)
+        elif _is_virtual_host_refusal(reason):
+            message = f"The broker refuses the virtual host of AMQP_URL: {reason}"
+            self._fail_open_requests(PermissionError, message, error)
         elif error.code == AMQP_PRECONDITION_FAILED and "message size" in reason:
             self._fail_oversized_requests(reason)
         elif reason != self._connection_problem:
@@ -199,6 +191,11 @@ class ConnectionThread:
             if f"message size {len(request.message.body)} " in reason:
                 error = ValueError(f"{request.message.type} cannot be sent: {reason}")
                 self._requests.fail(request, error)
+
+
+def _is_virtual_host_refusal(reason: str) -> bool:
+    # A limit on connections has the same reply code, but passes.
+    return "NOT_ALLOWED" in reason and "vhost" in reason and "connection limit" not in reason
 
 
 def _drain(reader: socket.socket) -> None:
