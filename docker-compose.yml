@@ -187,7 +187,7 @@ configs:
          {"user": "component", "vhost": "/",
           "configure": "^${COMPONENT_NAME:-component}\\.(commands(\\.dead|\\.lock[1-3])?|events|subscriptions(\\.lock)?)$$",
           "write": "^(amq\\.default|${COMPONENT_NAME:-component}\\.(events|subscriptions))$$",
-          "read": "^${COMPONENT_NAME:-component}\\.(commands(\\.dead)?|subscriptions)$$"},
+          "read": "^${COMPONENT_NAME:-component}\\.(commands(\\.dead|\\.lock[1-3])?|subscriptions(\\.lock)?)$$"},
          {"user": "component_console", "vhost": "/",
           "configure": "^(${COMPONENT_NAME:-component}\\.(commands(\\.dead)?|events|subscriptions)|amq\\.gen.*)$$",
           "write": "^(amq\\.default|${COMPONENT_NAME:-component}\\.(events|subscriptions)|amq\\.gen.*)$$",

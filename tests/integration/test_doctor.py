@@ -144,9 +144,10 @@ def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
     assert not problems_mentioning(who, "lock queue")
 
 
-def test_a_user_who_may_not_declare_the_token_gets_a_warning(managed_broker, ours):
-    who = replace(ours, amqp_url=managed_broker.user(configure=r"^(?!.*\.lock\d$).*$"))
-    finding = only_finding(problems_mentioning(who, "may not declare its lock queue"))
+@pytest.mark.parametrize(("right", "action"), [("configure", "declare"), ("read", "read")])
+def test_a_user_who_may_not_hold_the_token_gets_a_warning(managed_broker, ours, right, action):
+    who = replace(ours, amqp_url=managed_broker.user(**{right: r"^(?!.*\.lock\d$).*$"}))
+    finding = only_finding(problems_mentioning(who, f"may not {action} its lock queue"))
     assert finding.state == "warning"
     assert r"\.lock[1-3]" in finding.remedy
 

@@ -1,11 +1,13 @@
 """The active consumer's token, on a real broker."""
 
+import signal
+
 import pika
 import pytest
 
 from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
-from tests.support.system import System
+from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
 from worker.dev.ports import find_free_port
 
@@ -28,3 +30,31 @@ def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System
         pytest.raises(pika.exceptions.ChannelClosedByBroker, match="RESOURCE_LOCKED"),
     ):
         other.channel().queue_declare(token, exclusive=True)
+
+
+@pytest.mark.parametrize("may_read", [True, False])
+def test_a_policy_that_expires_queues_lets_nobody_overtake_a_frozen_consumer(
+    managed_broker, migrated_postgresql_url, tmp_path, may_read
+) -> None:
+    url = managed_broker.user(read=".*" if may_read else r"^(?!.*\.lock\d$)")
+    with running_system(url, migrated_postgresql_url, tmp_path) as system:
+        policy = {"pattern": f"^{system.queue}.lock", "definition": {"expires": 1000}}
+        managed_broker.put(f"policies/%2F/{system.name}", policy)
+        first = system.start("consume")
+        first.wait_for_log('"consuming"')
+        wait_for(lambda: system.count("processes", "is_active"), "its status")
+        first.signal(signal.SIGSTOP)
+        unused = f"{system.queue}.lock-unused"
+        with pika.BlockingConnection(parameters_without_heartbeat(url)) as connection:
+            connection.channel().queue_declare(unused, durable=True)
+        wait_for(lambda: not system.queue_exists(unused), "the policy's effect", every=1.5)
+        system.execute(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            f" WHERE application_name = 'ddd-component {first.pid}'"
+        )
+
+        second = system.start("consume")
+        second.wait_for_log("still has the token" if may_read else "counts another consumer")
+        assert '"consuming"' not in second.log()
+        first.signal(signal.SIGKILL)
+        second.wait_for_log('"consuming"')

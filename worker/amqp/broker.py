@@ -189,6 +189,19 @@ class Broker(AbstractContextManager["Broker"]):
         If the broker refuses, this raises `BrokerUnavailable` with the reply code, and the
         connection remains usable. `before` is called with the channel ahead of the method.
         """
+        channel, reply = self._call_on_new_channel(method, before, **arguments)
+        channel.close()
+        return reply
+
+    def consume_and_discard(self, queue: str) -> None:
+        """Consume from a queue until the connection ends. A refusal does not end it."""
+        self._call_on_new_channel(
+            "basic_consume", queue=queue, on_message_callback=lambda *_: None, auto_ack=True
+        )
+
+    def _call_on_new_channel(
+        self, method: str, before: Callable[[Channel], None] | None = None, **arguments: Any
+    ) -> tuple[Channel, Any]:
         replies: list[Any] = []
         errors: list[BrokerUnavailable] = []
         channel = self.channel(on_close=errors.append)
@@ -198,8 +211,7 @@ class Broker(AbstractContextManager["Broker"]):
         self._poll_until(lambda: replies or errors, method)
         if errors:
             raise errors[0]
-        channel.close()
-        return replies[0].method
+        return channel, replies[0].method
 
     def mark_failed(self, error: BrokerUnavailable) -> None:
         """Mark the connection as failed. Every later poll raises the first such error."""

@@ -64,6 +64,11 @@ def consumer_lock_queue_names(settings: BrokerSettings) -> list[str]:
     return [f"{settings.command_queue}.lock{number}" for number in (1, 2, 3)]
 
 
+def subscription_token_name(queue: QueueOrExchangeDeclaration) -> str:
+    """Return the name of the exclusive queue that marks the reader of the subscriptions."""
+    return f"{queue.name}.lock"
+
+
 def exceeds_amqp_name_limit(name: str) -> bool:
     """Return whether a queue or exchange name exceeds AMQP's limit of 255 bytes."""
     return len(name.encode(errors="surrogateescape")) > MAX_AMQP_NAME_BYTES

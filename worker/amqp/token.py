@@ -1,6 +1,7 @@
 """Takes the lock that marks the active consumer, by declaring an exclusive RabbitMQ queue.
 
-RabbitMQ deletes the queue, and so releases the lock, when the connection of its owner ends.
+RabbitMQ deletes the queue, and so releases the lock, when the connection of its owner ends. The
+owner consumes from it, because a policy with `expires` would delete a queue without a consumer.
 """
 
 from enum import Enum, auto
@@ -31,7 +32,10 @@ class ConsumerLockQueueClaim(Enum):
 
 
 def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
-    """Try to declare the exclusive queue that marks the active consumer.
+    """Try to declare the exclusive queue that marks the active consumer, and to keep it in use.
+
+    Without the right to read, the queue is declared, but counts as refused: it may expire, so a
+    successor must not take its absence for the end of this connection.
 
     Raises `BrokerUnavailable` if the connection is lost.
     """
@@ -42,6 +46,7 @@ def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
         broker.call_on_temporary_channel(
             "queue_declare", queue=queue, exclusive=True, arguments=_CONSUMER_LOCK_QUEUE_ARGUMENTS
         )
+        broker.consume_and_discard(queue)
     except BrokerUnavailable as error:
         if error.code == AMQP_RESOURCE_LOCKED:
             return ConsumerLockQueueClaim.TAKEN
@@ -53,4 +58,4 @@ def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
 
 
 def _log_lock_queue_refusal(queue: str, reason: str) -> None:
-    log.info("cannot declare the token of the active consumer", queue=queue, reason=reason)
+    log.info("cannot hold the token of the active consumer", queue=queue, reason=reason)

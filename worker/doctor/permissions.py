@@ -73,14 +73,20 @@ def _find_missing_subscription_permissions(
 def _check_lock_queue_permission(
     broker: Broker, settings: Settings, bindings: Sequence[Binding]
 ) -> FindingIterator:
-    """Warn if the user may not declare the queues that act as the active consumer's lock."""
-    for name in declarations.consumer_lock_queue_names(settings):
+    """Warn if the user may not declare or read the tokens of the active consumer."""
+    names = declarations.consumer_lock_queue_names(settings)
+    if bindings:
+        queue = declarations.subscription_queue_declaration(settings.component_name)
+        names.append(declarations.subscription_token_name(queue))
+    for name in names:
         if declarations.exceeds_amqp_name_limit(name):
             return
-        if not topology.may_configure(broker, QueueOrExchangeDeclaration("queue", name, {})):
+        may_declare = topology.may_configure(broker, QueueOrExchangeDeclaration("queue", name, {}))
+        if not (may_declare and topology.may_read(broker, name)):
+            action = "read" if may_declare else "declare"
             command = rabbitmqctl_set_permissions_command(settings, bindings)
             yield BROKER_CHECK_SUBJECT.warning(
-                f"The consumer may not declare its lock queue. Without {name!r}, a takeover after"
+                f"The consumer may not {action} its lock queue. Without {name!r}, a takeover after"
                 " the failure of a broker node is slow, and can reorder commands.",
                 f"On a cluster, grant the permission: {command}",
             )
@@ -97,10 +103,12 @@ def rabbitmqctl_set_permissions_command(
     token_queues = rf"{command_queue}\.lock[1-3]"
     configure = [queues, token_queues, event_exchange] if settings.declare else [token_queues]
     write = [event_exchange, r"amq\.default"]
-    read = [queues]
+    read = [queues, token_queues]
     if bindings:
         queue = declarations.subscription_queue_declaration(settings.component_name)
-        read.append(re.escape(queue.name))
+        token = re.escape(declarations.subscription_token_name(queue))
+        configure.append(token)
+        read += [re.escape(queue.name), token]
         if settings.declare:
             configure.append(re.escape(queue.name))
             write.append(re.escape(queue.name))

@@ -12,7 +12,7 @@ the command queue has covered that case, since the previous consumer had both on
 from time import monotonic
 
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.declarations import QueueOrExchangeDeclaration, subscription_token_name
 from worker.amqp.token import ConsumerLockQueueClaim, claim_token
 from worker.amqp.topology import inspect_declaration
 from worker.consumer.takeover import (
@@ -39,7 +39,7 @@ class SubscriptionQueueTakeover:
     def poll(self) -> bool:
         """Ask the broker about the queue once, and return whether the wait is over."""
         if self._token is ConsumerLockQueueClaim.TAKEN:
-            self._token = claim_token(self._broker, f"{self._queue.name}.lock")
+            self._token = claim_token(self._broker, subscription_token_name(self._queue))
         has_token = self._token is ConsumerLockQueueClaim.OURS
         status = inspect_declaration(self._broker, self._queue)
         seen = ObservedQueueState(

@@ -97,7 +97,7 @@ configs:
          {"user": "component", "vhost": "/",
           "configure": "^shop\\.(commands(\\.dead|\\.lock[1-3])?|events|subscriptions(\\.lock)?)$$",
           "write": "^(amq\\.default|shop\\.(events|subscriptions))$$",
-          "read": "^shop\\.(commands(\\.dead)?|subscriptions)$$"},
+          "read": "^shop\\.(commands(\\.dead|\\.lock[1-3])?|subscriptions(\\.lock)?)$$"},
          {"user": "operator", "vhost": "/",
           "configure": "^amq\\.gen",
           "write": "^(amq\\.default|amq\\.gen.*)$$",
