@@ -157,21 +157,21 @@ def _plan_stop_if_column_renamed(
         old_type = dropped.to_column().type
         of_same_type = [one for one in candidates if not column_types_differ(old_type, one.type)]
         new_names = [one.name for one in of_same_type or candidates]
-        one_of = " one of these lines" if len(new_names) > 1 else ""
-        text = f"If {old} was renamed, replace the steps that add and drop the column by{one_of}:"
-        up_text = (
-            f"If {old} was renamed, delete `stop_if_values` and the steps for the old and the new"
-            f" column, and write{one_of} instead:"
-        )
         rename = 'op.alter_column("{}", "{}", new_column_name="{}")'.format
-        up.before += format_comment_lines(up_text, *(rename(table, old, new) for new in new_names))
-        if not of_same_type:
-            up.before += format_comment_lines(
-                "Then run `new migration` again, for the change of type."
+        up.before += format_comment_lines(f"{table}.{old} has vanished. Choose one of these cases.")
+        for new in new_names:
+            case = f"Case: {old} was renamed to {new}."
+            replacement = "Replace `stop_if_values` and the steps for both columns by this line"
+            if not of_same_type:
+                replacement += ", and run `new migration` again for the change of type"
+            up.before += format_comment_lines(f"{case} {replacement}:", rename(table, old, new))
+            down.before += format_comment_lines(
+                f"{case} Replace the steps for both columns by this line:", rename(table, new, old)
             )
-        up.before += format_comment_lines("If its values may go, delete only the next line.")
+        up.before += format_comment_lines(
+            f"Case: {old} was removed, and its values may go. Delete only the next line."
+        )
         up.before.append(f'steps.stop_if_values("{table}", "{old}")')
-        down.before += format_comment_lines(text, *(rename(table, new, old) for new in new_names))
 
 
 def _plan_stop_if_table_renamed(

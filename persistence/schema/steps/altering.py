@@ -8,7 +8,13 @@ import sqlalchemy as sa
 from alembic import op
 
 from persistence.schema.column_types import ColumnType
-from persistence.schema.steps.rows import MigrationStopped, is_sqlite, quote_sql_identifier, run_sql
+from persistence.schema.steps.rows import (
+    MigrationStopped,
+    check_deferred_constraints,
+    is_sqlite,
+    quote_sql_identifier,
+    run_sql,
+)
 
 # A comment, a quoted name or string, a word, or any other character.
 _SQL_TOKEN_PATTERN = re.compile(
@@ -68,6 +74,7 @@ def redefine_column(
     if is_sqlite():
         _rebuild_sqlite_table(table, column, new, values or quote_sql_identifier(column))
         return
+    check_deferred_constraints(table)
     old = read_column_definition(table, column)
     actions = ["DROP DEFAULT"]
     if values or new.type != old.type:

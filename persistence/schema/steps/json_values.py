@@ -11,6 +11,7 @@ from persistence.columns import ValueObject, metadata
 from persistence.columns.json_forms import EACH_ITEM, encode_compact_json
 from persistence.schema.steps.rows import (
     MigrationStopped,
+    check_deferred_constraints,
     lock_table_against_writes,
     read_column_values,
     recompute_column_values,
@@ -50,6 +51,7 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
 
     source = sa.column(column, sa.Text())
     recompute_column_values(table, source, column, sa.Text(), rewrite, source.is_not(None))
+    check_deferred_constraints(table)
 
 
 def rename_part(table: str, column: str, old: str, new: str) -> None:

@@ -105,4 +105,4 @@ def _rescale_column_default(
     units = Fraction(constant[1]) * factor
     if units.denominator != 1 or not new.lowest <= units <= new.highest:
         return None
-    return str(units) if is_sqlite() else f"{Decimal(int(units)).scaleb(-new.places):f}"
+    return str(units) if is_sqlite() else format(Decimal(f"{int(units)}E-{new.places}"), "f")

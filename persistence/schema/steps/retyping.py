@@ -12,6 +12,7 @@ from persistence.schema.column_types import ColumnType
 from persistence.schema.steps.altering import read_column_definition, redefine_column
 from persistence.schema.steps.rows import (
     MigrationStopped,
+    check_deferred_constraints,
     quote_sql_identifier,
     recompute_column_values,
     run_sql,
@@ -56,6 +57,7 @@ def convert_column(
             " one, such as `convert=date.fromisoformat`, or `convert=str` to keep the text"
         )
     definition = replace(read_column_definition(table, column), default=None)
+    check_deferred_constraints(table)
     op.add_column(table, sa.Column(_CONVERSION_TEMP_COLUMN, new))
     source = sa.column(column, with_timezone_aware_type(old))
     recompute_column_values(

@@ -40,6 +40,20 @@ def lock_table_against_writes(table: str) -> None:
         run_sql(f"LOCK TABLE {quote_sql_identifier(table)} IN EXCLUSIVE MODE")
 
 
+def check_deferred_constraints(table: str) -> None:
+    """Run a table's pending constraint checks: PostgreSQL refuses to alter it before that."""
+    if is_sqlite():
+        return
+    query = sa.text(
+        "SELECT connamespace::regnamespace || '.' || quote_ident(conname) FROM pg_constraint"
+        " WHERE condeferred AND to_regclass(:table) IN (conrelid, confrelid)"
+    )
+    names = ", ".join(op.get_bind().scalars(query, {"table": quote_sql_identifier(table)}))
+    if names:
+        run_sql(f"SET CONSTRAINTS {names} IMMEDIATE")
+        run_sql(f"SET CONSTRAINTS {names} DEFERRED")
+
+
 def count_rows(table: str, condition: str) -> int:
     query = f"SELECT count(*) FROM {quote_sql_identifier(table)} WHERE {condition}"  # noqa: S608 - our own SQL
     count: int = run_sql(query).scalar_one()

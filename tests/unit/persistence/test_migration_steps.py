@@ -362,3 +362,21 @@ def test_a_part_is_found_on_a_later_page(items):
     with items.migration():
         steps.stop_if_part("items", "value", "*.z")
     assert "*.x of items.value" in items.stops(lambda: steps.stop_if_part("items", "value", "*.x"))
+
+
+def test_a_table_with_a_deferred_foreign_key_can_be_filled_and_altered_repeatedly(items):
+    key = sa.ForeignKey("items.id", deferrable=True, initially="DEFERRED")
+    items.create(sa.Text(), ['{"a":1}'], sa.Column("parent", sa.Uuid, key))
+    items.database.write(sa.text("UPDATE items SET parent = id"))
+    with items.migration():
+        for name in ("first", "second"):
+            op.add_column("items", sa.Column(name, INTEGER))
+            steps.fill_column("items", name, INTEGER, lambda: 1)
+            steps.set_nullable("items", name, False)
+        steps.convert_column("items", "first", old=INTEGER, new=TEXT, convert=str)
+        steps.rename_part("items", "value", "a", "b")
+        op.drop_column("items", "second")
+        # The key is still deferred.
+        op.execute(f"UPDATE items SET parent = '{uuid4().hex}'")
+        op.execute("UPDATE items SET parent = id")
+    assert items.values(sa.Text()) == ['{"b":1}']

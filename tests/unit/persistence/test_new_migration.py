@@ -102,6 +102,7 @@ def test_who_renames_a_column_is_shown_how_its_values_are_kept(begun, empty_data
     for old, new in (("value", "colour"), ("colour", "value")):  # also on the way back
         line = f'op.alter_column("orders", "{old}", new_column_name="{new}")\n'
         assert f"    #     {line}" in made
+        assert "# Case: value was renamed to colour." in made
         made = made.replace(f"#     {line}", line)
     steps = [
         line for line in made.splitlines() if not line.startswith(("    op.add", "    op.drop"))
