@@ -1,9 +1,31 @@
 """Evaluation of annotations: quoted names and `type` aliases become the types they stand for."""
 
+import inspect
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
+
+# From Python 3.14 on, an unquoted annotation may use a name that exists only for type checkers.
+# Reading it then fails, unless such names are kept as forward references.
+if sys.version_info >= (3, 14):
+    from annotationlib import Format
+
+    _ANNOTATION_OPTIONS: dict[str, Any] = {"format": Format.FORWARDREF}
+    _SIGNATURE_OPTIONS: dict[str, Any] = {"annotation_format": Format.FORWARDREF}
+else:
+    _ANNOTATION_OPTIONS: dict[str, Any] = {}
+    _SIGNATURE_OPTIONS: dict[str, Any] = {}
+
+
+def get_annotations(owner: Callable[..., Any]) -> dict[str, Any]:
+    """Return the annotations of a class or function, even if they use undefined names."""
+    return inspect.get_annotations(owner, **_ANNOTATION_OPTIONS)
+
+
+def signature(function: Callable[..., Any]) -> inspect.Signature:
+    """Return the signature of a callable, even if its annotations use undefined names."""
+    return inspect.signature(function, **_SIGNATURE_OPTIONS)
 
 
 def resolve_forward_references(

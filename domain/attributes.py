@@ -3,11 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import MISSING, Field, dataclass, fields
 from decimal import Decimal
-from inspect import get_annotations
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
 
-from domain.annotations import expand_type_aliases, resolve_forward_references
+from domain.annotations import expand_type_aliases, get_annotations, resolve_forward_references
 from domain.definition_error import DefinitionError
 
 

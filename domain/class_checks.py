@@ -5,10 +5,11 @@ Each check raises `DefinitionError` for the first mistake that it finds.
 
 from dataclasses import MISSING, Field, fields, is_dataclass
 from datetime import datetime
-from inspect import Parameter, get_annotations, iscoroutinefunction, signature
+from inspect import Parameter, iscoroutinefunction
 from typing import Any
 from uuid import UUID
 
+from domain.annotations import get_annotations, signature
 from domain.attributes import (
     field_type_or_any,
     is_compatible_with_type,

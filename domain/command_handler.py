@@ -225,21 +225,23 @@ class CommandHandler(Generic[A]):
         changes = (result,) if isinstance(result, Change) else result
         events: list[Event] = []
         is_unchanged = False
+        has_stored = False
         for change in changes:
             if change.store is None:
                 is_unchanged = True
             else:
+                has_stored = True
                 events += self._save_aggregate_and_events(change, command)
             if change.follow_ups:
                 self.repository.schedule(change.follow_ups)
-        if not events and is_unchanged:
+        if is_unchanged and not has_stored:
             command_type = f"{self.repository.name}.{type(command).__name__}"
             return [CommandAccepted(command_id=command.command_id, command_type=command_type)]
         if not events:
             raise TypeError(
                 f"{type(self).__qualname__}.{method.__name__} returned no event. An applied command"
                 " needs at least one as its outcome: pass it to `saved` or `removed`, or return"
-                " `unchanged()`."
+                " only `unchanged()`."
             )
 
         if self._listeners:

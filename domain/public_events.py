@@ -9,9 +9,9 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import fields, is_dataclass, make_dataclass
 from functools import cache
-from inspect import get_annotations
 from typing import Any, NamedTuple, TypeGuard
 
+from domain.annotations import get_annotations
 from domain.attributes import qualified_class_name
 from domain.definition_error import DefinitionError
 from domain.ids import AggregateIdType

@@ -1,7 +1,7 @@
 """The query handler, and the interface through which it reads views of aggregates."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Any, Generic, TypeVar
 
 from domain.exceptions import NotFound
@@ -46,7 +46,21 @@ class Views(ABC, Generic[V]):
 
         Returns:
             The matching views.
+
+        Raises:
+            KeyError: The view has no field with a name in `equal`.
+            AggregateLoadError: A stored value does not fit its class.
         """
+
+
+def check_filter_names(kind: str, field_names: Collection[str], names: Collection[str]) -> None:
+    """Raise `KeyError` if `Views.list` is to filter by a field that the view lacks."""
+    for name in names:
+        if name not in field_names:
+            raise KeyError(
+                f"The view of {kind} has no field {name!r} to filter by. Its fields:"
+                f" {', '.join(field_names)}."
+            )
 
 
 class QueryHandler(Generic[V]):

@@ -1,9 +1,9 @@
 """Functions that find a command handler's aggregate class, DTO class and `@handles` methods."""
 
-from inspect import get_annotations, getmembers
+from inspect import getmembers
 from typing import Any, get_args
 
-from domain.annotations import expand_type_aliases, resolve_forward_references
+from domain.annotations import expand_type_aliases, get_annotations, resolve_forward_references
 from domain.attributes import qualified_class_name, unresolvable_type_error
 from domain.definition_error import DefinitionError
 

@@ -2,9 +2,10 @@
 
 import ast
 from collections.abc import Collection, Iterator
-from inspect import getsource, signature
+from inspect import getsource
 from typing import Any
 
+from domain.annotations import signature
 from domain.attributes import qualified_class_name
 from domain.command_handler import CommandHandler
 from domain.definition_error import DefinitionError
@@ -15,11 +16,9 @@ _NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})
 _NAMES_THAT_HANDLERS_CALL = frozenset({"register", "removed", "saved", "unchanged", "unregister"})
 
 
-def check_command_handler_names(handler: type[Any], *, has_listeners: bool) -> None:
+def check_command_handler_names(handler: type[Any]) -> None:
     """Raise `DefinitionError` if a method hides a part of `CommandHandler` that is in use."""
     needed = set(_NAMES_THAT_THE_WORKER_USES)
-    if has_listeners:
-        needed.add("register")
     hidden = _NAMES_THAT_HANDLERS_CALL.intersection(methods_decorated_with_handles(handler))
     needed.update(name for name in hidden if _calls_hidden_method(handler, name))
     check_names_are_not_hidden(handler, CommandHandler, needed)

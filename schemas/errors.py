@@ -25,7 +25,7 @@ class Undecodable(Exception):
     kind: str
     reason: str
     errors: dict[str, list[str]] = field(default_factory=dict)
-    bug: Exception | None = None
+    bug: BaseException | None = None
 
     def __str__(self) -> str:
         return self.reason

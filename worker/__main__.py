@@ -8,7 +8,7 @@ from importlib import import_module
 from pathlib import Path
 from types import FrameType
 
-LONG_RUNNING_CLI_COMMANDS = ("run", "consume", "relay")
+LONG_RUNNING_CLI_COMMANDS = ("run", "consume", "relay", "tasks", "dev")
 TOP_LEVEL_PACKAGES = ("domain", "schemas", "persistence", "worker")
 INSTALL_FOLDER = Path(__file__).parents[1]
 # These two match lines of a RECORD file, which lists the files of an installed distribution.

@@ -71,7 +71,9 @@ class Aggregate:
         removable: Whether the handler may remove aggregates. The last version of a removed
             aggregate is kept, so that version numbers continue if its id is used again.
         listeners: Functions that take a unit of work and return a listener. The listener is called
-            with each event of the handler, in the transaction that saves the event.
+            with each event that this entry's handler saves, and with each event of this aggregate
+            that another handler saves, in the same transaction. If several entries list one
+            function, its listener hears an event once.
         dependencies: A function that takes the unit of work and the settings, and returns keyword
             arguments for the handler's constructor. It is called at the start, and for each batch.
         snapshot: Whether subscribers may request the current views of all these aggregates.
@@ -98,7 +100,7 @@ class Aggregate:
     snapshot: bool = False
 
     def __post_init__(self) -> None:
-        check_command_handler_names(self.handler, has_listeners=bool(self.listeners))
+        check_command_handler_names(self.handler)
         self._check_tuple_arguments()
         self._derive_commands_and_root_class()
         self._derive_table_mapping_and_view()

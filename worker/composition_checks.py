@@ -4,10 +4,10 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import is_dataclass
 from datetime import datetime
-from inspect import signature
 from typing import Any
 from uuid import UUID
 
+from domain.annotations import signature
 from domain.attributes import (
     field_type_or_any,
     is_compatible_with_type,

@@ -1,19 +1,18 @@
 """Locks the aggregates of a batch, and passes each command to its command handler."""
 
 import os
-import sys
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import AbstractContextManager
 from typing import Any, NoReturn
 
-from domain.handling import CommandHandler
+from domain.handling import CommandHandler, Listener
 from domain.ids import AggregateId
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import LockTimeout
 from persistence.unit_of_work import UnitOfWork
 from worker.aggregate_entry import Aggregate, AggregateKindAndId
-from worker.runtime.exceptions import Quit
+from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
@@ -29,13 +28,12 @@ class CommandDispatcher:
 
     def __init__(
         self,
-        aggregates: Iterable[Aggregate],
+        aggregates: Collection[Aggregate],
         aggregate_by_command: Mapping[type[Command], Aggregate],
         settings: Settings,
         unit_of_work: UnitOfWork,
         heartbeat: HeartbeatCallback,
     ) -> None:
-        self._process_id = os.getpid()
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
         self._repositories: dict[str, ORMRepository[Any]] = {}
@@ -47,9 +45,9 @@ class CommandDispatcher:
             if aggregate.dependencies:
                 dependencies = aggregate.dependencies(unit_of_work, settings)
             handler = aggregate.handler(repository, **dependencies)
-            for create_listener in aggregate.listeners:
-                handler.register(create_listener(unit_of_work))
             self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
+        self._listeners = _create_listeners(aggregates, unit_of_work)
+        self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
@@ -98,48 +96,69 @@ class CommandDispatcher:
         return self._repositories[aggregate.name].version(aggregate.key(command))
 
     def handle(self, command: Command) -> list[Event]:
-        """Run a command's handler, and return its events. The first reports the command's outcome.
+        """Run a command's handler and the listeners. Return its events, with its outcome first.
 
         Raises:
             DomainError: The domain rejected the command.
-            Quit: The handler raised `SystemExit` or another exception outside `Exception`.
         """
-        try:
-            return self._handlers[type(command)].handle(command)
-        except Exception:
-            raise  # The caller distinguishes a rejection from a bug.
-        except BaseException as error:
-            # Our signal handlers never raise, so this exception comes from the command handler.
-            raise Quit(error) from error
-        finally:
-            if os.getpid() != self._process_id:
-                _exit_forked_child(sys.exception())
+        earlier_count = len(self._saved_events)
+        events = self._handlers[type(command)].handle(command)
+        if self._listeners:
+            handler_kind = self._aggregate_by_command[type(command)].name
+            for saved in self._saved_events[earlier_count:]:
+                for listener in self._listeners_of(handler_kind, saved.aggregate_type):
+                    listener(saved.event)
+        return events
+
+    def _listeners_of(self, *kinds: str) -> list[Listener]:
+        """Return the listeners of these entries in their order, and each only once."""
+        listeners: list[Listener] = []
+        for kind in kinds:
+            for listener in self._listeners.get(kind, ()):
+                if listener not in listeners:
+                    listeners.append(listener)
+        return listeners
 
 
-@contextmanager
-def project_code_guard() -> Iterator[None]:
-    """Treat exits and forks in a block as `CommandDispatcher.handle` treats those of a handler.
+def _create_listeners(
+    aggregates: Iterable[Aggregate], unit_of_work: UnitOfWork
+) -> dict[str, list[Listener]]:
+    """Create the listeners of each entry, by its name. Those of one factory are shared."""
+    # Lists, because a factory need not be hashable, and each `object.method` has another identity.
+    factories = []
+    listeners = []
+    by_kind: dict[str, list[Listener]] = {}
+    for aggregate in aggregates:
+        for factory in aggregate.listeners:
+            if factory not in factories:
+                factories.append(factory)
+                listeners.append(factory(unit_of_work))
+            by_kind.setdefault(aggregate.name, []).append(listeners[factories.index(factory)])
+    return by_kind
 
-    Raises:
-        Quit: The block raised `SystemExit` or another exception outside `Exception`.
+
+class ProjectCodeGuard(AbstractContextManager[None]):
+    """Lets only ordinary exceptions, and no forked process, leave a block with a project's code.
+
+    `SystemExit` and the like become `Quit`. Our signal handlers never raise, so they are not ours.
     """
-    process_id = os.getpid()
-    try:
-        yield
-    except Exception:
-        raise
-    except BaseException as error:
-        raise Quit(error) from error
-    finally:
-        if os.getpid() != process_id:
-            _exit_forked_child(sys.exception())
+
+    def __init__(self) -> None:
+        self._process_id = os.getpid()
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        failure = None if error is None else as_failure(error)
+        if os.getpid() != self._process_id:
+            _exit_forked_child(failure)
+        if failure is not None and failure is not error:
+            raise failure
 
 
 def _exit_forked_child(error: BaseException | None) -> NoReturn:
-    """End a child process that a command handler forked, with the status that Python would use.
+    """End a child process that a handler forked, with the status that Python would use.
 
-    The child shares the consumer's connections. If it returned from the handler, it would continue
-    the consumer's work on them.
+    The child shares its parent's connections. If it returned from the handler, it would continue
+    its parent's work on them.
     """
     if isinstance(error, Quit):
         error = error.__cause__

@@ -3,12 +3,13 @@
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, tzinfo
-from inspect import isasyncgenfunction, iscoroutinefunction, signature
+from inspect import isasyncgenfunction, iscoroutinefunction
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
+from domain.annotations import signature
 from domain.definition_error import DefinitionError
 from domain.follow_ups import FollowUp, follow_ups_from_result
-from worker.schedule_times import CronTimes
+from worker.schedule_times import CronTimes, why_cron_misleads
 
 MAX_SCHEDULE_NAME_LENGTH = 100
 _MACHINE_ZONE_NAME = "localtime"  # Some systems have this link, but their zones may differ.
@@ -32,7 +33,7 @@ class Schedule:
         zone: The IANA name of the time zone whose clock `cron` refers to.
 
     Raises:
-        DefinitionError: An attribute is invalid, or `cron` never fires.
+        DefinitionError: An attribute is invalid, or `cron` never fires or is misleading.
 
     Example:
         ```python
@@ -155,6 +156,8 @@ def _parse_cron(cron: object, zone: tzinfo, subject: str) -> CronTimes:
             f"{subject} has the cron expression {cron!r}, which never fires: no date has that day"
             " of month, month and day of week."
         )
+    if problem := why_cron_misleads(cron):
+        raise DefinitionError(f"{subject} has the misleading cron expression {cron!r}: {problem}")
     return times
 
 

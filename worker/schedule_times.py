@@ -1,13 +1,32 @@
 """Computes the times at which a cron expression fires in a time zone."""
 
+import re
 from datetime import UTC, datetime, timedelta, tzinfo
 from itertools import takewhile
+from typing import NamedTuple
 
 from cronsim import CronSim, CronSimError
 
 _CRON_FIELD_COUNT = 5  # without the optional first field, which has the seconds
 _ONE_SECOND = timedelta(seconds=1)
 _ANY_FULL_MINUTE = datetime(2000, 1, 1, tzinfo=UTC)
+
+
+class _Field(NamedTuple):
+    """A field of a cron expression. Its values begin again after `cycle` units."""
+
+    units: str
+    cycle: int
+
+
+_SECOND = _Field("seconds", 60)
+_MINUTE = _Field("minutes", 60)
+_HOUR = _Field("hours", 24)
+_DAY = _Field("days of the month", 31)
+_MONTH = _Field("months", 12)
+_WEEKDAY = _Field("days of the week", 7)
+_FIELDS = (_SECOND, _MINUTE, _HOUR, _DAY, _MONTH, _WEEKDAY)
+_WEEKS_OF_A_MONTH = ("1-7", "8-14", "15-21", "22-28")
 
 
 class CronTimes:
@@ -54,3 +73,61 @@ def _offsets_in_minute(seconds_field: str) -> list[timedelta]:
     times = CronSim(f"{seconds_field} * * * * *", _ANY_FULL_MINUTE - _ONE_SECOND)
     offsets = (time - _ANY_FULL_MINUTE for time in times)
     return list(takewhile(lambda offset: offset < timedelta(minutes=1), offsets))
+
+
+def why_cron_misleads(expression: str) -> str | None:
+    """Say how a valid expression differs from its evident meaning, and what to write; else None."""
+    texts = expression.upper().split()
+    text_by_field = dict(zip(_FIELDS[-len(texts) :], texts, strict=True))
+    for field, text in text_by_field.items():
+        if field is _DAY and "," in text:
+            continue  # `*/32,1-7` is the idiom for days that must match the day of the week too.
+        for term in text.split(","):
+            if _is_misleading_step(field, term):
+                advice = _advice_for_step(text_by_field, field, term)
+                return (
+                    f"{term} is no interval, because it only selects among the {field.cycle}"
+                    f" {field.units}. {advice}"
+                )
+    days, weekday = text_by_field[_DAY], text_by_field[_WEEKDAY]
+    if days in _WEEKS_OF_A_MONTH and re.fullmatch(r"\d|[A-Z]{3}", weekday):
+        week = _WEEKS_OF_A_MONTH.index(days) + 1
+        corrected = " ".join((text_by_field | {_DAY: "*", _WEEKDAY: f"{weekday}#{week}"}).values())
+        return (
+            f"it fires on the days {days}, and also once in every week. For one day a month, write"
+            f' "{corrected}".'
+        )
+    return None
+
+
+def _is_misleading_step(field: _Field, term: str) -> bool:
+    """Tell whether at least half of the pauses that a step causes are shorter than it says."""
+    start, _, step_text = term.partition("/")
+    if not step_text.isdigit():
+        return False
+    step = int(step_text)
+    if start.startswith("L") or (field is _WEEKDAY and start.isalpha()):
+        return step > 1  # These read as "every second last day", and "every second Monday".
+    if "-" in start:
+        return step > field.cycle
+    return step > field.cycle / 2 and step != field.cycle
+
+
+def _advice_for_step(text_by_field: dict[_Field, str], field: _Field, term: str) -> str:
+    """Return the expression that has a step's interval, or else the ways to do without it."""
+    start, _, step_text = term.partition("/")
+    step = int(step_text)
+    corrected = dict(text_by_field)
+    while field in (_SECOND, _MINUTE) and step % field.cycle == 0:
+        larger = _FIELDS[_FIELDS.index(field) + 1]
+        if corrected[larger] != "*" or "," in corrected[field]:
+            break
+        step //= field.cycle
+        corrected |= {field: start if start.isdigit() else "0", larger: f"*/{step}"}
+        if larger.cycle % step == 0:
+            return f'Write "{" ".join(corrected.values())}".'
+        field, start = larger, "*"
+    return (
+        'Write the values as a list, as in "0,45 * * * *". For an interval that no list gives, let'
+        " it fire more often, and return None from the function to skip a run."
+    )

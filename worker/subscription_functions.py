@@ -5,7 +5,7 @@ from dataclasses import is_dataclass
 from functools import partial
 from typing import Any
 
-from domain.annotations import resolve_forward_references
+from domain.annotations import resolve_forward_references, signature
 from domain.attributes import parse_annotation, unresolvable_type_error
 from domain.definition_error import DefinitionError
 
@@ -55,16 +55,16 @@ def _check_returns_at_once(function: object, subject: str, attribute: str) -> No
 def _event_parameter(function: Any, subject: str, attribute: str) -> inspect.Parameter | None:
     """Return the parameter that gets the event; None for a built-in without a signature."""
     try:
-        signature = inspect.signature(function)
+        declared = signature(function)
     except ValueError:
         return None
     try:
-        name, *_ = signature.bind("event").arguments
+        name, *_ = declared.bind("event").arguments
     except TypeError as error:
         raise DefinitionError(
             f"{subject} needs a function with one parameter, the event, as `{attribute}`: {error}."
         ) from None
-    return signature.parameters[name]
+    return declared.parameters[name]
 
 
 def _resolve_annotation(function: object, parameter: inspect.Parameter) -> Any:

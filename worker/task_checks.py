@@ -4,11 +4,12 @@ import sys
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from functools import partial
-from inspect import isasyncgenfunction, signature
+from inspect import isasyncgenfunction
 from types import ModuleType
 from typing import Any
 
 from domain import class_checks
+from domain.annotations import signature
 from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_class_name
 from domain.definition_error import DefinitionError
 from domain.messages import Task

@@ -10,13 +10,24 @@ from sqlalchemy.orm import Mapper, Session, aliased
 from sqlalchemy.types import TypeEngine
 
 from domain.ids import AggregateId
+from domain.plain_errors import plain_error
 from persistence.engine.errors import is_database_failure
 from persistence.engine.queries import ColumnInListCondition
 
 T = TypeVar("T")
 
-# The code of a project's classes runs during loading, and may even call `sys.exit()`.
-ERRORS_RAISED_BY_USER_CLASSES = (Exception, SystemExit)
+
+def is_load_error(error: BaseException) -> bool:
+    """Tell whether a row is at fault. The classes that it is loaded into may even `sys.exit()`."""
+    plain = plain_error(error)
+    return not (isinstance(plain, KeyboardInterrupt) or is_database_failure(plain))
+
+
+def as_load_error(error: BaseException) -> BaseException:
+    """Return the plain form of an error that a row has caused, and raise any other again."""
+    if not is_load_error(error):
+        raise error
+    return plain_error(error)
 
 
 @dataclass(frozen=True)
@@ -36,7 +47,9 @@ class AggregateLoadFailure:
     @property
     def cause(self) -> str:
         """The class and the message of the error, which may quote a stored value."""
-        error = getattr(self.error, "orig", None) or self.error
+        error = plain_error(self.error)
+        if isinstance(error, sa.exc.StatementError) and error.orig is not None:
+            error = plain_error(error.orig)
         return f"{type(error).__name__}: {error}"
 
 
@@ -78,10 +91,8 @@ class FaultTolerantAggregateLoader(Generic[T]):
         """Load aggregates by id; return them and the unreadable ones. Raise database errors."""
         try:
             return LoadedAggregatesAndFailures(self.load_all(ids), {})
-        except ERRORS_RAISED_BY_USER_CLASSES as error:
-            if is_database_failure(error):
-                raise
-            load_error = error
+        except BaseException as error:
+            load_error = as_load_error(error)
         failures = self._find_failing_fields(ids)
         if not failures and len(ids) == 1:
             failures = {
@@ -134,11 +145,10 @@ def _find_rows_with_unreadable_field(
     """Return the ids of the aggregates whose field cannot be read, each with its error."""
     try:
         rows = session.execute(probe.query, {"ids": ids}).all()
-    except ERRORS_RAISED_BY_USER_CLASSES as error:
-        if is_database_failure(error):
-            raise
+    except BaseException as error:
+        load_error = as_load_error(error)
         # An error of the driver or of a composite does not tell its row. The caller splits the ids.
-        return [(ids[0], error)] if len(ids) == 1 else []
+        return [(ids[0], load_error)] if len(ids) == 1 else []
     return [(key, value.error) for key, value in rows if isinstance(value, _UnreadableColumnValue)]
 
 
@@ -208,7 +218,7 @@ class _ReadErrorCapturingColumnType(sa.TypeDecorator[Any]):
         def guarded_read(value: Any) -> Any:
             try:
                 return read(value)
-            except ERRORS_RAISED_BY_USER_CLASSES as error:
-                return _UnreadableColumnValue(error)
+            except BaseException as error:
+                return _UnreadableColumnValue(as_load_error(error))
 
         return guarded_read

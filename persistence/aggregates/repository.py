@@ -10,9 +10,9 @@ from domain.ids import AggregateId
 from domain.messages import Event
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.load_errors import (
-    ERRORS_RAISED_BY_USER_CLASSES,
     AggregateLoadError,
     AggregateLoadFailure,
+    as_load_error,
     table_name_of_mapped_class,
 )
 
@@ -41,11 +41,9 @@ class ORMRepository(Repository[A]):
             return None
         try:
             aggregate: A = self._aggregate_class(dto)
-        except (
-            ERRORS_RAISED_BY_USER_CLASSES
-        ) as error:  # Even a `DomainError` here is no rejection of the command.
+        except BaseException as error:  # Even a `DomainError` here is no rejection of the command.
             failure = AggregateLoadFailure(
-                table_name_of_mapped_class(type(dto)), aggregate_id, None, error
+                table_name_of_mapped_class(type(dto)), aggregate_id, None, as_load_error(error)
             )
             raise AggregateLoadError(failure) from error
         return aggregate

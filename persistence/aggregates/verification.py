@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 from domain.ids import AggregateId
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
-    ERRORS_RAISED_BY_USER_CLASSES,
     AggregateLoadFailure,
     FaultTolerantAggregateLoader,
+    as_load_error,
     table_name_of_mapped_class,
 )
 from persistence.aggregates.objects_map import (
@@ -90,10 +90,13 @@ def _verify_page_of_aggregates(
                 problems += _find_unknown_json_keys(dto, recorded)
             try:
                 make_aggregate(dto)
-            except ERRORS_RAISED_BY_USER_CLASSES as error:
+            except BaseException as error:
                 problems.append(
                     AggregateLoadFailure(
-                        table_name_of_mapped_class(dto_class), aggregate_id, None, error
+                        table_name_of_mapped_class(dto_class),
+                        aggregate_id,
+                        None,
+                        as_load_error(error),
                     )
                 )
     return sorted(problems, key=lambda problem: problem.aggregate_id)

@@ -9,9 +9,16 @@ import sqlalchemy as sa
 
 from domain.handling import Views
 from domain.ids import AggregateId, is_possible_id
-from domain.query_handler import V
+from domain.query_handler import V, check_filter_names
 from persistence.aggregates.id_columns import id_type_of_dto, in_id_order
+from persistence.aggregates.load_errors import (
+    AggregateLoadError,
+    FaultTolerantAggregateLoader,
+    is_load_error,
+)
 from persistence.engine.database import Database
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition
 from persistence.mapping import Mapping
 
 
@@ -23,6 +30,8 @@ class SQLViews(Views[V]):
         self._database = database
         self._view = view
         self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]  # a view is a dataclass
+        self._dto = mapping.dto
+        self._select = sa.select(*(column.label(name) for name, column in self._columns.items()))
         self._id_type = id_type_of_dto(mapping.dto)
 
     def find(self, aggregate_id: AggregateId) -> V | None:
@@ -34,10 +43,33 @@ class SQLViews(Views[V]):
         self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
     ) -> Sequence[V]:
         columns = self._columns
-        query = sa.select(*(column.label(name) for name, column in columns.items()))
-        query = query.where(*(columns[name] == value for name, value in equal.items()))
+        check_filter_names(self.name, columns, equal)
+        query = self._select.where(*(columns[name] == value for name, value in equal.items()))
         ordered_id = in_id_order(columns["id"])
         if after is not None:
             query = query.where(ordered_id > after)
-        rows = self._database.read(query.order_by(ordered_id).limit(limit))
-        return [self._view(**row._mapping) for row in rows]
+        query = query.order_by(ordered_id).limit(limit)
+        with translate_driver_errors(), self._database.engine.connect() as connection:
+            try:
+                return [self._view(**row._mapping) for row in connection.execute(query).all()]
+            except BaseException as error:  # The project's classes can raise anything.
+                if not is_load_error(error):
+                    raise
+            ids = connection.scalars(query.with_only_columns(columns["id"])).all()
+            return self._load_or_name_failure(connection, ids)
+
+    def _load_or_name_failure(
+        self, connection: sa.Connection, ids: Sequence[AggregateId]
+    ) -> Sequence[V]:
+        """Read these views again, to find the row and the field that cannot be loaded."""
+        query = self._select.where(ColumnInListCondition(self._columns["id"]))
+
+        def load_all(some_ids: Sequence[AggregateId]) -> dict[AggregateId, V]:
+            rows = connection.execute(query, {"ids": some_ids}).all()
+            return {row.id: self._view(**row._mapping) for row in rows}
+
+        loader = FaultTolerantAggregateLoader(connection, self._dto, load_all, self._columns)
+        views, failures = loader.load(ids)
+        if failures:
+            raise AggregateLoadError(next(iter(failures.values())))
+        return [views[aggregate_id] for aggregate_id in ids if aggregate_id in views]

@@ -97,7 +97,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         self.impl = self.impl_instance = stored_type  # type: ignore[assignment]  # of this very column
         self.digits = digits
         self.places = places
-        self._unit = Decimal(1).scaleb(-places)
+        self._unit = Decimal(f"1E-{places}")
         self._no_rounding_context = Context(digits, traps=[Inexact, InvalidOperation])
 
     def __repr__(self) -> str:
@@ -112,7 +112,9 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         if not isinstance(value, Decimal | int) or isinstance(value, bool):
             raise TypeError(f"{self!r} takes a Decimal, and no {type(value).__name__}")
         exact = self.fitting(Decimal(value))
-        return int(exact.scaleb(self.places)) if dialect.name == "sqlite" else exact
+        if dialect.name == "sqlite":
+            return int(exact.scaleb(self.places, self._no_rounding_context))
+        return exact
 
     def fitting(self, value: Decimal) -> Decimal:
         """Return the number with exactly the column's decimal places.
@@ -137,4 +139,4 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
             return value
         if not isinstance(value, int):
             raise TypeError(f"a {type(value).__name__} was stored as {self!r}")
-        return Decimal(value).scaleb(-self.places)
+        return Decimal(f"{value}E-{self.places}")  # Arithmetic would round by the caller's context.

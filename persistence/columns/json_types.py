@@ -1,7 +1,6 @@
 """Builds the JSON converter for each Python type that a value object may contain."""
 
 import enum
-import inspect
 import math
 import re
 from collections.abc import Callable
@@ -11,6 +10,7 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
+from domain.annotations import signature
 from domain.attributes import (
     ParsedAnnotation,
     parse_annotation,
@@ -106,7 +106,7 @@ def _dataclass_json_converter(
         except (TypeError, ValueError) as error:
             raise TypeError(f"{name}.{field.name}: {error}") from error
     try:
-        inspect.signature(dataclass_type).bind(**parts)
+        signature(dataclass_type).bind(**parts)
     except TypeError as error:
         raise TypeError(
             f"{name} cannot be loaded from its fields ({error}): its constructor must take exactly"

@@ -23,7 +23,7 @@ class ValueObject(sa.TypeDecorator[T]):
     added to a dataclass later needs a default.
 
     Args:
-        kind: The type of the values, such as a frozen dataclass or `tuple[Line, ...]`.
+        kind: The type of the values, such as a dataclass or `tuple[Line, ...]`.
 
     Raises:
         TypeError: Values of this type cannot be stored exactly.

@@ -3,7 +3,6 @@
 import dataclasses
 import decimal
 import enum
-import inspect
 import typing
 from datetime import date, datetime
 from typing import Any, get_args, get_origin
@@ -11,6 +10,7 @@ from uuid import UUID
 
 from marshmallow import EXCLUDE, ValidationError, missing
 
+from domain.annotations import signature
 from domain.attributes import (
     ParsedAnnotation,
     dataclass_field_has_default,
@@ -124,7 +124,7 @@ def derive_foreign_schema(
 
 def _check_constructor(dataclass: type[Any], field_names: list[str]) -> None:
     try:
-        inspect.signature(dataclass).bind(**dict.fromkeys(field_names))
+        signature(dataclass).bind(**dict.fromkeys(field_names))
     except TypeError as error:
         raise TypeError(
             f"{qualified_class_name(dataclass)} cannot be created from its fields: {error}"

@@ -13,6 +13,7 @@ from schemas.fields.json_numbers import InexactlyParsedFloat, converts_to_float_
 # A signed integer of 64 bits is at least the negative of this, and less than this.
 INT64_LIMIT = 2**63
 MAX_DECIMAL_DIGITS = 18  # every number of 18 digits fits into an integer of 64 bits
+_STANDARD_CONTEXT = decimal.Context(28, traps=[decimal.InvalidOperation])
 
 
 class Integer(Field[int]):
@@ -152,12 +153,14 @@ class Decimal(Field[decimal.Decimal]):
             digits, traps=[decimal.Inexact, decimal.InvalidOperation]
         )
         self._places = places
-        self._smallest_unit = decimal.Decimal(1).scaleb(-places)
-        largest = (10**digits - 1) * self._smallest_unit
-        self._min = decimal.Decimal(-largest if min is None else min)
-        self._max = decimal.Decimal(largest if max is None else max)
-        self._pattern = re.compile(decimal_range_pattern(self._min, self._max, places))
-        example = decimal.Decimal("12.5").quantize(self._smallest_unit, rounding=decimal.ROUND_DOWN)
+        # The project may have lowered the precision of the present context.
+        with decimal.localcontext(_STANDARD_CONTEXT):
+            self._smallest_unit = decimal.Decimal(1).scaleb(-places)
+            largest = (10**digits - 1) * self._smallest_unit
+            self._min = decimal.Decimal(-largest if min is None else min)
+            self._max = decimal.Decimal(largest if max is None else max)
+            self._pattern = re.compile(decimal_range_pattern(self._min, self._max, places))
+            example = decimal.Decimal("12.5").quantize(self._smallest_unit, decimal.ROUND_DOWN)
         self._example = f"{sorted((self._min, example, self._max))[1]:f}"
         self.invalid = (
             f"Not a number as text, from {self._min:f} to {self._max:f} with at most {places}"

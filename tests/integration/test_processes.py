@@ -119,7 +119,8 @@ def inner(pid: int) -> int:
 
 @as_process_1_too
 @pytest.mark.parametrize(
-    ("command", "code"), [("run", 0), ("consume", 0), ("relay", 0), ("migrate", 143)]
+    ("command", "code"),
+    [("run", 0), ("consume", 0), ("relay", 0), ("tasks", 0), ("dev", 0), ("migrate", 143)],
 )
 def test_a_stop_in_the_first_moment_ends_at_once(
     system: System, command: str, code: int, module: str

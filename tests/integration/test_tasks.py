@@ -1,5 +1,6 @@
 """The process `worker tasks`, with real processes on both databases."""
 
+import os
 import signal
 from contextlib import closing
 from pathlib import Path
@@ -9,14 +10,15 @@ from sqlalchemy import make_url
 
 from persistence.engine.database import Database
 from tests.integration.test_follow_ups import command, start_sample
-from tests.sample import bookings
+from tests.integration.test_processes import alive
+from tests.sample import bookings, odd_errors
 from tests.sample.errands import CUSTOMER, PASSWORD
 from tests.support.errands import Errands, log_lines
 from tests.support.health import get, metric
 from tests.support.postgresql import as_worker
 from tests.support.proxy import Proxy
 from tests.support.span_collector import TRACE, collector
-from tests.support.system import Process
+from tests.support.system import ROOT, Process
 from tests.support.waiting import hold, wait_for
 from worker.dev.ports import find_free_port
 
@@ -95,6 +97,61 @@ def test_a_task_that_keeps_failing_is_a_dead_letter_that_names_the_cause(errands
         assert traceback.startswith("Traceback")
     assert PASSWORD not in str(dead_letters) + tasks.log()
     assert len(log_lines(tasks, "task attempt failed, task given up")) == 5
+
+
+def test_any_exception_is_an_ordinary_failure_that_names_it(errands):
+    errands.request(*odd_errors.CLASSES)
+    tasks = errands.start(CALL_RETRY_FOR="0", CALL_THREADS="1")
+    errands.wait_until_nothing_waits()
+
+    assert tasks.stop() == 0
+    reasons = [reason.removeprefix("Quit: ") for _, reason, _ in errands.dead_letters()]
+    assert {reason.split()[0].rstrip(":.") for reason in reasons} == set(odd_errors.CLASSES)
+
+
+def test_each_attempt_begins_with_the_context_that_its_handler_was_created_in(errands):
+    errands.request("context context ok")
+    errands.start(CALL_THREADS="1")
+    errands.wait_for_results(1)
+    assert [attempt["context"] for attempt in errands.attempts(1)] == [["the handler's", 20]] * 3
+
+
+def test_a_task_may_change_the_working_folder_and_the_streams(make_system, migrated_sqlite_url):
+    errands = Errands(make_system(migrated_sqlite_url))
+    folder = errands.system.folder
+    (folder / "elsewhere").mkdir()
+    errands.request("globals", "query")
+    tasks = errands.start(
+        root=folder, PYTHONPATH=str(ROOT), DATABASE_URL="sqlite:///component.db", CALL_THREADS="1"
+    )
+    assert errands.wait_for_results(2) == {1: "attempt 1", 2: "saw open"}
+    assert tasks.stop() == 0
+    assert log_lines(tasks, "stopped")
+
+
+def test_a_forked_child_ends_when_it_returns_from_the_task(errands):
+    errands.request("fork")
+    tasks = errands.start(PYTHONWARNINGS="ignore")
+    assert errands.wait_for_results(1) == {1: "attempt 1"}
+    assert "the child returns" in tasks.log()
+
+
+@pytest.mark.parametrize(
+    ("target", "number"),
+    [("run", signal.SIGTERM), ("run", signal.SIGKILL), ("tasks", signal.SIGKILL)],
+)
+def test_a_program_that_a_task_has_started_ends_with_its_process(errands, target, number):
+    errands.request("program ok")
+    supervisor = errands.system.start("run", DRAIN_TIMEOUT="1", **errands.settings)
+    pid_file = errands.system.folder / "program"
+    wait_for(pid_file.exists, "the program", 60)
+    program = int(pid_file.read_text())
+    assert alive(program)
+
+    os.kill(supervisor.pid if target == "run" else errands.attempts(1)[0]["pid"], number)
+    wait_for(lambda: not alive(program), "the end of the program", 30)
+    if number == signal.SIGTERM:
+        assert supervisor.wait() == 0
 
 
 def test_a_domain_error_is_a_dead_letter_at_once_and_no_denial_of_an_earlier_attempt(errands):

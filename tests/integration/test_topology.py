@@ -176,7 +176,9 @@ def test_a_process_needs_no_right_on_what_it_does_not_use(
 
 
 def test_nothing_is_declared_where_we_are_told_so(ours: Settings) -> None:
-    with pytest.raises(BrokerUnavailable, match=r"\.events' is missing.*DECLARE is false"):
+    with pytest.raises(
+        BrokerUnavailable, match=r"\.events' is missing.*DECLARE is false.*`DECLARE=true "
+    ):
         declare_as(ours, declare=False)
     declare_as(ours)
     declare_as(ours, declare=False)

@@ -4,11 +4,15 @@ A script has one step for each attempt, and its last step repeats. A step such a
 waits until the test opens a gate, which is a file in `ERRANDS_FOLDER`.
 """
 
+import decimal
+import io
 import json
 import os
 import signal
+import subprocess
 import sys
 import threading
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import cached_property
@@ -22,12 +26,14 @@ from sqlalchemy import Engine
 from domain import AggregateRoot, Change, Command, CommandHandler, InternalCommand, Task, handles
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
+from tests.sample import odd_errors
 from worker import Aggregate, TaskHandler
 
 MAX_WAIT_SECONDS = 120
 CUSTOMER = "Dagmar"
 PASSWORD = "open-sesame-4711"
 ERROR_TEXT = f"No answer for {CUSTOMER} from https://shop:{PASSWORD}@pay.example/"
+TENANT = ContextVar("tenant", default="nobody")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -113,6 +119,11 @@ class Calls(TaskHandler):
     timeout = timedelta(seconds=float(os.environ.get("CALL_TIMEOUT", "60")))
     retry_for = timedelta(seconds=float(os.environ.get("CALL_RETRY_FOR", "3600")))
 
+    def __init__(self, *arguments: Any) -> None:
+        super().__init__(*arguments)
+        TENANT.set("the handler's")
+        decimal.getcontext().prec = 20
+
     @cached_property
     def _instance_id(self) -> str:
         return str(uuid4())
@@ -140,6 +151,7 @@ class Calls(TaskHandler):
             "pid": os.getpid(),
             "thread": threading.get_ident(),
             "instance": self._instance_id,
+            "context": [TENANT.get(), decimal.getcontext().prec],
         }
         with (self._folder / f"attempts-{task.errand_id}").open("a") as file:
             file.write(json.dumps(note) + "\n")
@@ -163,6 +175,24 @@ class Calls(TaskHandler):
             os.kill(os.getpid(), signal.SIGKILL)
         if action == "spin":
             _compute_until_cpu_timer_restarts()
+        if action in odd_errors.CLASSES:
+            odd_errors.raise_odd(action)
+        if action == "context":
+            TENANT.set(CUSTOMER)
+            decimal.getcontext().prec = 2
+            raise ConnectionError(ERROR_TEXT)
+        if action == "globals":
+            os.chdir(self._folder / "elsewhere")
+            sys.stderr.close()
+            sys.stderr = io.StringIO()
+        if action == "fork":
+            if child := os.fork():
+                os.waitpid(child, 0)
+            else:
+                print("the child returns", file=sys.stderr)
+        if action == "program":
+            script = f"echo $$ >new && mv new program && exec sleep {MAX_WAIT_SECONDS}"
+            subprocess.run(["sh", "-c", script], cwd=self._folder, check=True)
 
     def _result(self, errand_id: int, action: str, number: int) -> object:
         mail = Mail(errand_id=errand_id)

@@ -7,6 +7,7 @@ from uuid import UUID, uuid4
 
 from sqlalchemy import Text, literal, select, type_coerce
 
+from domain import QueryHandler
 from persistence.engine.database import Database
 from persistence.tables import dead_letters
 from tests.sample.firms import AGGREGATES, metadata
@@ -65,6 +66,9 @@ class Customers:
         type = {"customer": "customer.Register", "firm": "firm.Found"}[kind]
         assert self.apply(*(command(type, each) for each in ids)) == {"applied": count}
         return ids
+
+    def queries(self) -> QueryHandler[Any]:
+        return self._component.queries("customer", self.database)
 
     def dead_letter_reasons(self) -> list[str]:
         return [row["reason"] for row in rows(self.database, dead_letters)]

@@ -134,6 +134,28 @@ def test_two_pages_can_be_combined(tmp_path: Path) -> None:
     assert "tests/test_customer.py ." in output
 
 
+def test_the_index_can_change_the_parcel_in_the_same_command(tmp_path: Path) -> None:
+    page = "how-to/index-aggregate.md"
+    files = pages.files(page)
+    entry = pages.example(page, "direct-entry")
+    files["shop/domain/parcel.py"] += pages.example(page, "direct-handler")
+    files["shop/component.py"] = (
+        files["shop/component.py"]
+        .replace(", TrackingHandler", ", DirectTrackingHandler")
+        .replace('TRACKING = Aggregate(name="tracking", handler=TrackingHandler)', entry)
+    )
+    files["tests/test_parcel.py"] = """
+def test_direct(wire):
+    wire.send("parcel.Dispatch", parcel_id=7, tracking_code="A")
+    (event,) = wire.send("tracking.ReportDelivery", tracking_code="A")
+    assert (event.type, event.body["parcel_id"]) == ("parcel.Delivered", 7)
+"""
+    project = NewProject(tmp_path)
+    for path, text in files.items():
+        project.write(path, text)
+    assert "1 passed" in project.run(*pages.commands(page))
+
+
 def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:
     path = "shop/persistence/migrations/0002_fill_balances.py"
     migration: dict[str, Any] = {}
@@ -159,7 +181,8 @@ def test_the_foreign_message_is_the_one_that_the_page_tests() -> None:
 @pytest.mark.parametrize("page", PAGES)
 def test_every_listing_is_marked(page: str) -> None:
     blocks = pages.blocks(f"how-to/{page}.md")
-    assert {block.marker for block in blocks if block.language == "python"} == {"file"}
+    markers = {block.marker for block in blocks if block.language == "python"}
+    assert markers == ({"file", "example"} if page == "index-aggregate" else {"file"})
     assert {block.marker for block in blocks if block.language == "sh"} == {"run"}
 
 

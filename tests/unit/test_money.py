@@ -1,5 +1,6 @@
 """Money stays exact all the way: command, DTO, table and event."""
 
+import decimal
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -7,6 +8,7 @@ from decimal import Decimal
 from uuid import UUID, uuid4
 
 import pytest
+import sqlalchemy as sa
 from sqlalchemy import Column, Integer, MetaData, Table, Uuid
 from sqlalchemy.orm import registry
 
@@ -15,6 +17,7 @@ from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.columns import ExactDecimal
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
+from schemas import fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.codec import MessageCodec
@@ -96,3 +99,14 @@ def test_the_difference_of_two_large_amounts_is_exact(bank):
     assert pay(bank, account_id, "9007199254740993.01") == "9007199254740993.01"
     assert pay(bank, account_id, "-9007199254740992.99") == "0.02"
     assert pay(bank, account_id, "-0.02") == "0.00"
+
+
+def test_no_amount_is_rounded_by_the_precision_that_a_project_has_set(database):
+    text = "1234567.89"
+    with decimal.localcontext(prec=3):
+        field = fields.Decimal(digits=9, places=2)
+        ((stored,),) = database.read(
+            sa.select(sa.literal(field.from_wire(text), ExactDecimal(9, 2)))
+        )
+        assert field.to_wire(stored) == text
+        assert field.json_schema()["x-maximum"] == "9999999.99"

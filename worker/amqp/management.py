@@ -54,6 +54,7 @@ class ManagementClient:
             with self._url_opener.open(request, timeout=MANAGEMENT_API_TIMEOUT_SECONDS) as response:
                 return json.load(response)
         except HTTPError as error:
+            error.close()
             raise ManagementApiError(f"it says {error.code} {error.reason}", error.code) from error
         except (OSError, HTTPException, ValueError) as error:
             raise ManagementApiError(str(getattr(error, "reason", None) or error)) from error

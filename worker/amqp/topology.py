@@ -138,9 +138,8 @@ def _require_queue_or_exchange_exists(
     if exists is False:
         raise BrokerUnavailable(
             f"the {declaration} is missing, and the worker cannot declare it: {why_not_declared}."
-            f" Run `{cli_program_name()} declare` as a user with the permission, or give this user"
-            f" the configure right, or import the output of `{cli_program_name()} doctor"
-            " --definitions`",
+            f" Run `DECLARE=true {cli_program_name()} declare` as a user with the configure right,"
+            f" or import the output of `{cli_program_name()} doctor --definitions`",
             AMQP_NOT_FOUND,
         )
     if exists is None:

@@ -7,7 +7,7 @@ from persistence.config.project import cli_program_name
 from worker.cli.commands import cli
 
 # These commands run unattended, and their output is a log. People or scripts read the others.
-UNATTENDED_CLI_COMMANDS = ("migrate", "declare", "run", "consume", "relay")
+UNATTENDED_CLI_COMMANDS = ("migrate", "declare", "run", "consume", "relay", "tasks")
 
 
 def main() -> None:

@@ -8,6 +8,7 @@ import click
 import structlog
 
 from domain.definition_error import DefinitionError
+from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
@@ -28,6 +29,7 @@ _MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
     DefinitionError: "{}",
     CatalogueError: "The message definitions are inconsistent: {}.",
     Undecodable: "{}",
+    AggregateLoadError: "{}",
     errors.MappingError: "{}.",
     errors.StatementRefused: "The database refused the statement: {}.",
     errors.PersistenceError: (

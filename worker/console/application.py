@@ -13,6 +13,7 @@ from starlette.routing import Mount, Route
 from starlette.staticfiles import StaticFiles
 
 from domain.exceptions import NotFound
+from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError, StatementTimeout
 from schemas.errors import Undecodable
@@ -37,6 +38,7 @@ HTTP_STATUS_BY_EXCEPTION: dict[type[Exception], int] = {
     exceptions.BrokerUnavailable: 503,
     exceptions.Unsendable: 422,
     PersistenceError: 503,
+    AggregateLoadError: 503,
 }
 
 
@@ -121,6 +123,9 @@ def _as_request_error(exception: Exception, state: ConsoleState) -> RequestError
     if isinstance(exception, StatementTimeout):
         message = "The query timed out. Narrow the filter, for example by kind or time."
         return RequestError(503, message)
+    if isinstance(exception, AggregateLoadError):  # Its message may quote a stored value.
+        row = f"{exception.failure.place} of {exception.failure.aggregate_id}"
+        return RequestError(503, f"{row} does not fit its class. The command `verify` says why.")
     message = mask_secrets(str(exception))
     if isinstance(exception, DatabaseUnavailable):
         down_since = state.sampler.database_down_since

@@ -95,6 +95,8 @@ class MetricsSampler(Thread):
         self._wake_up.set()
         if self.is_alive():
             self.join(THREAD_JOIN_TIMEOUT_SECONDS)
+        else:
+            self._database.dispose()
 
     def take_sample(self, *, is_plotted: bool = True) -> None:
         """Measure the broker and the database, and update the findings and the history.

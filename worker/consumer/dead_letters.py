@@ -18,7 +18,7 @@ def build_dead_letter(
     *,
     errors: Mapping[str, list[str]] | None = None,
     attempts: Sequence[str] = (),
-    error: Exception | None = None,
+    error: BaseException | None = None,
 ) -> DeadLetter:
     """Build the dead letter record of a failed command, with its reason, attempts and traceback.
 
@@ -38,8 +38,9 @@ def build_dead_letter(
         type=item.message.type,
         errors=dict(errors or {}),
         attempts=list(attempts),
-        traceback=masked_traceback(error) if error else None,
-        is_too_large=getattr(item.error, "kind", None) == FAILURE_KIND_TOO_LARGE,
+        traceback=None if error is None else masked_traceback(error),
+        is_too_large=isinstance(item.error, Undecodable)
+        and item.error.kind == FAILURE_KIND_TOO_LARGE,
     )
 
 

@@ -20,7 +20,7 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.consumer.content_types import describe_unsupported_content_type
 from worker.consumer.headers import paths_with_defaults_from_headers, schema_version_from_headers
 from worker.consumer.origin import is_foreign_event
-from worker.runtime.exceptions import Quit
+from worker.runtime.exceptions import as_failure
 from worker.runtime.logger import log
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
@@ -118,7 +118,7 @@ class CommandMessageDecoder:
             content_digest = command_digest(message.type or "", content)
             command = self._decode_command(message, content)
         except BaseException as error:  # A project's schemas and classes can raise anything.
-            fault = error if isinstance(error, Exception) else Quit(error)
+            fault = as_failure(error)
             faulty = _build_undecodable_message(
                 message, content, content_digest, fault, self._command_id_field_name(message)
             )

@@ -4,8 +4,10 @@ import sys
 import traceback
 from pathlib import PurePath
 
+from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
+from persistence.engine.errors import CommandRefused, PersistenceError
 from persistence.messages.causes import innermost_project_frame
 from worker.amqp.storable import to_storable_text
 from worker.runtime.showing import escape_line
@@ -34,8 +36,9 @@ def masked_error_class_and_message(error: Exception) -> str:
 
 def masked_error_message(error: Exception) -> str:
     """Return the beginning of the error's message, without secrets."""
-    # The database's own message has more detail.
-    message = getattr(error, "server_message", None) or error
+    message: object = error
+    if isinstance(error, PersistenceError | CommandRefused) and error.server_message:
+        message = error.server_message  # It has more detail.
     text = mask_secrets(to_storable_text(message, _MAX_BYTES_SCANNED_FOR_SECRETS))
     return to_storable_text(text)
 
@@ -64,9 +67,9 @@ def _describe_place(frames: str) -> str:
     return f" (at {folder_and_file}:{line_number} in {frame[2]})"
 
 
-def masked_traceback(error: Exception) -> str:
+def masked_traceback(error: BaseException) -> str:
     """Return the end of the traceback, where the error was raised, without secrets."""
-    text = to_storable_text("".join(traceback.format_exception(error)), max_bytes=sys.maxsize)
+    text = to_storable_text(_format_traceback(error), max_bytes=sys.maxsize)
     return _truncate_to_last_bytes(
         mask_secrets(_truncate_to_last_bytes(text, _MAX_BYTES_SCANNED_FOR_SECRETS)),
         MAX_TRACEBACK_BYTES,
@@ -75,12 +78,28 @@ def masked_traceback(error: Exception) -> str:
 
 def traceback_without_messages(error: BaseException | None) -> str:
     """Return the traceback without the messages of exceptions, which may contain sender's data."""
-    parts: list[str] = []
-    while error and len(parts) < _MAX_CHAINED_EXCEPTIONS:
-        frames = "".join(traceback.format_tb(error.__traceback__))
-        parts.insert(0, f"{frames}{type(error).__name__}")
-        error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
-    return "\n\n".join(parts)[-MAX_TRACEBACK_BYTES:]
+    return "\n\n".join(map(_frames_and_class, _chain(error)))[-MAX_TRACEBACK_BYTES:]
+
+
+def _format_traceback(error: BaseException) -> str:
+    try:
+        return "".join(traceback.format_exception(plain_error(error)))
+    except BaseException:  # Python also inspects its causes and members, which can raise anything.
+        heading = "Traceback (most recent call last):"
+        return "\n".join(f"{heading}\n{_frames_and_class(one)}: {one}\n" for one in _chain(error))
+
+
+def _chain(error: BaseException | None) -> list[BaseException]:
+    """Return an error and its causes as plain errors, the earliest first."""
+    chain: list[BaseException] = []
+    while error is not None and len(chain) < _MAX_CHAINED_EXCEPTIONS:
+        chain.insert(0, plain_error(error))
+        error = cause_of_error(error)
+    return chain
+
+
+def _frames_and_class(error: BaseException) -> str:
+    return "".join(traceback.format_tb(error.__traceback__)) + type(error).__name__
 
 
 def _truncate_to_last_bytes(text: str, size: int) -> str:

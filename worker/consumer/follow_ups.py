@@ -10,6 +10,7 @@ from uuid import UUID
 from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
 from domain.ids import derive_command_id
 from domain.messages import Command, InternalCommand, RunSchedule, Task
+from domain.plain_errors import plain_error
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import StoredCommand
 from persistence.messages.results import RETRYING
@@ -120,7 +121,7 @@ class FollowUpEncoder:
         try:
             type_, version, body = self._component.codec.encode_with_id(command, command_id)
         except Exception as error:  # A project's fields and hooks can raise anything.
-            raise InvalidFollowUp(f"{subject} cannot be encoded: {error}") from error
+            raise InvalidFollowUp(f"{subject} cannot be encoded: {plain_error(error)}") from error
         headers = self._inherited_headers(cause, type_, command_id)
         headers[wire.SCHEMA_VERSION_HEADER] = version
         headers |= origin
@@ -176,7 +177,9 @@ class FollowUpEncoder:
         try:
             content = content_without_defaults(schema, command)
         except Exception as error:  # A project's fields and hooks can raise anything.
-            raise InvalidFollowUp(f"{_describe(command)} cannot be encoded: {error}") from error
+            raise InvalidFollowUp(
+                f"{_describe(command)} cannot be encoded: {plain_error(error)}"
+            ) from error
         return json.dumps(content, sort_keys=True, separators=(",", ":"))
 
     def _encode_one(

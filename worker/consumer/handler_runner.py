@@ -20,7 +20,7 @@ from worker.consumer.follow_ups import (
     store_follow_up,
 )
 from worker.consumer.outcomes import OutcomeOutboxWriter
-from worker.dispatch import CommandDispatcher, project_code_guard
+from worker.dispatch import CommandDispatcher, ProjectCodeGuard
 from worker.runtime.logger import log
 from worker.schedule_runs import find_schedule_of_run
 
@@ -53,6 +53,7 @@ class HandlerRunner:
         self._handlers = handlers
         self._outcomes = outcomes
         self._now = now
+        self._guard = ProjectCodeGuard()
         self._follow_up_encoder = FollowUpEncoder(component)
         self._unchecked_follow_up_ids: list[UUID] = []
 
@@ -73,7 +74,7 @@ class HandlerRunner:
         unit = self._unit
         follow_ups: Sequence[EncodedFollowUp] = ()
         try:
-            with unit.command():  # undone if anything in the block raises
+            with unit.command(), self._guard:  # undone if anything in the block raises
                 outcome_event = self._handlers.handle(command)[0]
                 new_version = self._handlers.version(command)
                 if unit.follow_ups:
@@ -118,9 +119,10 @@ class HandlerRunner:
                 planned_at=run.planned_at.isoformat(),
             )
         else:
-            with project_code_guard():
+            with self._guard:
                 returned = schedule.follow_ups(run.planned_at)
-            for follow_up in self._encode_follow_ups(returned, run, message):
+                follow_ups = self._encode_follow_ups(returned, run, message)
+            for follow_up in follow_ups:
                 store_follow_up(self._unit, self._component, follow_up)
         return self._accept_unchanged_command(run, message)
 

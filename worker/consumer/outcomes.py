@@ -72,9 +72,8 @@ class OutcomeOutboxWriter:
         see it.
         """
         type_, schema_version, body = encoded
-        timestamp = int(event.timestamp.timestamp())
-        if timestamp < 0:
-            raise ValueError(f"AMQP knows no time before 1970: {event.timestamp}")
+        # The AMQP property cannot hold a time before 1970. The body has the exact one.
+        timestamp = max(0, int(event.timestamp.timestamp()))
         event_id = str(event.event_id)
         command_id = str(event.command_id) if event.command_id else None
         correlation_id = cause.correlation_id or command_id or cause.message_id or event_id

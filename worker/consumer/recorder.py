@@ -8,6 +8,7 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CommandFailed, CommandRejected, RunSchedule
+from domain.plain_errors import rejection_code
 from persistence.messages import results
 from persistence.messages.inbox import InboxEntry
 from persistence.messages.models import DeadLetter, OutgoingMessage
@@ -61,7 +62,7 @@ class CommandResultRecorder:
         event = CommandRejected(
             command_id=item.command_id,
             command_type=item.message.type or "",
-            code=rejection.code,
+            code=to_storable_text(rejection_code(rejection)),
             reason=to_storable_text(rejection),
         )
         outcome = self.outcomes.encode_outcome(event, item.message, version)

@@ -4,6 +4,7 @@ from datetime import datetime
 
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule
+from domain.plain_errors import rejection_code
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.engine.errors import PersistenceError
 from persistence.messages import results
@@ -161,10 +162,10 @@ class CommandDecisionExecutor:
         self, item: DecodedMessage, rejection: DomainError
     ) -> CommandResult:
         """Make a dead letter of a rejected internal command, since no sender would hear of it."""
-        code = getattr(rejection.code, "value", rejection.code)
+        code = rejection_code(rejection)
         reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
         attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
-        self.failures.add("internal command rejected", item, attempt.number, str(code))
+        self.failures.add("internal command rejected", item, attempt.number, code)
         dead_letter = dead_letters.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )

@@ -184,6 +184,7 @@ def _compare_message_definitions(
         if section not in old:  # of an internal command, only the body is recorded
             continue
         accepts_unknown_members = is_command and section != "payload"
+        findings = []
         for kind, path, detail in schema_differences(old[section], new[section], definitions):
             if accepts_unknown_members and kind in ("field-added", "field-removed"):
                 continue
@@ -191,9 +192,11 @@ def _compare_message_definitions(
             if kind == "required-field-added":
                 change = "field-required" if is_command else "field-added"
             rule = COMPATIBILITY_RULES_BY_ID.get(f"{side}-{change}", harmless_rule)
-            yield ContractChangeFinding(
-                rule, _describe_message_field_location(new, member_noun, path), detail
-            )
+            where = _describe_message_field_location(new, member_noun, path)
+            findings.append(ContractChangeFinding(rule, where, detail))
+        # One change can both narrow and widen a field. It is not harmless then.
+        broken = {one.where for one in findings if one.rule.level == SEVERITY_ERROR}
+        yield from (one for one in findings if one.rule != harmless_rule or one.where not in broken)
 
 
 def _compare_error_codes_and_replies(

@@ -5,6 +5,7 @@ import re
 from base64 import b64decode, b64encode
 from dataclasses import asdict
 from datetime import UTC, datetime
+from types import GenericAlias
 from typing import Any, get_type_hints
 from uuid import UUID
 
@@ -16,7 +17,7 @@ from worker.runtime.showing import json_text
 _NUL_OR_SURROGATE_PATTERN = re.compile("[\0\ud800-\udfff]")
 # The type of each field of a dead letter that needs no conversion from JSON.
 _JSON_NATIVE_TYPE_BY_FIELD_NAME: dict[str, Any] = {
-    name: getattr(annotation, "__origin__", annotation)
+    name: annotation.__origin__ if isinstance(annotation, GenericAlias) else annotation
     for name, annotation in get_type_hints(DeadLetterView).items()
     if name not in ("command_id", "body", "died_at", "fingerprint")
 }

@@ -1,5 +1,7 @@
 """The exceptions of the worker."""
 
+from domain.plain_errors import plain_error
+
 
 class UserError(Exception):
     """An error that the user can fix. The message is a full sentence that says how."""
@@ -53,8 +55,16 @@ class Quit(Exception):
     """Wraps a `SystemExit` or a task cancellation from project code, to treat it as a failure."""
 
     def __init__(self, error: BaseException) -> None:
-        super().__init__(type(error).__name__)  # Not `str(error)`, which may raise too.
+        super().__init__(type(plain_error(error)).__name__)
         self.__cause__ = error
+
+
+def as_failure(error: BaseException) -> Exception:
+    """Return an ordinary `Exception` for anything that a project's code has raised."""
+    plain = plain_error(error)
+    return (
+        plain if isinstance(plain, Exception) else Quit(plain).with_traceback(plain.__traceback__)
+    )
 
 
 class StopRequested(Exception):

@@ -5,7 +5,7 @@ import sys
 import threading
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, TextIO
 
 import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
@@ -38,13 +38,15 @@ def configure_logs(level: str, format: str, process: str | None = None) -> None:
     renderer: Processor = structlog.processors.JSONRenderer(default=str)
     if format == "console":
         renderer = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
+    # A service keeps its stream, because one of its tasks may redirect `sys.stderr`.
+    stream = sys.stderr if process else None
     structlog.configure(
         processors=[
             structlog.contextvars.merge_contextvars,
             structlog.processors.add_log_level,
             structlog.processors.TimeStamper(fmt="iso", utc=True),
             structlog.processors.format_exc_info,
-            partial(_write_log_line, renderer, process),
+            partial(_write_log_line, renderer, process, stream),
         ],
         wrapper_class=structlog.make_filtering_bound_logger(level),
         logger_factory=structlog.ReturnLoggerFactory(),  # The last processor writes the line.
@@ -59,9 +61,14 @@ def configure_logs(level: str, format: str, process: str | None = None) -> None:
 
 
 def _write_log_line(
-    renderer: Processor, process: str | None, logger: Any, method_name: str, event: EventDict
+    renderer: Processor,
+    process: str | None,
+    stream: TextIO | None,
+    logger: Any,
+    method_name: str,
+    event: EventDict,
 ) -> str:
-    """Render a log event and write it to the current `sys.stderr`.
+    """Render a log event and write it to the stream, by default the current `sys.stderr`.
 
     This takes no lock, because a signal handler may log too.
     """
@@ -76,7 +83,7 @@ def _write_log_line(
     except Exception as error:  # A logging error must not fail a command.
         line = f"cannot render a log line: {event.get('event')!r} ({error!r})"
     with suppress(Exception):  # A command handler may have closed or replaced the stream.
-        sys.stderr.write(f"{line}\n")
+        (stream or sys.stderr).write(f"{line}\n")
     return line
 
 

@@ -41,6 +41,7 @@ class NonBlockingOutputWriter(io.FileIO):
         self.buffered_bytes = 0
         self.dropped_lines = 0
         self._fd = fd
+        self._process_id = os.getpid()
         self._chunks: SimpleQueue[bytes] = SimpleQueue()
         self._lock = threading.RLock()  # Reentrant: a signal handler may log during `write`.
         threading.Thread(target=self._write_forever, name=f"output {fd}", daemon=True).start()
@@ -48,6 +49,10 @@ class NonBlockingOutputWriter(io.FileIO):
     def write(self, data: Any, /) -> int:
         """Buffer the data, or drop it if the buffer is full. Always reports success."""
         chunk = bytes(data)
+        if self._process_id != os.getpid():  # A forked process lacks the background thread.
+            with suppress(OSError):
+                self._write_blocking(chunk)
+            return len(chunk)
         with self._lock:
             if self.buffered_bytes + len(chunk) > MAX_BUFFERED_OUTPUT_BYTES:
                 self.dropped_lines += chunk.count(b"\n")
@@ -55,6 +60,9 @@ class NonBlockingOutputWriter(io.FileIO):
                 self.buffered_bytes += len(chunk)
                 self._chunks.put(chunk)
         return len(chunk)
+
+    def close(self) -> None:
+        """Stay open: a handler that closes `sys.stderr` must not end the log."""
 
     def _write_forever(self) -> None:
         """Write the buffered chunks. Log the number of dropped lines once the reader catches up."""

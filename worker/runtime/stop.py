@@ -1,6 +1,7 @@
 """Handles requests to stop the process, and the time limit for draining its deliveries."""
 
 import ctypes
+import fcntl
 import os
 import signal
 import sys
@@ -51,6 +52,7 @@ class StopFlag:
             signal.signal(signal.SIGHUP, self.set)
         if self._supervisor_pid is not None:
             _request_kill_on_parent_death()
+            _request_group_kill_on_exit()
         os.register_at_fork(after_in_child=_reset_signals_after_fork)
 
     def set(self, *_: object) -> None:
@@ -109,6 +111,19 @@ def _request_kill_on_parent_death() -> None:
     """Ask the kernel to kill this process when its parent dies. Works only on Linux."""
     if sys.platform == "linux":
         ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+def _request_group_kill_on_exit() -> None:
+    """Ask Linux to kill the process group that this process leads, however this process ends.
+
+    The supervisor cannot do that if it is killed itself. A pipe in asynchronous mode signals its
+    owner when its other end is closed, and the exit closes both ends, in either order.
+    """
+    if sys.platform == "linux" and os.getpgrp() == os.getpid():
+        for descriptor in os.pipe():
+            fcntl.fcntl(descriptor, fcntl.F_SETOWN, -os.getpid())
+            fcntl.fcntl(descriptor, fcntl.F_SETSIG, signal.SIGKILL)
+            fcntl.fcntl(descriptor, fcntl.F_SETFL, os.O_ASYNC)
 
 
 def _reset_signals_after_fork() -> None:

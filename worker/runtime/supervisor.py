@@ -57,6 +57,7 @@ class ChildProcess:
             if monotonic() - self._started_at >= UPTIME_TO_RESET_BACKOFF_SECONDS:
                 self._restart_backoff.reset()
             self._schedule_restart()
+            _kill_process_group(process)
             self._process = None
             log.error("child died", child=self.name, pid=process.pid, code=process.returncode)
 
@@ -115,6 +116,14 @@ class ChildProcess:
         except subprocess.TimeoutExpired:
             self._process.kill()
             return self._process.wait()
+        finally:
+            _kill_process_group(self._process)
+
+
+def _kill_process_group(child: "subprocess.Popen[bytes]") -> None:
+    """Kill the programs that a child has left: they would run beside the next attempt."""
+    with suppress(ProcessLookupError, PermissionError):  # None is left that this user may kill.
+        os.killpg(child.pid, signal.SIGKILL)
 
 
 def supervise_child_processes(

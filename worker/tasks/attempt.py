@@ -1,11 +1,14 @@
 """Runs one attempt of a task: decodes it, calls its method, and encodes the follow-ups."""
 
+import decimal
 from collections.abc import Callable
+from contextvars import Context, copy_context
 from functools import cached_property
 from typing import Any
 
 from domain.exceptions import DomainError
 from domain.messages import Task
+from domain.plain_errors import rejection_code
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
 from persistence.messages.tasks import ClaimedTask
 from schemas.errors import Undecodable
@@ -15,7 +18,7 @@ from worker.component import Component
 from worker.consumer.decoding import CommandMessageDecoder, may_be_known_to_another_release
 from worker.consumer.error_texts import masked_error_message, masked_traceback
 from worker.consumer.follow_ups import FollowUpEncoder
-from worker.runtime.exceptions import Quit
+from worker.dispatch import ProjectCodeGuard
 from worker.task_handler import TaskHandler
 from worker.tasks.results import AttemptFailed, AttemptResult, FailedForGood, Succeeded
 
@@ -33,6 +36,7 @@ class AttemptRunner:
     ) -> None:
         self._component = component
         self._create_handler = create_handler
+        self._guard = ProjectCodeGuard()
         self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
         self._follow_up_encoder = FollowUpEncoder(component)
 
@@ -42,18 +46,24 @@ class AttemptRunner:
 
     def run(self, task: ClaimedTask) -> AttemptResult:
         """Run a task once. Every exception of the project's code becomes a result."""
-        message = message_from_stored_command(task.message)
         try:
-            with self._component.tracing.task_span(task.type, message.headers, message.message_id):
-                return self._decode_and_handle(task, message)
+            with self._guard:
+                handler = self._handler  # created in the thread's context, which attempts copy
+            return isolated_context().run(self._run_in_span, handler, task)
         except DomainError as rejection:
             return _failure_from_rejection(rejection)
         except Exception as error:  # A handler can raise anything.
             return AttemptFailed.from_error(error)
-        except BaseException as error:  # such as `SystemExit`, which would end only this thread
-            return AttemptFailed.from_error(Quit(error).with_traceback(error.__traceback__))
 
-    def _decode_and_handle(self, task: ClaimedTask, message: ReceivedMessage) -> AttemptResult:
+    def _run_in_span(self, handler: TaskHandler[Any], task: ClaimedTask) -> AttemptResult:
+        message = message_from_stored_command(task.message)
+        span = self._component.tracing.task_span(task.type, message.headers, message.message_id)
+        with span, self._guard:
+            return self._decode_and_handle(handler, message)
+
+    def _decode_and_handle(
+        self, handler: TaskHandler[Any], message: ReceivedMessage
+    ) -> AttemptResult:
         decoded = self._decoder.decode(message)
         error = decoded.error
         # An unknown version or field is retried: in a rolling update, the next process may know it.
@@ -63,13 +73,20 @@ class AttemptRunner:
         if error is not None:
             raise error
         assert isinstance(decoded.command, Task)
-        follow_ups = self._handler.handle(decoded.command)
+        follow_ups = handler.handle(decoded.command)
         now = self._component.database.last_known_time()
         return Succeeded(self._follow_up_encoder.encode(follow_ups, decoded.command, message, now))
 
 
+def isolated_context() -> Context:
+    """Copy the present context, and the decimal context in it, which is changed in place."""
+    context = copy_context()
+    context.run(decimal.setcontext, decimal.getcontext().copy())
+    return context
+
+
 def _failure_from_rejection(rejection: DomainError) -> FailedForGood:
-    code = getattr(rejection.code, "value", rejection.code)
+    code = rejection_code(rejection)
     # Unlike the rejection of a command, this one may quote a request to another system.
     reason = to_storable_text(f"{code}: {masked_error_message(rejection)}")
     return FailedForGood(DEAD_LETTER_KIND_REJECTED, reason, masked_traceback(rejection))

@@ -17,6 +17,7 @@ from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_fro
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage
 from worker.consumer.subscriptions.translation import EventTranslator
+from worker.runtime.exceptions import Quit
 from worker.subscription import Subscription
 
 
@@ -59,7 +60,8 @@ class ForeignEventSource:
 def translation_error(item: DecodedMessage) -> Exception | None:
     """Return the exception of the project's code, or else the reason why an event is unreadable."""
     if isinstance(item.error, Undecodable) and item.error.bug is not None:
-        return item.error.bug
+        bug = item.error.bug
+        return bug if isinstance(bug, Exception) else Quit(bug)
     return item.error
 
 

@@ -10,6 +10,7 @@ from domain.follow_ups import FollowUp
 from domain.handling import Repository, Views
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
+from domain.query_handler import check_filter_names
 
 DTOsByAggregateType = dict[str, dict[AggregateId, Any]]  # aggregate name -> id -> DTO
 
@@ -124,6 +125,7 @@ class InMemoryViewReader(Views[Any]):
     def list(
         self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
     ) -> Sequence[Any]:
+        check_filter_names(self.name, [field.name for field in fields(self.view)], equal)
         dtos = sorted(self.committed[self.name].values(), key=lambda dto: _sort_key(dto.id))
         for name, value in equal.items():
             dtos = [dto for dto in dtos if getattr(dto, name) == value]

@@ -6,6 +6,7 @@ from uuid import uuid4
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
 from domain.messages import Task
+from domain.plain_errors import rejection_code
 from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
 from persistence.messages.models import StoredCommand
 from persistence.messages.tasks import ClaimedTask
@@ -33,7 +34,7 @@ def record_task_success(component: Component, task: Task, follow_ups: Sequence[F
 
 def record_task_rejection(component: Component, task: Task, rejection: DomainError) -> None:
     """Turn a stored task into a dead letter of the kind `rejected`."""
-    code = getattr(rejection.code, "value", rejection.code)
+    code = rejection_code(rejection)
     reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
     failure = FailedForGood(DEAD_LETTER_KIND_REJECTED, reason)
     record_attempts(component, [FinishedAttempt(_claim(component, task), failure)])

@@ -9,6 +9,7 @@ from domain.messages import Command, Task
 from worker.component import Component
 from worker.task_checks import check_task_handler_settings
 from worker.task_handler import QueryHandlerFactory
+from worker.tasks.attempt import isolated_context
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
@@ -72,4 +73,6 @@ def call_task_handler(
         )
     handler_class = component.handler_by_task[type(task)]
     check_task_handler_settings(handler_class, replace(component.settings, team=project_settings))
-    return handler_class(project_settings, queries).handle(task)
+    context = isolated_context()
+    handler = context.run(handler_class, project_settings, queries)
+    return context.run(handler.handle, task)

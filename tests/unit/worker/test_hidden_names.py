@@ -55,11 +55,6 @@ def test_a_name_that_is_not_needed_works(name: str) -> None:
     assert len(heard) == 1
 
 
-def test_register_is_refused_if_the_entry_has_listeners() -> None:
-    with pytest.raises(DefinitionError, match=r"CommandHandler\.register"):
-        entry_with("register", listeners=(lambda unit_of_work: print,))
-
-
 def test_register_is_refused_if_the_constructor_calls_it() -> None:
     class Listening(Base):
         def __init__(self, repository: Any) -> None:

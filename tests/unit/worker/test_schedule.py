@@ -53,6 +53,18 @@ VALID = Schedule("nightly", "0 3 * * *", repr)
         ({"cron": "60 0 3 * * *"}, "Bad second"),
         ({"cron": "0 0 30 2 *"}, "Bad day-of-month"),
         ({"cron": "0 0 */20 * 1#2"}, "never fires"),
+        ({"cron": "*/120 * * * *"}, r'misleading.*Write "0 \*/2 \* \* \*"'),
+        ({"cron": "5/180 * * * MON"}, r'Write "5 \*/3 \* \* MON"'),
+        ({"cron": "*/300 * * * * *"}, r'Write "0 \*/5 \* \* \* \*"'),
+        ({"cron": "*/7200 * * * * *"}, r'Write "0 0 \*/2 \* \* \*"'),
+        ({"cron": "0 8 8-14 * tue"}, r'write "0 8 \* \* TUE#2"'),
+        *[
+            ({"cron": cron}, "is no interval.*return None")
+            for cron in (
+                *("*/45 * * * *", "*/90 * * * *", "0-59/90 * * * *", "0 */36 * * *"),
+                *("0 0 */30 * *", "0 0 L/2 * *", "0 0 1 */18 *", "0 0 * * */14", "0 0 * * MON/2"),
+            )
+        ],
         ({"cron": timedelta(hours=1)}, "needs a string"),
         *[
             ({"zone": zone}, "'nightly' has the unknown time zone")
@@ -143,3 +155,11 @@ def test_the_id_of_a_run_never_changes():
     for text in ("2027-06-01T03:00+02:00", "2027-06-01T01:00Z"):
         run = run_command("nightly", datetime.fromisoformat(text))
         assert str(run.command_id) == "80b75e6b-7a5e-8c8e-8d21-3be5dddc0f01"
+
+
+@pytest.mark.parametrize(
+    "cron",
+    ["*/60 * * * *", "0 */24 * * *", "*/7 9-17/4 */2 */6 *", "0 0 */32,1-7 * MON", "0 0 1-7 * */7"],
+)
+def test_a_usual_step_is_accepted(cron):
+    assert replace(VALID, cron=cron).cron == cron

@@ -26,7 +26,7 @@ from worker.consumer.error_texts import masked_error_class_and_message
 from worker.consumer.follow_ups import FollowUpEncoder
 from worker.consumer.headers import schema_version_from_headers
 from worker.consumer.origin import event_origin_headers
-from worker.runtime.exceptions import Quit
+from worker.runtime.exceptions import as_failure
 from worker.subscription import Subscription
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
@@ -114,9 +114,9 @@ class EventTranslator:
             fault.__cause__ = fault.__context__ = fault.__traceback__ = None  # frees the message
             return _failed_event(message, command_id, fault)
         except BaseException as error:  # A project's classes and functions can raise anything.
-            bug = error if isinstance(error, Exception) else Quit(error)
-            reason = f"The event cannot be translated: {masked_error_class_and_message(bug)}"
-            return _failed_event(message, command_id, Undecodable("failed", reason, bug=bug))
+            description = masked_error_class_and_message(as_failure(error))
+            reason = f"The event cannot be translated: {description}"
+            return _failed_event(message, command_id, Undecodable("failed", reason, bug=error))
 
     def _read(self, message: ReceivedMessage, subscription: Subscription) -> object:
         if len(message.body) > self._max_bytes:

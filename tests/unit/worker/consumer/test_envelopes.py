@@ -1,3 +1,4 @@
+import json
 from datetime import UTC, datetime
 from uuid import UUID
 
@@ -57,9 +58,10 @@ def test_the_timestamp_is_in_whole_seconds_of_the_event():
 @pytest.mark.parametrize(
     "at", [datetime(1969, 12, 31, 23, 59, 58, tzinfo=UTC), datetime.min.replace(tzinfo=UTC)]
 )
-def test_an_event_before_the_times_of_amqp_is_the_failure_of_its_command(at):
-    with pytest.raises(ValueError, match="no time before 1970"):
-        of_change(at=at)
+def test_an_event_before_the_times_of_amqp_has_its_time_only_in_the_body(at):
+    message = of_change(at=at)
+    assert message.timestamp == 0
+    assert datetime.fromisoformat(json.loads(message.body)["timestamp"]) == at
 
 
 @pytest.mark.parametrize("at", [datetime.fromtimestamp(0, UTC), datetime.max.replace(tzinfo=UTC)])

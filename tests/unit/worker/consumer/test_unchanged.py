@@ -87,3 +87,17 @@ def test_the_attempt_fails_if_a_handler_that_it_called_has_saved_a_change(notes)
     assert notes.apply(notes.sent("delegate")) == {"failed": 1}
     assert "has saved an aggregate, but returned `unchanged()`" in notes.letters()[0]["reason"]
     assert (notes.state(), notes.waiting()) == (("first", 1), [])
+
+
+@pytest.mark.parametrize("arrange", [list, reversed])
+def test_it_does_not_hide_a_change_without_an_event(notes, arrange):
+    def forget_the_event(handler, command):
+        note = handler.repository.get(command.note_id)
+        note.dto.text = "changed"
+        return arrange([handler.saved(note), handler.unchanged().then(notes.remind())])
+
+    notes.scripts["both"] = forget_the_event
+    notes.restart(max_attempts=1)
+    assert notes.apply(notes.sent("both")) == {"failed": 1}
+    assert "returned no event" in notes.letters()[0]["reason"]
+    assert (notes.state(), notes.waiting()) == (("first", 1), [])

@@ -4,6 +4,7 @@ import pytest
 from sqlalchemy import text
 from structlog.testing import capture_logs
 
+from persistence.aggregates.load_errors import AggregateLoadError
 from tests.support.customers import Customers, command, store
 
 UNLOADABLE = [
@@ -74,3 +75,20 @@ def test_the_log_names_the_field_and_no_stored_value(customers):
     (warning,) = (line for line in logs if line["log_level"] == "warning")
     assert warning["error"] == f"AggregateLoadError: customers.tier of {broken}"
     assert "silver" not in str(logs)
+
+
+@pytest.mark.parametrize(("place", "value", "cause"), UNLOADABLE[:8])
+def test_a_query_names_the_row_that_it_cannot_load(customers, place, value, cause):
+    broken, sound = customers.create(count=2)
+    store(customers.database, place, broken, value)
+    queries = customers.queries()
+    for query in (queries.views.list, lambda: queries.get(broken)):
+        with pytest.raises(AggregateLoadError, match=f"{place} of aggregate {broken}") as raised:
+            query()
+        assert cause in str(raised.value)
+    assert queries.get(sound).id == sound
+
+
+def test_a_filter_by_an_unknown_field_lists_the_fields(customers):
+    with pytest.raises(KeyError, match=r"view of customer has no field 'colour'.* tier"):
+        customers.queries().views.list(colour="red")

@@ -37,6 +37,7 @@ from worker.consumer import scheduler
 from worker.consumer.builtin import BuiltinCommandHandlers, NotWaiting
 from worker.consumer.decisions import wait_decision_after_database_error
 from worker.consumer.decoding import DecodedMessage
+from worker.consumer.handler_runner import HandlerRunner
 from worker.consumer.wait_lists import BatchBlockingTracker
 from worker.dispatch import CommandDispatcher
 from worker.operations.replaying import replay_dead_letter
@@ -316,13 +317,13 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
     harness.take()
     harness.locked.clear()
 
-    def handle(handlers: CommandDispatcher, command: Command) -> Any:
+    def run(runner: HandlerRunner, command: Command, *more: Any) -> Any:
         if str(command.command_id) == bad:
             harness.end_process()
-        return applied(handlers, command)
+        return applied(runner, command, *more)
 
-    applied, deaths = CommandDispatcher.handle, 0
-    with patch.object(CommandDispatcher, "handle", handle):
+    applied, deaths = HandlerRunner.run, 0
+    with patch.object(HandlerRunner, "run", run):
         while harness.waiting():
             with suppress(Crash):
                 harness.take_due()

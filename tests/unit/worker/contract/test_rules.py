@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from schemas.fields import Date, Text, Timestamp
+from schemas.fields import Date, Decimal, Text, Timestamp
 from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import ROOT
@@ -328,3 +328,14 @@ def test_the_page_of_changes_lists_each_rule_by_its_level():
         ]
         for level in (SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO)
     ]
+
+
+@pytest.mark.parametrize("key", ["thing.UpdateValue", "thing.Updated"])
+@pytest.mark.parametrize(
+    "changed", [Decimal(digits=9, places=3).json_schema(), {"type": "integer"}]
+)
+def test_a_change_that_breaks_somebody_is_not_also_called_harmless(key, changed):
+    old, new = described(), described()
+    fields(old, key)["code"] = Decimal(digits=9, places=2).json_schema()
+    fields(new, key)["code"] = changed
+    assert {one.rule.level for one in compare_asyncapi_documents(old, new)} == {SEVERITY_ERROR}

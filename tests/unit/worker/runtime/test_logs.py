@@ -135,9 +135,11 @@ for _ in range(1_000):
         assert b"most recent call first" in reader.recv(65536)
 
 
-@pytest.mark.parametrize("misdeed", ["sys.stderr.close()", "sys.stderr = None"])
-def test_a_handler_that_takes_standard_error_away_ends_nobody(misdeed: str) -> None:
-    assert lines(f"{misdeed}; log.info('what nobody hears')") == []
+@pytest.mark.parametrize(
+    ("misdeed", "count"), [("sys.stderr.close()", 1), ("sys.stderr = None", 0)]
+)
+def test_a_handler_that_takes_standard_error_away_ends_nobody(misdeed: str, count: int) -> None:
+    assert len(lines(f"{misdeed}; log.info('afterwards')")) == count
 
 
 def test_when_lines_can_be_written_again_the_log_says_how_many_were_lost() -> None:

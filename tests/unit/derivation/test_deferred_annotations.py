@@ -1,0 +1,94 @@
+"""A name that exists only for type checkers matters only in an annotation that we need."""
+
+import sys
+
+import pytest
+
+from tests.support import interpreter
+from tests.support.project import environment
+
+pytestmark = pytest.mark.slow
+
+# Python 3.14 defers the evaluation of annotations by itself.
+PREAMBLE = "" if sys.version_info >= (3, 14) else "from __future__ import annotations"
+PROJECT = """
+from dataclasses import InitVar, dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from domain import AggregateRoot, Command, CommandHandler, Task, handles
+from worker import Aggregate, Schedule, Subscription, TaskHandler, compose, read_settings
+
+if TYPE_CHECKING:
+    from elsewhere import Hidden
+
+@dataclass(frozen=True, kw_only=True)
+class Place(Command):
+    registry: ClassVar[Hidden]
+    order_id: int
+    lines: list[Line] | None = None
+
+@dataclass(frozen=True)
+class Line:
+    registry: ClassVar[dict[str, Hidden]]
+    count: int
+    source: InitVar[Hidden | None] = None
+
+@dataclass(frozen=True, kw_only=True)
+class Mail(Task):
+    registry: ClassVar[Hidden]
+
+@dataclass
+class OrderDTO:
+    registry: ClassVar[Hidden]
+    id: int
+    line: Line | None = None
+    version: int = 0
+
+class Order(AggregateRoot):
+    def __init__(self, dto: OrderDTO, clock: Hidden = None) -> Hidden:
+        super().__init__(dto)
+
+    @dataclass(frozen=True, kw_only=True)
+    class Placed:
+        registry: ClassVar[Hidden]
+        line: Line
+
+class OrderHandler(CommandHandler[Order]):
+    def __init__(self, repository: Hidden[Order]) -> None:
+        super().__init__(repository)
+
+    @handles(Place)
+    def register(self, command: Place) -> Hidden: ...
+
+class Mails(TaskHandler):
+    def __init__(self, settings: Hidden, queries: Hidden.Queries) -> None:
+        super().__init__(settings, queries)
+
+    @handles(Mail)
+    def send(self, task: Mail) -> Hidden: ...
+
+def nightly(at: Hidden) -> Hidden | None: ...
+def heard(event: Line) -> Hidden: ...
+def event_id(event: Hidden) -> Hidden: ...
+
+compose(
+    read_settings(),
+    [Aggregate(name="order", handler=OrderHandler)],
+    task_handlers=[Mails],
+    schedules=[Schedule("nightly", "0 3 * * *", nightly)],
+    subscriptions=[Subscription("lines", "line", heard, id=event_id)],
+)
+"""
+
+
+def test_annotations_that_we_do_not_need_may_use_it():
+    result = interpreter.script(PREAMBLE + PROJECT, environment())
+    assert result.returncode == 0, result.stderr
+
+
+@pytest.mark.parametrize("needed", ["lines: list[Line]", "line: Line | None", "event: Line"])
+def test_an_annotation_that_we_need_is_named_in_the_error(needed):
+    source = PROJECT.replace(needed, needed.replace("Line", "Hidden"))
+    error = interpreter.script(PREAMBLE + source, environment()).stderr.splitlines()[-1]
+    assert needed.partition(":")[0] in error
+    assert "not under `TYPE_CHECKING`" in error
