@@ -3,6 +3,7 @@
 PYTHON := .venv/bin/python
 MKDOCS := NO_MKDOCS_2_WARNING=1 $(PYTHON) -m mkdocs
 MINUTES ?= 3
+VERSION = 3.14
 PROCESSES ?= 3
 PARALLEL = -m pytest --numprocesses $(PROCESSES) --dist worksteal
 ARGS ?=
@@ -16,7 +17,7 @@ TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL)
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo example example-test run test test-extended test-all long check lint docs bench chaos compat libraries containers lock
+.PHONY: help setup demo example example-test run test test-extended test-all test-python long check lint docs bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -59,6 +60,14 @@ test-extended: setup ## the tests of tools, migrations and upgrades, which `test
 test-all: ## both of these, as CI runs them
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory test-extended
+
+test-python: PYTHON := .venv/python-$(VERSION)/bin/python
+test-python: .venv/python-$(VERSION)/installed ## the tests that need no server, on Python VERSION (3.14)
+	@$(TEST) $(or $(ARGS),-m "not server and not long")
+
+.venv/python-%/installed: .venv/installed
+	@python="$$(sh tools/python.sh $*)" && PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
+	@touch $@
 
 long: setup ## the long tests, too, and which lines no test goes through: an hour
 	@$(PYTHON) -m coverage erase

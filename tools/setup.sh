@@ -1,7 +1,8 @@
 #!/bin/sh
-# Sets up .venv from a lock file. Called by `make`; the name of the lock file is the argument.
+# Sets up a virtual environment. Called by `make`, with the lock file and the folder (.venv).
 set -eu
 cd "$(dirname "$0")/.."
+venv="${2:-.venv}"
 
 fail() {
     echo "make setup: $1" >&2
@@ -36,7 +37,7 @@ new_enough() {
 
 # The system's own comes first: one that pyenv has built takes a fifth longer for everything.
 find_python() {
-    for name in ${PYTHON3:-} /usr/bin/python3 python3.13 python3.12 python3.11 python3; do
+    for name in ${PYTHON3:-} /usr/bin/python3 python3.14 python3.13 python3.12 python3.11 python3; do
         if new_enough "$name"; then
             command -v "$name"
             return
@@ -57,15 +58,15 @@ ensure_venv() {
         apt-get -qq install --yes --no-install-recommends "$package"
 }
 
-if ! new_enough .venv/bin/python; then
+if ! new_enough "$venv/bin/python"; then
     python="$(find_python)"
     ensure_venv "$python"
-    step "Setting up .venv with $("$python" --version)" "$python" -m venv --clear .venv
+    step "Setting up $venv with $("$python" --version)" "$python" -m venv --clear "$venv"
 fi
 
 # As a module: the pip script breaks when the clone moves, or when its path is too long or has spaces.
 install() {
-    .venv/bin/python -m pip --disable-pip-version-check --no-input install --progress-bar off "$@"
+    "$venv/bin/python" -m pip --disable-pip-version-check --no-input install --progress-bar off "$@"
 }
 step "Installing the $(grep -c '^[^ #].*==' "$1") packages of $1" install --require-hashes --requirement "$1"
 if [ "$1" = requirements-dev.lock ]; then # what builds the project is in that one only
