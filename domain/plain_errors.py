@@ -17,7 +17,6 @@ _HOOKS = frozenset(
         "__cause__",
         "__class__",
         "__context__",
-        "__eq__",
         "__format__",
         "__getattr__",
         "__getattribute__",
@@ -33,7 +32,7 @@ _HOOKS = frozenset(
 def plain_error(error: E) -> E:
     """Return an ordinary exception as it is, and a copy of any other. The original is not changed.
 
-    The copy has the same class name, text, traceback and cause. It is a `DomainError`, an
+    The copy has the same class name, text, notes, traceback and cause. It is a `DomainError`, an
     `Exception` or only a `BaseException`, as the original is.
     """
     cls = type(error)
@@ -52,6 +51,9 @@ def plain_error(error: E) -> E:
     if base is DomainError:
         attributes["code"] = rejection_code(cast(DomainError, error))
     copy: E = type(_class_name(error), (base,), attributes)(text)
+    notes = _builtin_attribute(BaseException, error, "__dict__").get("__notes__")
+    if type(notes) is list:
+        copy.__notes__ = notes.copy()
     copy.__cause__ = cause_of_error(error)
     return copy.with_traceback(_builtin_attribute(BaseException, error, "__traceback__"))
 

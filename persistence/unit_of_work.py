@@ -12,6 +12,7 @@ from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.aggregate_root import D
 from domain.follow_ups import FollowUp
+from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.columns_map import (
     SingleTableIdentityMap,
     is_mapped_to_plain_columns_only,
@@ -370,6 +371,12 @@ def _translate_write_errors() -> Iterator[None]:
             yield
         except (errors.PersistenceError, SQLAlchemyError, OSError):
             raise  # OSError: no connection could be opened
-        except Exception as error:  # Converting an unsupported value can raise anything.
-            name = type(error).__name__
-            raise errors.StatementRefused(f"A value cannot be sent: {name}: {error}.") from error
+        except BaseException as error:  # A project's own column type can raise anything.
+            if errors.is_ctrl_c(error):
+                raise
+            plain = plain_error(error)
+            reason = f"{type(plain).__name__}: {plain}"
+            cause = cause_of_error(error)
+            if cause is not None:  # SQLAlchemy may have failed to describe that one.
+                reason += f" (after {type(plain_error(cause)).__name__})"
+            raise errors.StatementRefused(f"A value cannot be sent: {reason}.") from plain

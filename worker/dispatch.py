@@ -18,6 +18,8 @@ from worker.settings import Settings
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
 HeartbeatCallback = Callable[[], None]
 
+MAX_LISTENER_ROUNDS = 10  # of events that listeners save in answer to each other
+
 
 def noop_heartbeat() -> None:
     """Do nothing. This is the heartbeat for code that has no broker connection to keep alive."""
@@ -46,8 +48,12 @@ class CommandDispatcher:
                 dependencies = aggregate.dependencies(unit_of_work, settings)
             handler = aggregate.handler(repository, **dependencies)
             self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
-        self._listeners = _create_listeners(aggregates, unit_of_work)
-        self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
+        self._listeners: _Listeners | None = None
+        if any(aggregate.listeners for aggregate in aggregates):
+            self._listeners = _Listeners(aggregates, unit_of_work)
+            for handler in self._handlers.values():
+                # Through the class, because a method under `@handles` may be named `register`.
+                CommandHandler.register(handler, self._listeners.notify)
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
@@ -101,20 +107,49 @@ class CommandDispatcher:
         Raises:
             DomainError: The domain rejected the command.
         """
-        earlier_count = len(self._saved_events)
-        events = self._handlers[type(command)].handle(command)
-        if self._listeners:
-            handler_kind = self._aggregate_by_command[type(command)].name
-            for saved in self._saved_events[earlier_count:]:
-                for listener in self._listeners_of(handler_kind, saved.aggregate_type):
-                    listener(saved.event)
+        handler = self._handlers[type(command)]
+        if self._listeners is None:
+            return handler.handle(command)
+        self._listeners.begin_command(self._aggregate_by_command[type(command)].name)
+        events = handler.handle(command)
+        self._listeners.notify()  # An overriding `handle` may have saved further events.
         return events
 
+
+class _Listeners:
+    """Passes each saved event once to the listeners of its handler and of its aggregate."""
+
+    def __init__(self, aggregates: Iterable[Aggregate], unit_of_work: UnitOfWork) -> None:
+        self._by_kind = _create_listeners(aggregates, unit_of_work)
+        self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
+        self._heard_count = 0
+        self._handler_kind = ""
+
+    def begin_command(self, handler_kind: str) -> None:
+        self._handler_kind = handler_kind
+        self._heard_count = len(self._saved_events)
+
+    def notify(self, _event: Event | None = None) -> None:
+        """Pass on the events that the handler has saved so far, then those that listeners save."""
+        self._pass_on_new_events(self._handler_kind)
+        for _ in range(MAX_LISTENER_ROUNDS):
+            if self._heard_count == len(self._saved_events):
+                return
+            self._pass_on_new_events()
+        name = type(self._saved_events[-1].event).__qualname__
+        raise RuntimeError(f"Listeners keep saving events in answer to their own, such as {name}.")
+
+    def _pass_on_new_events(self, *further_kinds: str) -> None:
+        new_events = self._saved_events[self._heard_count :]
+        self._heard_count += len(new_events)
+        for saved in new_events:
+            for listener in self._listeners_of(*further_kinds, saved.aggregate_type):
+                listener(saved.event)
+
     def _listeners_of(self, *kinds: str) -> list[Listener]:
-        """Return the listeners of these entries in their order, and each only once."""
         listeners: list[Listener] = []
         for kind in kinds:
-            for listener in self._listeners.get(kind, ()):
+            for listener in self._by_kind.get(kind, ()):
                 if listener not in listeners:
                     listeners.append(listener)
         return listeners

@@ -26,7 +26,7 @@ _DAY = _Field("days of the month", 31)
 _MONTH = _Field("months", 12)
 _WEEKDAY = _Field("days of the week", 7)
 _FIELDS = (_SECOND, _MINUTE, _HOUR, _DAY, _MONTH, _WEEKDAY)
-_WEEKS_OF_A_MONTH = ("1-7", "8-14", "15-21", "22-28")
+_WEEKS_OF_A_MONTH = frozenset(f"{day}-{day + 6}" for day in range(1, 26))
 
 
 class CronTimes:
@@ -90,12 +90,11 @@ def why_cron_misleads(expression: str) -> str | None:
                     f" {field.units}. {advice}"
                 )
     days, weekday = text_by_field[_DAY], text_by_field[_WEEKDAY]
-    if days in _WEEKS_OF_A_MONTH and re.fullmatch(r"\d|[A-Z]{3}", weekday):
-        week = _WEEKS_OF_A_MONTH.index(days) + 1
-        corrected = " ".join((text_by_field | {_DAY: "*", _WEEKDAY: f"{weekday}#{week}"}).values())
+    if _WEEKS_OF_A_MONTH.issuperset(days.split(",")) and re.fullmatch(r"\d|[A-Z]{3}", weekday):
         return (
-            f"it fires on the days {days}, and also once in every week. For one day a month, write"
-            f' "{corrected}".'
+            f"it fires on the days {days}, and also once in every week. Write * as the day of"
+            f" month, and {weekday}#1 for the first such day of a month, {weekday}#2 for the"
+            " second, or its number and L for the last."
         )
     return None
 
@@ -106,9 +105,9 @@ def _is_misleading_step(field: _Field, term: str) -> bool:
     if not step_text.isdigit():
         return False
     step = int(step_text)
-    if start.startswith("L") or (field is _WEEKDAY and start.isalpha()):
+    if start.startswith("L") or (field is _WEEKDAY and start.isalnum()):
         return step > 1  # These read as "every second last day", and "every second Monday".
-    if "-" in start:
+    if "-" in start and start not in (f"0-{field.cycle - 1}", f"1-{field.cycle}"):
         return step > field.cycle
     return step > field.cycle / 2 and step != field.cycle
 

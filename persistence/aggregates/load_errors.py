@@ -11,23 +11,21 @@ from sqlalchemy.types import TypeEngine
 
 from domain.ids import AggregateId
 from domain.plain_errors import plain_error
-from persistence.engine.errors import is_database_failure
+from persistence.engine.errors import is_ctrl_c, is_database_failure, underlying_error
 from persistence.engine.queries import ColumnInListCondition
 
 T = TypeVar("T")
 
 
-def is_load_error(error: BaseException) -> bool:
-    """Tell whether a row is at fault. The classes that it is loaded into may even `sys.exit()`."""
-    plain = plain_error(error)
-    return not (isinstance(plain, KeyboardInterrupt) or is_database_failure(plain))
-
-
 def as_load_error(error: BaseException) -> BaseException:
-    """Return the plain form of an error that a row has caused, and raise any other again."""
-    if not is_load_error(error):
+    """Return the plain form of an error that a row has caused, and raise any other again.
+
+    The code of a project's classes runs during loading, and may even call `sys.exit()`.
+    """
+    plain = plain_error(error)
+    if is_ctrl_c(plain) or is_database_failure(plain):
         raise error
-    return plain_error(error)
+    return plain
 
 
 @dataclass(frozen=True)
@@ -47,9 +45,7 @@ class AggregateLoadFailure:
     @property
     def cause(self) -> str:
         """The class and the message of the error, which may quote a stored value."""
-        error = plain_error(self.error)
-        if isinstance(error, sa.exc.StatementError) and error.orig is not None:
-            error = plain_error(error.orig)
+        error = underlying_error(self.error)
         return f"{type(error).__name__}: {error}"
 
 

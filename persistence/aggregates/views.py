@@ -9,15 +9,15 @@ import sqlalchemy as sa
 
 from domain.handling import Views
 from domain.ids import AggregateId, is_possible_id
+from domain.plain_errors import plain_error
 from domain.query_handler import V, check_filter_names
 from persistence.aggregates.id_columns import id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
     AggregateLoadError,
     FaultTolerantAggregateLoader,
-    is_load_error,
 )
 from persistence.engine.database import Database
-from persistence.engine.errors import translate_driver_errors
+from persistence.engine.errors import is_database_failure, translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.mapping import Mapping
 
@@ -52,16 +52,14 @@ class SQLViews(Views[V]):
         with translate_driver_errors(), self._database.engine.connect() as connection:
             try:
                 return [self._view(**row._mapping) for row in connection.execute(query).all()]
-            except BaseException as error:  # The project's classes can raise anything.
-                if not is_load_error(error):
-                    raise
-            ids = connection.scalars(query.with_only_columns(columns["id"])).all()
-            return self._load_or_name_failure(connection, ids)
+            except Exception as error:  # The project's classes can raise anything.
+                if not is_database_failure(plain_error(error)):
+                    ids = connection.scalars(query.with_only_columns(columns["id"])).all()
+                    self._require_loadable(connection, ids)
+                raise
 
-    def _load_or_name_failure(
-        self, connection: sa.Connection, ids: Sequence[AggregateId]
-    ) -> Sequence[V]:
-        """Read these views again, to find the row and the field that cannot be loaded."""
+    def _require_loadable(self, connection: sa.Connection, ids: Sequence[AggregateId]) -> None:
+        """Read these views again, and raise an error that names the row and the field at fault."""
         query = self._select.where(ColumnInListCondition(self._columns["id"]))
 
         def load_all(some_ids: Sequence[AggregateId]) -> dict[AggregateId, V]:
@@ -69,7 +67,6 @@ class SQLViews(Views[V]):
             return {row.id: self._view(**row._mapping) for row in rows}
 
         loader = FaultTolerantAggregateLoader(connection, self._dto, load_all, self._columns)
-        views, failures = loader.load(ids)
+        failures = loader.load(ids).failures
         if failures:
             raise AggregateLoadError(next(iter(failures.values())))
-        return [views[aggregate_id] for aggregate_id in ids if aggregate_id in views]

@@ -17,7 +17,7 @@ _BAD_SQLITE_FILE_HINT = "Correct DATABASE_URL, or the file that it names."
 def check_database_is_supported(database: Database) -> None:
     """Check the database's version, and that its connection pooler or SQLite file is usable.
 
-    Call it once at startup, and only in processes that write: a replica allows no locks or writes.
+    Call it only in processes that write: a replica allows no locks or writes.
 
     Raises:
         UnsuitableDatabase: An operator has to change something.

@@ -3,12 +3,15 @@
 Code outside `persistence` never sees an exception of SQLAlchemy, psycopg or sqlite3.
 """
 
+import signal
 import sqlite3
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 import psycopg
 from sqlalchemy import exc
+
+from domain.plain_errors import plain_error
 
 
 class NoAnswer(psycopg.OperationalError):
@@ -242,9 +245,21 @@ def is_database_failure(error: BaseException) -> bool:
     )
 
 
+def is_ctrl_c(error: BaseException) -> bool:
+    """Tell whether a person may have interrupted. A service handles that signal itself."""
+    is_interrupt = issubclass(type(error), KeyboardInterrupt)
+    return is_interrupt and signal.getsignal(signal.SIGINT) is signal.default_int_handler
+
+
+def underlying_error(error: BaseException) -> BaseException:
+    """Return the error of a driver or a column type, plain and unwrapped."""
+    wrapped = vars(error).get("orig") if issubclass(type(error), exc.StatementError) else None
+    return plain_error(error if wrapped is None else wrapped)
+
+
 def classify_database_error(error: Exception) -> type[PersistenceError]:
     """Return the subclass of `PersistenceError` that corresponds to a driver's error."""
-    cause = getattr(error, "orig", None) or error
+    cause = underlying_error(error)
     if isinstance(cause, NoAnswer):
         return DatabaseTimeout
     if isinstance(cause, sqlite3.OperationalError) and str(cause).startswith(
@@ -269,14 +284,14 @@ def classify_database_error(error: Exception) -> type[PersistenceError]:
     )
 
 
-def _database_error_code(error: Exception) -> str | None:
+def _database_error_code(error: BaseException) -> str | None:
     """Return the SQLSTATE or SQLite's error name, if the error has one."""
     return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
 
 
 def _to_persistence_error(error: Exception) -> PersistenceError:
     """Build the `PersistenceError` for a driver's error, with a message that quotes no data."""
-    cause = getattr(error, "orig", None) or error
+    cause = underlying_error(error)
     code = _database_error_code(cause)
     first_line = str(cause).strip().partition("\n")[0]
 
@@ -297,7 +312,7 @@ def _to_persistence_error(error: Exception) -> PersistenceError:
     return translated
 
 
-def _schema_objects_named_in_error(error: Exception) -> list[str]:
+def _schema_objects_named_in_error(error: BaseException) -> list[str]:
     """List the table, column and constraint that a PostgreSQL error names."""
     return [
         f"{object_type} {name}"
@@ -306,7 +321,7 @@ def _schema_objects_named_in_error(error: Exception) -> list[str]:
     ]
 
 
-def _is_error_message_safe_to_log(error: Exception, code: str | None) -> bool:
+def _is_error_message_safe_to_log(error: BaseException, code: str | None) -> bool:
     """Tell whether the error's message is safe to log, because it cannot quote a row."""
     if not isinstance(error, psycopg.Error | sqlite3.Error):
         return True  # not from a driver, but from a column type, for example
@@ -323,6 +338,6 @@ def _is_error_message_safe_to_log(error: Exception, code: str | None) -> bool:
     )
 
 
-def _postgresql_error_field(error: Exception, name: str) -> str | None:
+def _postgresql_error_field(error: BaseException, name: str) -> str | None:
     """Return a field of PostgreSQL's error report, such as `table_name`."""
     return getattr(getattr(error, "diag", None), name, None)

@@ -19,6 +19,7 @@ from psycopg import Binary
 from psycopg.types.json import Json, Jsonb
 from sqlalchemy.types import NullType, TypeDecorator, TypeEngine
 
+from domain.plain_errors import plain_error
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import StatementRefused
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
@@ -113,9 +114,10 @@ def rows_to_driver_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> li
         values = list(map(itemgetter(name), rows))
         if convert:
             try:
-                values = list(map(convert, values))
+                values = [convert(value) for value in values]
             except Exception as error:  # A project's own column type can raise anything.
-                reason = f"{type(error).__name__}: {error}"
+                plain = plain_error(error)
+                reason = f"{type(plain).__name__}: {plain}"
                 raise StatementRefused(
                     f"Column {table.name}.{name} cannot take a value: {reason}."
                 ) from error

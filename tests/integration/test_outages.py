@@ -21,6 +21,8 @@ from tests.support.health import get, metric
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import hold, wait_for
+from tests.unit.persistence.test_database_checks import configure_pooler
+from tools.pgbouncer import pgbouncer
 from worker.dev.ports import find_free_port
 
 HEARTBEAT = 4  # seconds: short, so that silence is noticed soon
@@ -413,3 +415,18 @@ def test_half_requests_to_the_health_port_cost_the_commands_nothing(proxied: Pro
         proxied.wait_until_settled()
         assert get(proxied.ports[0], "/livez")[0] == 200
     proxied.check()
+
+
+def test_a_relay_reports_one_outage_while_a_pooler_shares_sessions(system: System) -> None:
+    with pgbouncer(system.database_url, "session") as url:
+        relay = system.start("relay", DATABASE_URL=url)
+        relay.wait_for_log('"relaying"')
+        configure_pooler(url, "pool_mode = 'transaction'")
+        system.execute(
+            "SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)"
+            " WHERE locktype = 'advisory' AND datname = current_database()"
+        )
+        relay.wait_for_log("Set pool_mode = session")
+        hold(3, lambda: "the database is back" not in relay.log())
+        configure_pooler(url, "pool_mode = 'session'")
+        wait_for(lambda: relay.log().count('"relaying"') == 2, "the relay's return", 60)

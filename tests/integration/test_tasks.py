@@ -116,11 +116,14 @@ def test_each_attempt_begins_with_the_context_that_its_handler_was_created_in(er
     assert [attempt["context"] for attempt in errands.attempts(1)] == [["the handler's", 20]] * 3
 
 
-def test_a_task_may_change_the_working_folder_and_the_streams(make_system, migrated_sqlite_url):
+@pytest.mark.parametrize("script", ["globals", "rewrap"])
+def test_a_task_may_change_the_working_folder_and_the_streams(
+    make_system, migrated_sqlite_url, script
+):
     errands = Errands(make_system(migrated_sqlite_url))
     folder = errands.system.folder
     (folder / "elsewhere").mkdir()
-    errands.request("globals", "query")
+    errands.request(script, "query")
     tasks = errands.start(
         root=folder, PYTHONPATH=str(ROOT), DATABASE_URL="sqlite:///component.db", CALL_THREADS="1"
     )

@@ -185,6 +185,8 @@ class Calls(TaskHandler):
             os.chdir(self._folder / "elsewhere")
             sys.stderr.close()
             sys.stderr = io.StringIO()
+        if action == "rewrap":
+            sys.stderr = io.TextIOWrapper(sys.stderr.detach(), "utf-8", line_buffering=True)
         if action == "fork":
             if child := os.fork():
                 os.waitpid(child, 0)

@@ -5,6 +5,7 @@ from random import uniform
 from time import monotonic
 from typing import Any
 
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import (
     DatabaseUnavailable,
     PersistenceError,
@@ -95,8 +96,7 @@ class OutboxRelay:
         pause = uniform(0.2, 1)  # noqa: S311 - relays should not return together
         try:
             if self._patience_with_database.seconds:
-                # Lead only if rows can be deleted. Otherwise each term would publish the same ones.
-                self._patience_with_database(lambda: check_outbox_deletable(database, name))
+                self._patience_with_database(self._require_usable_database)
             with RelayDatabaseSession(database, name) as session:
                 self._wait_for_leadership(session)
                 self._publish_as_leader(session)
@@ -108,6 +108,12 @@ class OutboxRelay:
             self._patience_with_broker.record_failure(error)
         self._health.set_serving(False)
         return pause
+
+    def _require_usable_database(self) -> None:
+        database = self._component.database
+        check_database_is_supported(database)
+        # Lead only if rows can be deleted. Otherwise each term would publish the same ones.
+        check_outbox_deletable(database, self._settings.component_name)
 
     def _wait_for_leadership(self, session: RelayDatabaseSession) -> None:
         lowest, since, watch_at = None, 0.0, 0.0

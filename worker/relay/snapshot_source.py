@@ -4,7 +4,7 @@ from time import monotonic
 from typing import Any, NamedTuple
 
 from domain.ids import AggregateId
-from persistence.aggregates.load_errors import AggregateLoadFailure
+from persistence.aggregates.load_errors import AggregateLoadFailure, as_load_error
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementRefused
@@ -148,9 +148,11 @@ class SnapshotMessageSource:
         for aggregate_id, state in states.items():
             try:
                 messages[aggregate_id] = builder.of_stored(aggregate, aggregate_id, state)
-            except Exception as error:  # A project's own field can raise anything.
+            except BaseException as error:  # A project's own field can raise anything.
                 table = aggregate.mapping.table.name
-                failures[aggregate_id] = AggregateLoadFailure(table, aggregate_id, None, error)
+                failures[aggregate_id] = AggregateLoadFailure(
+                    table, aggregate_id, None, as_load_error(error)
+                )
         for failure in failures.values():
             self._log_skipped_aggregate(failure)
         return _SnapshotPage(dict(sorted(messages.items())), sorted(failures))

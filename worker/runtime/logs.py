@@ -68,7 +68,7 @@ def _write_log_line(
     method_name: str,
     event: EventDict,
 ) -> str:
-    """Render a log event and write it to the stream, by default the current `sys.stderr`.
+    """Render a log event and write it to the stream, or else to the current `sys.stderr`.
 
     This takes no lock, because a signal handler may log too.
     """
@@ -82,8 +82,10 @@ def _write_log_line(
         line = str(renderer(logger, method_name, sanitize_log_event(event)))
     except Exception as error:  # A logging error must not fail a command.
         line = f"cannot render a log line: {event.get('event')!r} ({error!r})"
-    with suppress(Exception):  # A command handler may have closed or replaced the stream.
-        (stream or sys.stderr).write(f"{line}\n")
+    for candidate in filter(None, (stream, sys.stderr)):
+        with suppress(Exception):  # A handler may have detached or replaced the stream.
+            candidate.write(f"{line}\n")
+            break
     return line
 
 

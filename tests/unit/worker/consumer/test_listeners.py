@@ -1,5 +1,6 @@
 """Who hears the events of a command that changes aggregates of two kinds."""
 
+from contextvars import ContextVar
 from dataclasses import replace
 from uuid import uuid4
 
@@ -9,6 +10,8 @@ from tests.sample import scripted, thing
 from tests.sample.things import THING
 from tests.support.messages import CREATE, create
 from tests.support.notes import Notes, NotNow
+
+ACTOR = ContextVar("actor", default=None)
 
 
 class Recorder:
@@ -21,6 +24,13 @@ class Recorder:
 
 class BothHandler(scripted.NoteHandler):
     events = (*scripted.NoteHandler.events, *THING.handler.events)
+
+    def handle(self, command):
+        token = ACTOR.set("the handler")
+        try:
+            return super().handle(command)
+        finally:
+            ACTOR.reset(token)
 
 
 def delegate(handler, command):
@@ -67,3 +77,27 @@ def test_the_listener_of_the_other_aggregate_can_reject_the_command(sqlite):
     notes = start(sqlite, (), (lambda _unit: refuse,))
     assert notes.apply(notes.sent("both")) == {"rejected": 1}
     assert notes.state() is None
+
+
+def test_listeners_run_inside_an_overriding_handle(sqlite):
+    actors = []
+    notes = start(sqlite, (lambda _unit: lambda _event: actors.append(ACTOR.get()),), ())
+    notes.apply(notes.sent("alone"))
+    assert actors == ["the handler"]
+
+
+def create_a_thing(unit):
+    return lambda _event: THING.handler(THING.repository(unit)).handle(thing.Create())
+
+
+def test_an_event_that_a_listener_saves_reaches_the_listeners_of_its_aggregate(sqlite):
+    of_things = Recorder()
+    notes = start(sqlite, (create_a_thing,), (of_things.listen,))
+    assert notes.apply(notes.sent("alone")) == {"applied": 1}
+    assert of_things.heard == ["Created"]
+
+
+def test_a_listener_that_keeps_answering_itself_fails_the_attempt(sqlite):
+    notes = start(sqlite, (), (create_a_thing,))
+    assert notes.apply(notes.sent("both")) == {"retrying": 1}
+    assert "Listeners keep saving events" in notes.waiting()[0]["error"]

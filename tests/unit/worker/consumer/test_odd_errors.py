@@ -1,17 +1,24 @@
 """Any exception of a project's code gives an ordinary result that names it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
+from uuid import UUID, uuid4
 
 import pytest
+import sqlalchemy as sa
 
 from domain import DomainError
+from persistence import Mapping
 from tests.sample import customers, scripted
 from tests.sample.odd_errors import CLASSES, TEXT, KeyLookup, raise_odd
+from tests.sample.things import THING
 from tests.support.batch_harness import BatchHarness
+from tests.support.component import settings
 from tests.support.customers import Customers, command, store
 from tests.support.messages import CREATE, create, read
-from tests.support.notes import Notes
+from tests.support.notes import WRITE, Notes
+from worker import Subscription, compose
+from worker.testing.foreign_events import ForeignEventSource
 
 each_class = pytest.mark.parametrize("name", CLASSES)
 
@@ -59,6 +66,71 @@ def test_a_stored_value_fails_only_its_aggregate(sqlite, name, monkeypatch):
     results = shop.apply(*(command("customer.Edit", each) for each in ids))
     assert results == {"applied": 1, "failed": 1}
     assert f"{ids[0]}: {name}" in shop.dead_letter_reasons()[0]
+
+
+def test_the_notes_of_an_unusual_exception_are_kept(sqlite):
+    error = KeyLookup(TEXT)
+    error.__notes__ = ["for the second line"]
+
+    def fail(_command):
+        raise error
+
+    harness = BatchHarness(sqlite)
+    harness.sabotage(fail, max_attempts=1)
+    harness.apply(read(CREATE, create()))
+    assert "for the second line" in harness.letter().traceback
+
+
+class OddText(sa.TypeDecorator):
+    impl = sa.Text
+    cache_ok = True
+
+    def process_bind_param(self, value, _dialect):
+        return raise_odd(value) if value in CLASSES else value
+
+
+@dataclass
+class OddNoteDTO:
+    id: UUID
+    text: str = ""
+    version: int = 0
+
+
+class OddNoteHandler(scripted.NoteHandler):
+    dto_class = OddNoteDTO
+
+
+ODD_TABLE = sa.Table(
+    "odd_notes",
+    sa.MetaData(),
+    sa.Column("id", sa.Uuid, primary_key=True),
+    sa.Column("text", OddText, nullable=False),
+    sa.Column("version", sa.Integer, nullable=False),
+)
+ODD_NOTE = replace(scripted.NOTE, handler=OddNoteHandler, mapping=Mapping(OddNoteDTO, ODD_TABLE))
+
+
+@each_class
+def test_a_column_type_fails_only_the_command_that_it_cannot_write(database, name):
+    notes = Notes(database, ODD_NOTE)
+    notes.restart(max_attempts=1)
+    notes.deliver(notes.sent(name), notes.read(WRITE, {"note_id": str(uuid4()), "text": "other"}))
+    assert notes.run() == {"applied": 1, "failed": 1}
+    assert name in notes.letters()[0]["reason"]
+
+
+@each_class
+def test_a_subscription_makes_a_dead_letter_of_its_event(sqlite, name):
+    def translate(_event: scripted.Part):
+        raise_odd(name)
+
+    notes = Notes(sqlite)
+    subscriber = compose(
+        settings(), [THING], subscriptions=[Subscription("parts", "part", translate)]
+    )
+    item = ForeignEventSource(subscriber).publish("part", {"name": "a"}, None, None, None)
+    assert notes.apply(item) == {"failed": 1}
+    assert name in notes.letters()[0]["reason"]
 
 
 class LookupRejection(KeyLookup, DomainError):
