@@ -10,6 +10,7 @@ import pytest
 
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 
+STANDARD_LIBRARY = sys.stdlib_module_names | {"annotationlib"}  # which is new in Python 3.14
 KNOWS = {
     "domain": {"domain"},
     "schemas": {"domain", "schemas", "marshmallow", "apispec", "orjson"},
@@ -70,7 +71,7 @@ def imports(package: str) -> Iterator[tuple[str, str]]:
 
 @pytest.mark.parametrize("package", KNOWS)
 def test_a_layer_imports_only_what_it_may_know(package):
-    allowed = KNOWS[package] | sys.stdlib_module_names
+    allowed = KNOWS[package] | STANDARD_LIBRARY
     strangers = [(path, name) for path, name in imports(package) if name not in allowed]
     assert strangers == []
 
