@@ -3,7 +3,7 @@
 This package uses the standard library only, and does no input or output.
 """
 
-from domain import old_sample
+from domain import _old_paths
 from domain.aggregate_root import AggregateRoot
 from domain.attributes import Meta
 from domain.command_handler import Change, CommandHandler, Listener, handles
@@ -19,7 +19,6 @@ from domain.messages import (
     InternalCommand,
     Task,
 )
-from domain.old_paths import register_legacy_import_paths
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 
@@ -47,4 +46,4 @@ __all__ = [
     "handles",
 ]
 
-register_legacy_import_paths(old_sample.OLD_PATHS)
+_old_paths.register_old_paths(_old_paths.OLD_PATHS)

@@ -76,6 +76,8 @@ class EntityHandler(CommandHandler[Entity]):
 # `new aggregate` does not copy the rest of this file.
 # Existing clones refer to the handler by this name in worker/aggregates.py.
 CommandHandler = EntityHandler  # type: ignore[misc, assignment]  # replaces the imported class
+# Python looks for old paths such as `domain.entity.commands` only in a module that has this.
+__path__: list[str] = []
 __all__ = [
     "CommandHandler",
     "Create",

@@ -3,8 +3,8 @@
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from domain.old_paths import register_legacy_import_paths
-from persistence import old_sample
+from domain._old_paths import register_old_paths
+from persistence import _old_paths
 
 __all__ = [
     "Choice",
@@ -18,7 +18,7 @@ __all__ = [
     "steps",
 ]
 
-register_legacy_import_paths(old_sample.OLD_PATHS)
+register_old_paths(_old_paths.OLD_PATHS)
 
 _MODULE_BY_LAZY_EXPORT = {
     "Choice": "persistence.columns",

@@ -3,8 +3,11 @@
 Only this package imports pika.
 """
 
+import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
+
+from worker._old_paths import LateRegistration
 
 __all__ = [
     "Aggregate",
@@ -24,6 +27,8 @@ __all__ = [
     "main",
     "read_settings",
 ]
+
+sys.meta_path.append(LateRegistration())
 
 _MODULE_BY_LAZY_EXPORT = {
     "Aggregate": "worker.aggregate_entry",

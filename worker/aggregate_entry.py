@@ -6,9 +6,8 @@ from functools import cached_property
 from types import ModuleType
 from typing import Any
 
-from domain import class_checks
+from domain import CommandHandler, Listener, class_checks
 from domain.attributes import resolve_dataclass_field_types
-from domain.handling import CommandHandler, Listener
 from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
 from domain.keys import find_aggregate_id_field
 from domain.messages import Command, Event, Snapshot
@@ -21,8 +20,8 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
 from persistence.unit_of_work import UnitOfWork
+from schemas import CommandSchema, EventSchema
 from schemas.key_fields import limit_length_of_text_keys
-from schemas.message import CommandSchema, EventSchema
 from worker import derivation
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings

@@ -5,7 +5,7 @@ from functools import cached_property, lru_cache
 from typing import Any, TypeVar, overload
 from uuid import UUID
 
-from domain.handling import QueryHandler
+from domain import QueryHandler
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CancelCommand, Command
 from persistence.engine.database import Database

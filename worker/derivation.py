@@ -7,10 +7,10 @@ from functools import cache
 from types import ModuleType
 from typing import Any
 
+from domain import CommandHandler
 from domain.attributes import qualified_class_name, resolve_dataclass_field_types
 from domain.class_checks import check_dto_has_id_and_version
 from domain.definition_error import DefinitionError
-from domain.handling import CommandHandler
 from domain.ids import AggregateIdType
 from domain.messages import Command, Event, Snapshot, Task
 from domain.public_events import (

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import AbstractContextManager
 from typing import Any, NoReturn
 
-from domain.handling import CommandHandler, Listener
+from domain import CommandHandler, Listener
 from domain.ids import AggregateId
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository

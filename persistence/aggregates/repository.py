@@ -4,8 +4,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
+from domain import Repository
 from domain.follow_ups import FollowUp
-from domain.handling import Repository
 from domain.ids import AggregateId
 from domain.messages import Event
 from persistence.aggregates.identity_map import IdentityMap

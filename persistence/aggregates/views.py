@@ -7,7 +7,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from domain.handling import Views
+from domain import Views
 from domain.ids import AggregateId, is_possible_id
 from domain.plain_errors import plain_error
 from domain.query_handler import V, check_filter_names

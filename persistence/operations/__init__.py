@@ -1,8 +1,7 @@
-"""The queries and changes behind the operator's tools: command line, console and doctor."""
+"""What spans the subjects: the status, erasure, retention, the audit log, replays, snapshots."""
 
-from persistence.operations import replays as _replays
+from persistence._old_paths import find_old_name
 
-__all__ = ["Operation", "Operations"]
 
-Operation = _replays.Operation
-Operations = _replays.OperationStore
+def __getattr__(name: str) -> object:
+    return find_old_name(__name__, name)

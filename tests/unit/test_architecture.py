@@ -83,7 +83,7 @@ def test_the_first_line_of_every_module_says_what_it_is():
 
 
 def test_the_walk_over_modules_finds_the_whole_house():
-    assert {"domain.handling", "schemas.fields.text", "worker.cli.sending"} <= set(modules())
+    assert {"domain.messages", "schemas.fields.text", "worker.cli.sending"} <= set(modules())
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,7 @@ from rich.text import Text
 from domain.messages import InternalCommand
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
-from schemas.message import CommandSchema
+from schemas import CommandSchema
 from worker.component import Aggregate
 from worker.composition import import_aggregate_definitions
 from worker.settings import Settings

@@ -9,9 +9,9 @@ from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.messages.models import OutgoingMessage
 from persistence.operations.replays import SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
+from schemas import EventSchema
 from schemas.codec import EncodedEvent, MessageCodec
 from schemas.json_body import to_compact_json
-from schemas.message import EventSchema
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import SCHEMA_VERSION_HEADER
 

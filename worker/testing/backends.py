@@ -9,9 +9,9 @@ from unittest.mock import patch
 
 import pytest
 
+from domain import Repository, Views
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
-from domain.handling import Repository, Views
 from persistence.engine.database import Database
 from persistence.engine.errors import SavepointsRequired
 from persistence.unit_of_work import UnitOfWork

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field, fields
 from typing import Any, NamedTuple
 from uuid import UUID
 
+from domain import Repository, Views
 from domain.follow_ups import FollowUp
-from domain.handling import Repository, Views
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
 from domain.query_handler import check_filter_names

@@ -7,8 +7,8 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID, uuid4
 
+from domain import CommandHandler, QueryHandler, Repository
 from domain.exceptions import DomainError
-from domain.handling import CommandHandler, QueryHandler, Repository
 from domain.ids import AggregateId
 from domain.messages import Command, CommandAccepted, Event, RunSchedule, Task
 from schemas.errors import Undecodable

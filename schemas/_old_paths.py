@@ -1,11 +1,11 @@
-"""Keeps the removed module `schemas.entity` importable, by deriving the sample's schemas."""
+"""The import paths that earlier releases offered in `schemas`."""
 
 from importlib import import_module
 
-from domain.old_paths import ModuleNamespaceFactory
+from domain._old_paths import OldModule, moved_to
 
 
-def _derive_legacy_sample_schemas() -> dict[str, object]:
+def _sample_schemas() -> dict[str, object]:
     """Derive the sample aggregate's schemas, as the namespace of the removed `schemas.entity`."""
     from schemas.catalogue import derive_missing_schemas_and_fields  # noqa: PLC0415 - importing `schemas` stays cheap
 
@@ -16,4 +16,7 @@ def _derive_legacy_sample_schemas() -> dict[str, object]:
     return {"SCHEMAS": schemas} | {schema.message.__name__: schema for schema in schemas}
 
 
-OLD_PATHS: dict[str, ModuleNamespaceFactory] = {"schemas.entity": _derive_legacy_sample_schemas}
+OLD_PATHS: dict[str, OldModule] = {
+    "schemas.entity": _sample_schemas,
+    "schemas.message": moved_to("schemas.base"),
+}

@@ -1,0 +1,65 @@
+"""The import paths that earlier releases offered in `persistence`."""
+
+from importlib import import_module
+from pkgutil import resolve_name
+
+from domain._old_paths import OldModule, moved_to
+
+
+def _sample_table() -> dict[str, object]:
+    """Return the sample aggregate's table and mapping. A project may have removed the sample."""
+    from persistence import mapping  # noqa: PLC0415 - importing `persistence` stays cheap
+
+    entities = mapping.get_or_create_aggregate_table("entities")
+    dto = import_module("domain.entity").EntityDTO
+    return {"entities": entities, "MAPPING": mapping.Mapping(dto, entities)}
+
+
+OLD_PATHS: dict[str, OldModule] = {
+    "persistence.dead_letters.groups": moved_to(
+        Group="persistence.dead_letters:Group",
+        Groups="persistence.dead_letters:Groups",
+        Selection="persistence.dead_letters:Selection",
+    ),
+    "persistence.dead_letters.importing": moved_to(
+        import_letters="persistence.dead_letters:import_letters"
+    ),
+    "persistence.dead_letters.purging": moved_to(
+        bites="persistence.operations.purging:purge_in_batches"
+    ),
+    "persistence.entity": dict,
+    "persistence.entity.table": _sample_table,
+    "persistence.settling": moved_to(
+        settle_all="persistence.operations.replays:update_replay_counts"
+    ),
+}
+
+# These packages still exist, so the import hook is not asked for them.
+_OLD_NAMES = {
+    "persistence.dead_letters": {
+        "EVERY": "persistence.operations.selection:ALL_DEAD_LETTERS",
+        "DeadLetterView": "persistence.messages.dead_letters:DeadLetterView",
+        "DeadLetterViews": "persistence.operations.letters:DeadLetterReader",
+        "Group": "persistence.operations.groups:DeadLetterGroup",
+        "Groups": "persistence.operations.groups:DeadLetterGroups",
+        "Selection": "persistence.operations.selection:DeadLetterSelection",
+        "groups": "persistence.dead_letters.groups:",
+        "import_letters": "persistence.operations.importing:import_dead_letters",
+        "importing": "persistence.dead_letters.importing:",
+        "purging": "persistence.dead_letters.purging:",
+    },
+    "persistence.operations": {
+        "Operation": "persistence.operations.replays:Operation",
+        "Operations": "persistence.operations.replays:OperationStore",
+    },
+}
+
+
+def find_old_name(package: str, name: str) -> object:
+    """Return what an earlier release offered under this name, for a package's `__getattr__`."""
+    places = _OLD_NAMES[package]
+    if name == "__all__":
+        return list(places)
+    if name not in places:
+        raise AttributeError(f"module {package!r} has no attribute {name!r}")
+    return resolve_name(places[name])
