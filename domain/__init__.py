@@ -5,11 +5,11 @@ This package uses the standard library only, and does no input or output.
 
 from domain import _old_paths
 from domain.aggregate_root import AggregateRoot
-from domain.attributes import Meta
 from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
+from domain.introspection.attributes import Meta
 from domain.messages import (
     Command,
     CommandAccepted,

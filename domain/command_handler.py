@@ -6,11 +6,11 @@ from datetime import datetime, timedelta
 from typing import Any, ClassVar, Generic, ParamSpec, Protocol, Self, TypeAlias, TypeVar, overload
 
 from domain.aggregate_root import A, HasID
-from domain.event_factory import PublicEventFactory, event_factories_by_domain_event
 from domain.follow_ups import FollowUp
+from domain.introspection.event_factory import PublicEventFactory, event_factories_by_domain_event
+from domain.introspection.public_events import generate_missing_public_events
+from domain.introspection.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.messages import Command, CommandAccepted, Event
-from domain.public_events import generate_missing_public_events
-from domain.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.repository import Repository
 
 Listener: TypeAlias = Callable[[Event], None]

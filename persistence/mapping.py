@@ -12,7 +12,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
-from domain.attributes import (
+from domain.introspection.attributes import (
     ParsedAnnotation,
     parse_annotation,
     qualified_class_name,

@@ -7,10 +7,10 @@ from typing import Any
 
 from marshmallow import ValidationError
 
-from domain.attributes import qualified_class_name
-from domain.definition_error import DefinitionError
+from domain.introspection.attributes import qualified_class_name
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.public_events import candidate_aggregate_id_fields, is_generated_event
 from domain.messages import Command, InternalCommand
-from domain.public_events import candidate_aggregate_id_fields, is_generated_event
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
 from schemas.checks import check_schema_matches_message_class, walk_schema_fields
 from schemas.errors import CatalogueError, NotUpcast

@@ -6,7 +6,7 @@ from typing import Any
 
 from marshmallow import Schema, fields, missing
 
-from domain.attributes import dataclass_field_has_default, qualified_class_name
+from domain.introspection.attributes import dataclass_field_has_default, qualified_class_name
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError

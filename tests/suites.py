@@ -69,7 +69,7 @@ EXTENDED = (
     "tests/unit/test_field_names.py",
     "tests/unit/test_round_trip.py",
     "tests/unit/test_how_to_pages.py",
-    "tests/unit/derivation/test_class_mistakes.py",
+    "tests/unit/domain/introspection/test_class_mistakes.py",
     "tests/unit/worker/consumer/test_random_interleavings.py",
     "tests/unit/worker/amqp/test_broker.py",
     "tests/integration/test_column_types.py",

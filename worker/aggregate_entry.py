@@ -6,13 +6,14 @@ from functools import cached_property
 from types import ModuleType
 from typing import Any
 
-from domain import CommandHandler, Listener, class_checks
-from domain.attributes import resolve_dataclass_field_types
+from domain import CommandHandler, Listener
 from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
-from domain.keys import find_aggregate_id_field
+from domain.introspection import class_checks
+from domain.introspection.attributes import resolve_dataclass_field_types
+from domain.introspection.keys import find_aggregate_id_field
+from domain.introspection.reflection import aggregate_class_of
+from domain.introspection.shadowing import check_command_handler_names
 from domain.messages import Command, Event, Snapshot
-from domain.reflection import aggregate_class_of
-from domain.shadowing import check_command_handler_names
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews

@@ -6,8 +6,8 @@ from itertools import chain
 from uuid import UUID
 
 import schemas.builtin
+from domain.introspection.public_events import domain_event_of, is_generated_event
 from domain.messages import Command
-from domain.public_events import domain_event_of, is_generated_event
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError

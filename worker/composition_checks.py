@@ -7,19 +7,19 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from domain.annotations import signature
-from domain.attributes import (
+from domain.ids import AggregateIdType, describe_id_type
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import (
     field_type_or_any,
     is_compatible_with_type,
     parse_annotation,
     qualified_class_name,
 )
-from domain.class_checks import describe_field_type
-from domain.definition_error import DefinitionError
-from domain.ids import AggregateIdType, describe_id_type
+from domain.introspection.class_checks import describe_field_type
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.public_events import candidate_aggregate_id_fields, domain_event_of
+from domain.introspection.reflection import nested_classes
 from domain.messages import Command
-from domain.public_events import candidate_aggregate_id_fields, domain_event_of
-from domain.reflection import nested_classes
 from schemas import fields
 from schemas.base import MessageSchema
 from schemas.catalogue import MessageSchemaCatalogue

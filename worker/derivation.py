@@ -8,18 +8,18 @@ from types import ModuleType
 from typing import Any
 
 from domain import CommandHandler
-from domain.attributes import qualified_class_name, resolve_dataclass_field_types
-from domain.class_checks import check_dto_has_id_and_version
-from domain.definition_error import DefinitionError
 from domain.ids import AggregateIdType
-from domain.messages import Command, Event, Snapshot, Task
-from domain.public_events import (
+from domain.introspection.attributes import qualified_class_name, resolve_dataclass_field_types
+from domain.introspection.class_checks import check_dto_has_id_and_version
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     domain_event_of,
     event_class_with_id_field,
     is_event_generated_for_aggregate,
 )
-from domain.reflection import dto_class_of, nested_classes
+from domain.introspection.reflection import dto_class_of, nested_classes
+from domain.messages import Command, Event, Snapshot, Task
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import plural, table
 from schemas.base import SchemaClass

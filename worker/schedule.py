@@ -6,9 +6,9 @@ from datetime import UTC, datetime, timedelta, tzinfo
 from inspect import isasyncgenfunction, iscoroutinefunction
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from domain.annotations import signature
-from domain.definition_error import DefinitionError
 from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.introspection.annotations import signature
+from domain.introspection.definition_error import DefinitionError
 from worker.schedule_times import CronTimes, why_cron_misleads
 
 MAX_SCHEDULE_NAME_LENGTH = 100

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass, field
 from typing import Any, TypeVar
 
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 from domain.messages import Command
 from schemas.fields.foreign_objects import ForeignObjectSchema
 from schemas.foreign_events import ForeignEventReader

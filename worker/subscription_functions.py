@@ -5,9 +5,9 @@ from dataclasses import is_dataclass
 from functools import partial
 from typing import Any
 
-from domain.annotations import resolve_forward_references, signature
-from domain.attributes import parse_annotation, unresolvable_type_error
-from domain.definition_error import DefinitionError
+from domain.introspection.annotations import resolve_forward_references, signature
+from domain.introspection.attributes import parse_annotation, unresolvable_type_error
+from domain.introspection.definition_error import DefinitionError
 
 
 def event_class_of(function: object, subject: str) -> type[Any]:

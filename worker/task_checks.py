@@ -8,13 +8,20 @@ from inspect import isasyncgenfunction
 from types import ModuleType
 from typing import Any
 
-from domain import class_checks
-from domain.annotations import signature
-from domain.attributes import field_type_or_any, is_compatible_with_type, qualified_class_name
-from domain.definition_error import DefinitionError
+from domain.introspection import class_checks
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import (
+    field_type_or_any,
+    is_compatible_with_type,
+    qualified_class_name,
+)
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.reflection import (
+    generic_type_argument_in_mro,
+    methods_decorated_with_handles,
+)
+from domain.introspection.shadowing import check_names_are_not_hidden
 from domain.messages import Task
-from domain.reflection import generic_type_argument_in_mro, methods_decorated_with_handles
-from domain.shadowing import check_names_are_not_hidden
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from schemas.errors import CatalogueError

@@ -5,9 +5,9 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.introspection.reflection import methods_decorated_with_handles
 from domain.messages import Task
 from domain.query_handler import QueryHandler
-from domain.reflection import methods_decorated_with_handles
 from schemas.base import CommandSchema
 from worker.team import TeamSettings
 

@@ -9,7 +9,7 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 
 from domain.ids import AggregateId, AggregateIdType
-from domain.keys import declared_id_type
+from domain.introspection.keys import declared_id_type
 
 
 def id_type_of_dto(dto_class: type[Any], id_column: object = None) -> AggregateIdType:

@@ -6,7 +6,7 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 
-from domain.attributes import qualified_class_name
+from domain.introspection.attributes import qualified_class_name
 from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.engine.value_checks import enable_column_value_check, get_value_check_of_column
 

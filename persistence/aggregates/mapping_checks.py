@@ -12,7 +12,11 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.attributes import parse_annotation, qualified_class_name, resolve_field_annotation
+from domain.introspection.attributes import (
+    parse_annotation,
+    qualified_class_name,
+    resolve_field_annotation,
+)
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError

@@ -10,8 +10,8 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
-from domain.annotations import signature
-from domain.attributes import (
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import (
     ParsedAnnotation,
     parse_annotation,
     parse_field_annotations,

@@ -10,15 +10,15 @@ from uuid import UUID
 
 from marshmallow import EXCLUDE, ValidationError, missing
 
-from domain.annotations import signature
-from domain.attributes import (
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import (
     ParsedAnnotation,
     dataclass_field_has_default,
     parse_annotation,
     qualified_class_name,
     resolve_field_annotation,
 )
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping
 from schemas.fields.foreign_values import (

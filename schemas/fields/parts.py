@@ -11,14 +11,14 @@ from uuid import UUID
 
 from marshmallow import fields, missing
 
-from domain.attributes import (
+from domain.introspection.attributes import (
     ParsedAnnotation,
     dataclass_field_has_default,
     parse_annotation,
     qualified_class_name,
     resolve_field_annotation,
 )
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 from domain.messages import Event
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set

@@ -9,11 +9,11 @@ from enum import Enum
 from typing import Annotated
 from uuid import UUID
 
+from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from sqlalchemy import MetaData, Table
 
-from domain.attributes import Meta
 from domain.exceptions import DomainError
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
+from domain.introspection.attributes import Meta
 from domain.messages import Command
 from persistence.mapping import Mapping
 from worker.component import Aggregate

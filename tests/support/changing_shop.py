@@ -14,7 +14,7 @@ from enum import Enum
 from secrets import token_hex
 from typing import Annotated, Literal
 
-from domain.attributes import Meta
+from domain.introspection.attributes import Meta
 
 
 def Number(digits, places):

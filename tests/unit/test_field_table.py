@@ -16,7 +16,7 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 
 import persistence.columns
 import schemas.fields
-from domain.attributes import Meta, parse_annotation
+from domain.introspection.attributes import Meta, parse_annotation
 from persistence.columns.json_types import json_converter_for_type
 from persistence.mapping import Mapping
 from schemas.fields.fast_schema import FastMarshmallowSchema

@@ -7,7 +7,7 @@ from traceback import extract_tb
 import click
 import structlog
 
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine import errors

@@ -4,8 +4,8 @@ import sys
 from uuid import UUID
 
 from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
+from domain.introspection.public_events import domain_event_of
 from domain.messages import CommandAccepted, Event
-from domain.public_events import domain_event_of
 from persistence.messages.dead_letters import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
 from schemas.fields import Timestamp

@@ -44,7 +44,7 @@ from decimal import Decimal
 from enum import Enum
 from typing import Annotated
 
-from domain.attributes import Meta
+from domain.introspection.attributes import Meta
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]
 

@@ -10,7 +10,7 @@ from uuid import uuid4
 
 import pytest
 
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 from persistence.messages.models import StoredCommand
 from schemas.errors import CatalogueError
 from worker import Component, compose, read_settings

@@ -4,7 +4,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.unit.derivation.helpers import ID, USER, content
+from tests.unit.domain.introspection.helpers import ID, USER, content
 from worker.testing import MemoryRepository
 
 SLOTS = "@dataclass(frozen=True, kw_only=True, slots=True)"

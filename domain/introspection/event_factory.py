@@ -4,9 +4,9 @@ from collections.abc import Iterable
 from dataclasses import fields
 from typing import Any
 
-from domain.attributes import qualified_class_name
+from domain.introspection.attributes import qualified_class_name
+from domain.introspection.public_events import candidate_aggregate_id_fields, domain_event_of
 from domain.messages import CommandID, Event
-from domain.public_events import candidate_aggregate_id_fields, domain_event_of
 
 
 class PublicEventFactory:

@@ -5,8 +5,8 @@ import subprocess
 import pytest
 
 from tests.support.project import PYTHON, ROOT, environment
-from tests.unit.derivation.conftest import source_of
-from tests.unit.derivation.helpers import ID
+from tests.unit.domain.introspection.conftest import source_of
+from tests.unit.domain.introspection.helpers import ID
 
 UNRESOLVED = "cannot be resolved: name 'Fraction' is not defined. Import or define it"
 NOTE = "@message\nclass Note(Command):\n    account_id: UUID\n"

@@ -6,8 +6,12 @@ from decimal import Decimal
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
 
-from domain.annotations import expand_type_aliases, get_annotations, resolve_forward_references
-from domain.definition_error import DefinitionError
+from domain.introspection.annotations import (
+    expand_type_aliases,
+    get_annotations,
+    resolve_forward_references,
+)
+from domain.introspection.definition_error import DefinitionError
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -9,23 +9,23 @@ from inspect import Parameter, iscoroutinefunction
 from typing import Any
 from uuid import UUID
 
-from domain.annotations import get_annotations, signature
-from domain.attributes import (
+from domain.ids import AggregateIdType, describe_id_type
+from domain.introspection.annotations import get_annotations, signature
+from domain.introspection.attributes import (
     field_type_or_any,
     is_compatible_with_type,
     parse_annotation,
     qualified_class_name,
 )
-from domain.definition_error import DefinitionError
-from domain.ids import AggregateIdType, describe_id_type
-from domain.messages import Command, Event
-from domain.public_events import (
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     candidate_aggregate_id_fields,
     domain_event_of,
     is_public_event,
 )
-from domain.reflection import methods_decorated_with_handles
+from domain.introspection.reflection import methods_decorated_with_handles
+from domain.messages import Command, Event
 
 # Without an inner `class Event`, a value object inside an aggregate counts as an event, too.
 _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an inner `class Event`."

@@ -5,11 +5,11 @@ from collections.abc import Collection, Iterator
 from inspect import getsource
 from typing import Any
 
-from domain.annotations import signature
-from domain.attributes import qualified_class_name
 from domain.command_handler import CommandHandler
-from domain.definition_error import DefinitionError
-from domain.reflection import methods_decorated_with_handles
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import qualified_class_name
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.reflection import methods_decorated_with_handles
 
 _NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})
 # A handler that does not call one of these may use its name, as earlier releases allowed.

@@ -9,7 +9,7 @@ from sqlalchemy.schema import CreateTable
 from persistence.schema.column_types import column_types_differ
 from persistence.schema.rendering import render_alembic_operations
 from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
-from tests.unit.derivation.helpers import ID, content
+from tests.unit.domain.introspection.helpers import ID, content
 from worker.composition import build_message_catalogue
 
 NUMBER = "Number = NewType('Number', int)"

@@ -11,18 +11,18 @@ from dataclasses import fields, is_dataclass, make_dataclass
 from functools import cache
 from typing import Any, NamedTuple, TypeGuard
 
-from domain.annotations import get_annotations
-from domain.attributes import qualified_class_name
-from domain.definition_error import DefinitionError
 from domain.ids import AggregateIdType
-from domain.keys import (
+from domain.introspection.annotations import get_annotations
+from domain.introspection.attributes import qualified_class_name
+from domain.introspection.definition_error import DefinitionError
+from domain.introspection.keys import (
     KeyNotFound,
     declared_id_type,
     default_id_field_name,
     find_aggregate_id_field,
 )
+from domain.introspection.reflection import dto_class_of, nested_classes
 from domain.messages import Command, Event
-from domain.reflection import dto_class_of, nested_classes
 
 BASE_EVENT_FIELD_NAMES = frozenset(field.name for field in fields(Event))
 """The fields that every public event has."""

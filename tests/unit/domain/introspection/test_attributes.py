@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeVar
 import pytest
 from typing_extensions import TypeAliasType
 
-from domain.attributes import (
+from domain.introspection.attributes import (
     Meta,
     ParsedAnnotation,
     parse_annotation,
@@ -17,7 +17,7 @@ from domain.attributes import (
     resolve_dataclass_field_types,
     resolve_field_annotation,
 )
-from domain.definition_error import DefinitionError
+from domain.introspection.definition_error import DefinitionError
 
 if TYPE_CHECKING:
     from fractions import Fraction
