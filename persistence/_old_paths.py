@@ -25,7 +25,7 @@ OLD_PATHS: dict[str, OldModule] = {
         import_letters="persistence.dead_letters:import_letters"
     ),
     "persistence.dead_letters.purging": moved_to(
-        bites="persistence.operations.purging:purge_in_batches"
+        bites="persistence.dead_letters.purge:purge_in_batches"
     ),
     "persistence.entity": dict,
     "persistence.entity.table": _sample_table,
@@ -37,14 +37,14 @@ OLD_PATHS: dict[str, OldModule] = {
 # These packages still exist, so the import hook is not asked for them.
 _OLD_NAMES = {
     "persistence.dead_letters": {
-        "EVERY": "persistence.operations.selection:ALL_DEAD_LETTERS",
-        "DeadLetterView": "persistence.messages.dead_letters:DeadLetterView",
-        "DeadLetterViews": "persistence.operations.letters:DeadLetterReader",
-        "Group": "persistence.operations.groups:DeadLetterGroup",
-        "Groups": "persistence.operations.groups:DeadLetterGroups",
-        "Selection": "persistence.operations.selection:DeadLetterSelection",
+        "EVERY": "persistence.dead_letters.selection:ALL_DEAD_LETTERS",
+        "DeadLetterView": "persistence.dead_letters.store:DeadLetterView",
+        "DeadLetterViews": "persistence.dead_letters.reader:DeadLetterReader",
+        "Group": "persistence.dead_letters.grouping:DeadLetterGroup",
+        "Groups": "persistence.dead_letters.grouping:DeadLetterGroups",
+        "Selection": "persistence.dead_letters.selection:DeadLetterSelection",
         "groups": "persistence.dead_letters.groups:",
-        "import_letters": "persistence.operations.importing:import_dead_letters",
+        "import_letters": "persistence.dead_letters.importer:import_dead_letters",
         "importing": "persistence.dead_letters.importing:",
         "purging": "persistence.dead_letters.purging:",
     },

@@ -27,17 +27,17 @@ from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.aggregates.objects_map import ORMIdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
+from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
 from persistence.engine.bulk import TableRowsToWrite, WriteStatementWithCallback
 from persistence.engine.combined_writes import plan_combined_database_writes
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
-from persistence.messages.dead_letters import DeadLetterStore
-from persistence.messages.inbox import Inbox
-from persistence.messages.list_heads import WaitListHead, read_wait_list_heads
-from persistence.messages.outbox import Outbox, relay_lock_and_channel_name
-from persistence.messages.retries import WaitingCommandStore
-from persistence.messages.tasks import TaskRows
+from persistence.inbox.store import Inbox
+from persistence.outbox.store import Outbox, relay_lock_and_channel_name
+from persistence.waiting.list_heads import WaitListHead, read_wait_list_heads
+from persistence.waiting.store import WaitingCommandStore
+from persistence.waiting.task_claims import TaskRows
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):

@@ -7,10 +7,10 @@ from sqlalchemy import func, select
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import relay_lock_and_channel_name
-from persistence.messages.results import RETRYING
+from persistence.inbox.results import RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 
 PROBE_LOCK_TIMEOUT_SECONDS = 0.5

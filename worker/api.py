@@ -11,13 +11,13 @@ Example:
     >>> operation = replay.run(actor="nightly job", selection={"kind": "failed"})
 """
 
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
-from persistence.operations.importing import import_dead_letters
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.purging import purge_in_batches
+from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
+from persistence.dead_letters.importer import import_dead_letters
+from persistence.dead_letters.purge import purge_in_batches
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import DeadLetterView
 from persistence.operations.replays import Operation, OperationStore, update_replay_counts
-from persistence.operations.selection import DeadLetterSelection
 from worker.operations.correcting import with_corrected_body
 from worker.operations.json_lines import from_json_line, to_json_line
 from worker.operations.letters import ReplayPreview, preview_replay

@@ -8,14 +8,14 @@ import sqlalchemy as sa
 
 from domain.ids import derive_command_id
 from persistence.engine.database import Database
-from persistence.messages.results import RETRYING
-from persistence.messages.retries import (
+from persistence.engine.paging import prevent_index_use_on_sqlite
+from persistence.inbox.results import RETRYING
+from persistence.tables import dead_letters, inbox, retries
+from persistence.waiting.store import (
     RETRY_TO_INBOX_JOIN_CONDITION,
     WAITS_FOR_DATE,
     WAITS_FOR_TASK,
 )
-from persistence.operations.paging import prevent_index_use_on_sqlite
-from persistence.tables import dead_letters, inbox, retries
 
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 

@@ -7,20 +7,20 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence import tables
+from persistence.aggregates.reference import AGGREGATE_TYPE_HEADER, AggregateReference
+from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
-from persistence.messages.models import StoredCommand
-from persistence.messages.results import FAILED
-from persistence.operations.aggregates import AGGREGATE_TYPE_HEADER, AggregateReference
-from persistence.operations.commands import is_outcome_of
-from persistence.operations.erasure import PersonalDataEraser, labeled_primary_key_columns
-from persistence.operations.paging import (
+from persistence.engine.paging import (
     IDS_PER_PAGE,
     build_id_in_list_condition,
     read_query_in_pages,
 )
-from persistence.operations.selection import DeadLetterSelection, SelectedDeadLetters
-from persistence.operations.texts import REDACTION_PLACEHOLDER, PersonalDataSearch
-from persistence.operations.waiting import (
+from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
+from persistence.inbox.reader import is_outcome_of
+from persistence.inbox.results import FAILED
+from persistence.operations.erasure import PersonalDataEraser, labeled_primary_key_columns
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.reader import (
     IS_TASK_CONDITION,
     ROWS_WITH_BODY_PER_QUERY,
     is_command_of,

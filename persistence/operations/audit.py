@@ -14,9 +14,9 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.operations.paging import read_query_in_pages
-from persistence.operations.texts import REDACTION_PLACEHOLDER
-from persistence.retention import PurgeRule, select_expired_ids
+from persistence.engine.paging import read_query_in_pages
+from persistence.engine.purge_rules import PurgeRule, select_expired_ids
+from persistence.engine.text_search import REDACTION_PLACEHOLDER
 from persistence.tables import audit
 
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders

@@ -5,15 +5,15 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
+from persistence.dead_letters.selection import dead_letter_not_on_hold_condition
+from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.messages import retries as waiting
-from persistence.messages.dead_letters import DEAD_LETTER_KINDS
-from persistence.operations.processes import ProcessStatus, list_processes
-from persistence.operations.selection import dead_letter_not_on_hold_condition
-from persistence.operations.task_status import TaskTypeStatus, read_task_status
-from persistence.operations.waiting import ATTEMPT_TIMES_SQL_EXPRESSION, start_of_wait
+from persistence.processes.reports import ProcessStatus, list_processes
 from persistence.tables import UNDATED_COMMAND_SQL, dead_letters, inbox, outbox, retries
+from persistence.waiting import store as waiting
+from persistence.waiting.reader import ATTEMPT_TIMES_SQL_EXPRESSION, start_of_wait
+from persistence.waiting.task_status import TaskTypeStatus, read_task_status
 
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
 MAX_MEASURED_DEADLINES = 10_000  # the size of the bodies of further ones is extrapolated

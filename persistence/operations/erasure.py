@@ -12,10 +12,10 @@ from persistence import tables
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.operations.paging import read_query_in_pages
-from persistence.operations.texts import PersonalDataSearch
-from persistence.operations.waiting import IS_FOLLOW_UP_CONDITION
+from persistence.engine.paging import read_query_in_pages
+from persistence.engine.text_search import PersonalDataSearch
 from persistence.tables import PERSONAL_DATA_COLUMN_MARKER, WORKER_TABLES, audit, inbox
+from persistence.waiting.reader import IS_FOLLOW_UP_CONDITION
 
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 

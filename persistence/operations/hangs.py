@@ -10,8 +10,8 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.messages.results import APPLIED, RETRYING
-from persistence.operations.processes import ROLE_CONSUMER, ProcessStatus
+from persistence.inbox.results import APPLIED, RETRYING
+from persistence.processes.reports import ROLE_CONSUMER, ProcessStatus
 from persistence.tables import inbox
 
 # The error of a waiting command that was stored because its consumer exited.

@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 from persistence.engine.bulk import RowValuesByColumn
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, translate_driver_errors
-from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.engine.purge_rules import OPERATION_ABANDONED_AFTER
+from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.operations import states
 from persistence.operations.snapshot_progress import SnapshotProgress
-from persistence.retention import OPERATION_ABANDONED_AFTER
 from persistence.tables import dead_letters, inbox, operation_commands, operations, retries
 
 # Replayed commands whose results are counted in one transaction.

@@ -3,8 +3,8 @@
 from sqlalchemy import bindparam, exists, select
 
 from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.purge_rules import PurgeRule, select_expired_ids
 from persistence.operations.states import RUNNING
-from persistence.retention import PurgeRule, select_expired_ids
 from persistence.tables import dead_letters, operation_commands, operations
 
 # An operation that was updated recently may still be running, however short the retention time is.

@@ -22,10 +22,11 @@ from domain.messages import Task
 from persistence.engine import locks
 from persistence.engine.bulk import TableRowsToWrite
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
-from persistence.messages import results, retries
-from persistence.messages.crash_counts import CommandCrashCounts
-from persistence.messages.inbox import Inbox
+from persistence.inbox import results
+from persistence.inbox.store import Inbox
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting import store as retries
+from persistence.waiting.crash_counts import CommandCrashCounts
 from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
 from tests.support.misbehaving import held

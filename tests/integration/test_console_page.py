@@ -9,10 +9,10 @@ from uuid import uuid4
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import ALL_DEAD_LETTERS
 from persistence.tables import retries
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong

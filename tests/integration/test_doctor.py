@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from persistence.engine.database import Database
-from persistence.operations.processes import STATUS_INTERVAL_SECONDS, store_status_report
+from persistence.processes.reports import STATUS_INTERVAL_SECONDS, store_status_report
 from tests.support.doctor import (
     ManagedBroker,
     declare_by_hand,

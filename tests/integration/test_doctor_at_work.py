@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 from persistence.engine.database import Database
-from persistence.operations.processes import list_processes
+from persistence.processes.reports import list_processes
 from tests.support import interpreter
 from tests.support.foreign import create
 from tests.support.system import System

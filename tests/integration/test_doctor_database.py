@@ -9,14 +9,14 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import insert, make_url, text
 
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.dead_letters.store import dead_letters
+from persistence.engine import server
 from persistence.engine.database import Database
 from persistence.engine.locks import create_inter_process_lock
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox, relay_lock_and_channel_name
-from persistence.messages.retries import retries
-from persistence.operations import server
-from persistence.operations.groups import DeadLetterGroups
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox, relay_lock_and_channel_name
+from persistence.waiting.store import retries
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.postgresql import connect

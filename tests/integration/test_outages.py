@@ -21,7 +21,7 @@ from tests.support.health import get, metric
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import hold, wait_for
-from tests.unit.persistence.test_database_checks import configure_pooler
+from tests.unit.persistence.engine.test_database_checks import configure_pooler
 from tools.pgbouncer import pgbouncer
 from worker.dev.ports import find_free_port
 

@@ -9,12 +9,13 @@ from sqlalchemy import text
 from persistence.engine import sessions
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
-from persistence.messages import retries, wait_lists
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.list_heads import read_wait_list_heads
-from persistence.messages.results import APPLIED
+from persistence.inbox.results import APPLIED
+from persistence.inbox.store import InboxEntry
 from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting import store as retries
+from persistence.waiting import wait_lists
+from persistence.waiting.list_heads import read_wait_list_heads
 from tests.support.waiting import wait_for
 
 pytestmark = pytest.mark.server

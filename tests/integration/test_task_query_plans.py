@@ -7,8 +7,8 @@ import pytest
 from sqlalchemy import event, text
 
 from persistence.engine.database import Database
-from persistence.messages.tasks import Lease, TaskClaimer
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.integration.test_deadline_query_plans import explaining_statements
 
 SIZES = [10_000, pytest.param(100_000, marks=pytest.mark.long)]

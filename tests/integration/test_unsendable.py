@@ -9,7 +9,7 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.models import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from tests.support.foreign import create, update
 from tests.support.health import get

@@ -7,13 +7,13 @@ from uuid import UUID, uuid4
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
+from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import ALL_DEAD_LETTERS
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows

@@ -10,7 +10,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.due_commands import DueCommands
+from persistence.waiting.due_commands import DueCommands
 from tests.sample import payments
 from tests.support.component import rows, settings
 from tests.support.messages import message

@@ -10,9 +10,9 @@ from warnings import catch_warnings, simplefilter
 import uvicorn
 from starlette.exceptions import StarletteDeprecationWarning
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import read

@@ -13,8 +13,8 @@ from typing import Any
 
 from alembic.operations import Operations
 
-from persistence.messages.inbox import Inbox
-from persistence.relay import RelayDatabaseSession
+from persistence.inbox.store import Inbox
+from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake

@@ -6,7 +6,7 @@ from typing import Any
 from uuid import uuid4
 
 from persistence.engine.database import Database
-from persistence.messages.due_commands import DueCommands
+from persistence.waiting.due_commands import DueCommands
 from tests.sample import natural_ids, reviewed_loans
 from tests.support.component import settings
 from tests.support.messages import message

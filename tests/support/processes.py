@@ -2,7 +2,7 @@
 
 from uuid import UUID
 
-from persistence.operations.processes import ProcessStatusReport
+from persistence.processes.reports import ProcessStatusReport
 
 SIGN = ProcessStatusReport(
     id=UUID(int=1),

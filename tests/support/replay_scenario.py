@@ -5,10 +5,10 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from domain.messages import Command
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
-from persistence.operations.letters import DeadLetterReader
 from persistence.operations.replays import Operation, OperationStore
-from persistence.operations.selection import ALL_DEAD_LETTERS
 from tests.sample.thing import UpdateValue
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -3,8 +3,8 @@
 from datetime import UTC, datetime, timedelta
 
 from persistence.engine.database import Database
-from persistence.messages.due_commands import DueCommands
 from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.waiting.due_commands import DueCommands
 from tests.support.messages import MAX_BYTES, codec
 from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 

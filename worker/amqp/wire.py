@@ -10,8 +10,8 @@ from urllib.parse import unquote
 
 from pika import BasicProperties, DeliveryMode
 
-from persistence.messages.models import OutgoingMessage, StoredCommand
-from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
+from persistence.outbox.store import REPLAY_ORIGIN_HEADER
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from worker.amqp.storable import to_storable_scalar, to_storable_text
 
 ATTEMPT_NUMBER_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry

@@ -6,9 +6,9 @@ from typing import Any
 
 import click
 
+from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
-from persistence.operations.aggregates import AggregateReference
-from persistence.operations.selection import DeadLetterSelection
 from worker.component import Component
 from worker.composition import compose
 from worker.operations.actions import dead_letter_selection_from_options

@@ -6,7 +6,7 @@ from pathlib import Path
 import click
 
 from persistence.config.project import cli_program_name
-from persistence.operations.senders import read_sender_counts
+from persistence.inbox.senders import read_sender_counts
 from worker.cli import printing
 from worker.cli.extras import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database

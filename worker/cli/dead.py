@@ -9,8 +9,8 @@ import click
 from rich.text import Text
 
 from persistence.config.project import cli_program_name
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
 from worker.cli.aggregate_options import select_dead_letters

@@ -8,7 +8,7 @@ from typing import IO, Any
 
 import click
 
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.dead_letters.store import DeadLetterView
 from worker.cli import printing
 from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines

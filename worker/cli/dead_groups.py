@@ -7,8 +7,8 @@ from uuid import UUID
 import click
 
 from domain.ids import AggregateId
-from persistence.operations.groups import DeadLetterGroup
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.grouping import DeadLetterGroup
+from persistence.dead_letters.selection import DeadLetterSelection
 from worker.cli import printing
 from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.resources import open_operator_actions

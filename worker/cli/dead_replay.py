@@ -7,9 +7,9 @@ import click
 
 from persistence.config.project import cli_program_name
 from persistence.config.text_files import to_utf8
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import DeadLetterView
 from persistence.operations import states
-from persistence.operations.selection import DeadLetterSelection
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
 from worker.cli.aggregate_options import select_dead_letters

@@ -7,7 +7,7 @@ import click
 from rich.table import Column, Table
 from rich.text import Text
 
-from persistence.operations.processes import (
+from persistence.processes.reports import (
     PROCESS_STATE_GONE,
     PROCESS_STATE_STOPPED,
     list_processes,

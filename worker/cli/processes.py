@@ -12,7 +12,7 @@ import click
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.operations.processes import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
+from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
 from persistence.schema.number_check import (
     check_columns_keep_numbers_exact,
     install_number_column_check,

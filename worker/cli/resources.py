@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli.actor import user_name_for_audit_log
 from worker.composition import compose

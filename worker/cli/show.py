@@ -6,7 +6,7 @@ from dataclasses import fields
 import click
 
 from domain.exceptions import NotFound
-from persistence.operations.aggregates import AggregateReference
+from persistence.aggregates.reference import AggregateReference
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access

@@ -8,7 +8,7 @@ from uuid import UUID
 
 import click
 
-from persistence.operations.waiting import WaitingCommands
+from persistence.waiting.reader import WaitingCommands
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
 from worker.cli.aggregate_options import selected_aggregates

@@ -3,6 +3,7 @@
 from functools import partial
 
 from persistence.config.masking import mask_secrets
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.operations.activity import (
@@ -10,8 +11,7 @@ from persistence.operations.activity import (
     count_per_interval,
 )
 from persistence.operations.backlog import read_longest_wait_seconds
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.work_status import read_work_status
+from persistence.operations.status import read_work_status
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
 from worker.doctor.database import check_schema_version, explain_database_error

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
 
 
 @dataclass

@@ -5,8 +5,8 @@ from typing import Any, Literal, NamedTuple
 
 from persistence.config.project import cli_program_name
 from persistence.operations.backlog import MAX_COUNTED_ROWS
-from persistence.operations.processes import ProcessStatus
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
+from persistence.processes.reports import ProcessStatus
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
 from worker.doctor.findings import FINDING_WRONG

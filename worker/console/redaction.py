@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from persistence.config.masking import mask_secrets
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.groups import DeadLetterGroup
-from persistence.operations.task_status import TaskTypeStatus
+from persistence.dead_letters.grouping import DeadLetterGroup
+from persistence.dead_letters.store import DeadLetterView
+from persistence.waiting.task_status import TaskTypeStatus
 from worker.doctor.findings import CheckFinding
 from worker.operations.letters import describe_dead_letter
 

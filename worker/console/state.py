@@ -6,11 +6,11 @@ from functools import cached_property, partial
 from typing import Any
 
 from persistence.config.project import project_package_name
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.dead_letters.reader import DeadLetterReader
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.letters import DeadLetterReader
 from persistence.operations.replays import OperationStore
-from persistence.operations.waiting import WaitingCommands
+from persistence.waiting.reader import WaitingCommands
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events

@@ -7,7 +7,7 @@ from time import monotonic
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockHoldingConnection
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
-from persistence.messages.retries import due_command_notify_channel
+from persistence.waiting.store import due_command_notify_channel
 from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter
 from worker.settings import Settings

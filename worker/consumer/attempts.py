@@ -5,7 +5,7 @@ from datetime import timedelta
 from random import uniform
 from typing import NamedTuple
 
-from persistence.messages.inbox import InboxEntry
+from persistence.inbox.store import InboxEntry
 from worker.amqp.wire import (
     ATTEMPT_NUMBER_HEADER,
     FIRST_COUNTED_ATTEMPT_HEADER,

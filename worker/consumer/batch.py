@@ -12,10 +12,10 @@ from typing import NamedTuple
 from uuid import UUID
 
 from persistence.engine.errors import PersistenceError, SavepointsRequired
-from persistence.messages.crash_counts import postpone_command_in_case_of_crash
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.results import RETRYING, CommandResult
+from persistence.inbox.results import RETRYING, CommandResult
+from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
 from worker.aggregate_entry import AggregateKindAndId
 from worker.component import Component
 from worker.consumer import decisions

@@ -5,14 +5,14 @@ from uuid import UUID
 
 from domain.exceptions import DomainError, NotFound
 from domain.messages import CancelCommand, CommandCancelled, CommandID, SendSnapshot, SnapshotBegun
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.results import RETRYING
-from persistence.messages.retries import WAITS_FOR_TASK
-from persistence.messages.tasks import UNKNOWN_RESULT_NOTICE
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
+from persistence.inbox.results import RETRYING
 from persistence.operations import replays
-from persistence.operations.waiting import may_task_have_run
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.reader import may_task_have_run
+from persistence.waiting.store import WAITS_FOR_TASK
+from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
 from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component

@@ -10,8 +10,8 @@ from functools import partial
 from random import uniform
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.process_conditions import NOT_READY_TABLE_LOCKED
-from persistence.operations.processes import (
+from persistence.processes.conditions import NOT_READY_TABLE_LOCKED
+from persistence.processes.reports import (
     mark_consumers_inactive,
     read_handler_timeouts,
     read_hung_commands,

@@ -7,10 +7,10 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.messages.outbox import MESSAGE_KIND_RETRY
-from persistence.messages.results import APPLIED, FAILED, REJECTED
-from persistence.messages.retries import WAITS_FOR_DATE
-from persistence.operations.senders import SenderCountKey, add_sender_counts
+from persistence.inbox.results import APPLIED, FAILED, REJECTED
+from persistence.inbox.senders import SenderCountKey, add_sender_counts
+from persistence.outbox.store import MESSAGE_KIND_RETRY
+from persistence.waiting.store import WAITS_FOR_DATE
 from worker.amqp.storable import to_storable_text
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import DecodedMessage

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.operations.process_conditions import NOT_READY_CANNOT_WRITE
+from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
 from persistence.write_probe import check_database_writable
 from worker.consumer.active import LOCK_POLL_SECONDS, ActiveConsumerLock
 from worker.consumer.batch import BatchProcessor

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from persistence.messages.models import DeadLetter
-from persistence.operations.processes import HandlerTimeouts
+from persistence.processes.reports import HandlerTimeouts
+from persistence.stored_messages import DeadLetter
 from schemas.errors import Undecodable
 from worker.consumer.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
 from worker.consumer.error_texts import masked_traceback

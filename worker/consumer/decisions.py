@@ -43,17 +43,17 @@ from typing import NamedTuple
 from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import Task
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.results import FAILED, RETRYING
-from persistence.messages.retries import (
+from persistence.inbox.results import FAILED, RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
+from persistence.tables import NEVER_DUE_TIMESTAMP
+from persistence.waiting.store import (
     WAITS_FOR_ATTEMPT,
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TASK,
     WAITS_FOR_TURN,
 )
-from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
-from persistence.tables import NEVER_DUE_TIMESTAMP
 from schemas.errors import Undecodable
 from worker.consumer import older_releases
 from worker.consumer.decoding import (

@@ -8,8 +8,8 @@ from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
 
 from domain.messages import Command, CommandID
-from persistence.messages.models import StoredCommand
-from persistence.messages.retries import WaitingCommandRow
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.store import WaitingCommandRow
 from schemas.codec import MessageCodec, uuid_or_none
 from schemas.defaults import has_all_fields, remove_unknown_fields
 from schemas.digests import command_digest

@@ -11,12 +11,12 @@ from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
 from domain.ids import derive_command_id
 from domain.messages import Command, InternalCommand, RunSchedule, Task
 from domain.plain_errors import plain_error
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import StoredCommand
-from persistence.messages.results import RETRYING
-from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_TASK, datetime_to_microseconds
+from persistence.inbox.results import RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import StoredCommand
 from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_TASK, datetime_to_microseconds
 from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers

@@ -9,7 +9,7 @@ from domain.follow_ups import FollowUp
 from domain.ids import aggregate_uuid
 from domain.messages import Command, CommandAccepted, InternalCommand, RunSchedule
 from persistence.engine.errors import SavepointsRequired
-from persistence.messages.models import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, ReceivedMessage
 from worker.component import Component

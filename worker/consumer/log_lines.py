@@ -7,7 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId, may_be_hashed_id
-from persistence.outbox_rows import OutboxRow
+from persistence.outbox.rows import OutboxRow
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
 from worker.component import Component

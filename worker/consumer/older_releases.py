@@ -6,7 +6,7 @@ Their rows are converted by migrations, but no migration reaches a queue or can 
 from datetime import datetime
 from uuid import UUID
 
-from persistence.messages.inbox import InboxEntry
+from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body

@@ -5,8 +5,8 @@ from typing import Any
 
 from domain.messages import Event
 from persistence.aggregates.identity_map import EventWithAggregateVersion
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import Outbox
+from persistence.outbox.store import Outbox
+from persistence.stored_messages import OutgoingMessage
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers

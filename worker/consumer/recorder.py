@@ -9,11 +9,11 @@ from domain.exceptions import DomainError
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CommandFailed, CommandRejected, RunSchedule
 from domain.plain_errors import rejection_code
-from persistence.messages import results
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import DeadLetter, OutgoingMessage
-from persistence.messages.results import CommandResult
-from persistence.operations.aggregates import AGGREGATE_KEY_PROPERTY
+from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
+from persistence.inbox import results
+from persistence.inbox.results import CommandResult
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import DeadLetter, OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.storable import to_storable_text
 from worker.component import Aggregate, Component

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
-from persistence.messages.models import StoredCommand
+from persistence.stored_messages import StoredCommand
 from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import SCHEMA_VERSION_HEADER

@@ -21,9 +21,9 @@ from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.messages.due_commands import BatchCandidateRow, DueCommands
-from persistence.messages.results import RETRYING
-from persistence.messages.retries import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
+from persistence.inbox.results import RETRYING
+from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
+from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
 from worker.consumer.batch import BatchResult
 from worker.consumer.decoding import DecodedMessage, undecoded_row
 from worker.runtime.logger import log

@@ -6,12 +6,13 @@ from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from domain.plain_errors import rejection_code
 from persistence.aggregates.load_errors import AggregateLoadError
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.errors import PersistenceError
-from persistence.messages import results
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.results import CommandResult
-from persistence.messages.retries import (
+from persistence.inbox import results
+from persistence.inbox.results import CommandResult
+from persistence.inbox.store import InboxEntry
+from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import (
     WAITS_FOR_ATTEMPT,
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
@@ -19,7 +20,6 @@ from persistence.messages.retries import (
     WaitingCommandRow,
     datetime_to_microseconds,
 )
-from persistence.unit_of_work import UnitOfWork
 from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
 from worker.component import Component

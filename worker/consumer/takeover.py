@@ -21,7 +21,7 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations import processes
+from persistence.processes import reports as processes
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import QueueOrExchangeDeclaration, consumer_lock_queue_names
 from worker.amqp.token import ConsumerLockQueueClaim, claim_token

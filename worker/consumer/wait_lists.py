@@ -6,7 +6,7 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.ids import aggregate_uuid
-from persistence.messages.list_heads import WaitListHead
+from persistence.waiting.list_heads import WaitListHead
 from schemas.errors import Undecodable
 from worker.aggregate_entry import AggregateKindAndId
 from worker.component import Component

@@ -6,7 +6,7 @@ from uuid import UUID
 from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
 from domain.introspection.public_events import domain_event_of
 from domain.messages import CommandAccepted, Event
-from persistence.messages.dead_letters import DEAD_LETTER_KINDS
+from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
 from schemas.fields import Timestamp
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEADER

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from itertools import islice
 
 from persistence.engine.database import Database
-from persistence.messages.models import StoredCommand
-from persistence.operations.waiting import stored_messages_to_decode
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.reader import stored_messages_to_decode
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component

@@ -5,10 +5,9 @@ from sqlite3 import sqlite_version
 
 from persistence.config.masking import url_for_display
 from persistence.config.project import cli_program_name
-from persistence.engine import errors
+from persistence.engine import errors, server
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
-from persistence.operations import server
 from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied

@@ -3,11 +3,11 @@
 from functools import partial
 from time import sleep
 
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, PersistenceError
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import STATUS_OVERDUE_SECONDS
-from persistence.operations.work_status import read_work_status
+from persistence.operations.status import read_work_status
+from persistence.processes.reports import STATUS_OVERDUE_SECONDS
 from schemas.errors import CatalogueError
 from worker.component import Component
 from worker.composition import compose

@@ -1,9 +1,9 @@
 """The `worker doctor` checks of dead letters."""
 
 from persistence.config.project import cli_program_name
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
-from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
-from persistence.operations.work_status import WorkStatus
+from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.operations.status import WorkStatus
 from worker.doctor.error_warnings import build_warning_with_error
 from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.runtime.units import format_count_with_noun, format_duration

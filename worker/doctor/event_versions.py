@@ -4,8 +4,8 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from persistence.engine.database import Database
-from persistence.operations.processes import list_processes
-from persistence.operations.subscription_reports import EventArrivals
+from persistence.processes.reports import list_processes
+from persistence.processes.subscription_reports import EventArrivals
 from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, SUBSCRIPTIONS_PAGE, FindingIterator
 from worker.runtime.units import format_duration
 from worker.subscription import Subscription

@@ -1,7 +1,7 @@
 """The `worker doctor` warning about commands that have failed and wait for a retry."""
 
 from persistence.config.project import cli_program_name
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
 from worker.doctor.error_warnings import build_warning_with_error
 from worker.doctor.findings import CheckFinding
 from worker.operations.failure_summary import describe_failing_commands

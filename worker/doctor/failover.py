@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from persistence.config.hosts import may_connect_to_standby
 from persistence.engine.database import Database
-from persistence.operations.replication import PostgresReplicationStatus, read_replication_status
+from persistence.engine.replication import PostgresReplicationStatus, read_replication_status
 from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 
 

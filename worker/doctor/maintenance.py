@@ -1,7 +1,7 @@
 """Checks for PostgreSQL problems that grow over time: sequences, bloat and long transactions."""
 
+from persistence.engine import server
 from persistence.engine.database import Database
-from persistence.operations import server
 from worker.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.runtime.units import format_duration
 

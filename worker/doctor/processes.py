@@ -4,7 +4,8 @@ from collections import Counter
 from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
-from persistence.operations.processes import (
+from persistence.operations.status import WorkStatus
+from persistence.processes.reports import (
     PROCESS_CONDITION_NO_BROKER,
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,
@@ -16,7 +17,6 @@ from persistence.operations.processes import (
     WAITING_FOR_QUEUE_TAKEOVER,
     ProcessStatus,
 )
-from persistence.operations.work_status import WorkStatus
 from worker.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_count_with_noun, format_duration

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable
 
 from persistence.engine.errors import PersistenceError
-from persistence.operations.processes import ProcessStatus
+from persistence.processes.reports import ProcessStatus
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import QueueOrExchangeDeclaration
 from worker.doctor.findings import (

@@ -2,10 +2,10 @@
 
 from uuid import UUID
 
-from persistence.operations import process_conditions as conditions
 from persistence.operations.hangs import ConsumerProgress
-from persistence.operations.processes import ROLE_CONSUMER, STATUS_OVERDUE_SECONDS, ProcessStatus
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
+from persistence.processes import conditions as conditions
+from persistence.processes.reports import ROLE_CONSUMER, STATUS_OVERDUE_SECONDS, ProcessStatus
 from worker.doctor.findings import (
     BROKER_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
-from persistence.operations.processes import PROCESS_STATE_ACTIVE, ProcessStatus
+from persistence.processes.reports import PROCESS_STATE_ACTIVE, ProcessStatus
 from worker.amqp.bindings import Binding
 from worker.amqp.topology import QueueOrExchangeStatus
 from worker.doctor.findings import (

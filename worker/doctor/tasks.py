@@ -7,10 +7,10 @@ from datetime import UTC
 from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
-from persistence.operations.processes import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
-from persistence.operations.task_status import TaskTypeStatus
-from persistence.operations.waiting import group_of_pending_tasks
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
+from persistence.processes.reports import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
+from persistence.waiting.reader import group_of_pending_tasks
+from persistence.waiting.task_status import TaskTypeStatus
 from worker.doctor.error_warnings import build_warning_with_error
 from worker.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,

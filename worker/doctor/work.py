@@ -1,8 +1,8 @@
 """Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
-from persistence.operations.groups import DeadLetterGroups
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR, read_consumer_progress
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
 from worker.doctor.dead_letters import (
     build_dead_letter_group_warning,
     check_dead_letters,

@@ -12,20 +12,20 @@ from uuid import UUID, uuid4
 
 import click
 
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.dead_letters.importer import import_dead_letters
+from persistence.dead_letters.purge import purge_in_batches
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLetterSelection
+from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
-from persistence.messages.dead_letters import DeadLetterView
 from persistence.operations.aggregate_erasure import AggregateDataEraser
 from persistence.operations.audit import add_audit_entry, os_user_name
 from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalDataEraser
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.importing import import_dead_letters
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.purging import purge_in_batches
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
-from persistence.operations.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLetterSelection
-from persistence.operations.waiting import WaitingCommands
 from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.waiting.reader import WaitingCommands
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER

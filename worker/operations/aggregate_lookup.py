@@ -7,16 +7,16 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.models import StoredCommand
-from persistence.operations.aggregates import (
+from persistence.aggregates.reference import (
     AGGREGATE_ID_HEADER,
     AGGREGATE_KEY_PROPERTY,
     AGGREGATE_TYPE_HEADER,
     AggregateReference,
     DeadMessage,
 )
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import DeadLetterView
+from persistence.stored_messages import StoredCommand
 from schemas.base import CommandSchema
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable

@@ -7,17 +7,17 @@ from typing import Any
 from uuid import UUID
 
 from domain.exceptions import NotFound
+from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementTimeout
-from persistence.messages.models import StoredCommand
-from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_LOCK
-from persistence.operations.aggregates import AggregateReference
-from persistence.operations.commands import CommandReader
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.lock_waits import LockBlockedWaitList, find_lock_holders
-from persistence.operations.processes import ROLE_TASKS
-from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.operations.waiting import WaitingCommand, WaitingCommands
+from persistence.inbox.reader import CommandReader
+from persistence.processes.reports import ROLE_TASKS
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.lock_waits import LockBlockedWaitList, find_lock_holders
+from persistence.waiting.reader import WaitingCommand, WaitingCommands
+from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_LOCK
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
 from worker.operations.event_mentions import is_about_aggregate

@@ -6,19 +6,19 @@ from typing import NamedTuple
 from uuid import UUID
 
 from domain.ids import AggregateId
+from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.results import FAILED
-from persistence.operations.aggregates import AggregateReference
-from persistence.operations.commands import (
+from persistence.engine.text_search import PersonalDataSearch
+from persistence.inbox.reader import (
     MAX_SEARCHED_ROWS,
     CommandReader,
     CommandStatus,
 )
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import DeadLetterSelection
-from persistence.operations.texts import PersonalDataSearch
-from persistence.operations.waiting import WaitingCommands
+from persistence.inbox.results import FAILED
+from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.report_items import (

@@ -5,8 +5,8 @@ from typing import Any
 from uuid import uuid4
 
 from domain.ids import derive_command_id
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.aggregates import AGGREGATE_KEY_PROPERTY
+from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
+from persistence.dead_letters.store import DeadLetterView
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER

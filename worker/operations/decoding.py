@@ -5,8 +5,8 @@ from collections.abc import Callable
 from domain.ids import is_derived_command_id
 from domain.messages import CancelCommand
 from persistence.config.project import cli_program_name
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
-from persistence.messages.models import StoredCommand
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
+from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component

@@ -1,7 +1,7 @@
 """Decide whether a dead letter names an aggregate, also if it holds a foreign event."""
 
-from persistence.messages.models import StoredCommand
-from persistence.operations.aggregates import AggregateReference
+from persistence.aggregates.reference import AggregateReference
+from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.component import Component

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from typing import Any
 
 from domain.ids import AggregateId
-from persistence.messages.models import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage
 from worker.operations.drafts import parse_json_or_keep_text

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 
 from persistence.config.masking import mask_secrets
-from persistence.operations.releases import RunningRelease, has_unknown_version
+from persistence.processes.releases import RunningRelease, has_unknown_version
 from worker.runtime.units import format_count_with_noun, format_duration
 
 MAX_NAMED_TYPES = 3

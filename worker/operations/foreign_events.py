@@ -2,10 +2,10 @@
 
 from hashlib import sha256
 
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import StoredCommand
-from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.dead_letters.store import DeadLetterView
+from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command

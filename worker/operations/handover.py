@@ -5,21 +5,21 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
-from persistence.messages.retries import WAITS_FOR_ATTEMPT
 from persistence.operations.audit import AUDIT_ACTION_READ, AuditEntry, AuditLogReader
-from persistence.operations.failing_commands import read_failing_commands
-from persistence.operations.groups import DeadLetterGroup, DeadLetterGroups
-from persistence.operations.lock_waits import find_blocked_wait_lists
-from persistence.operations.processes import (
+from persistence.processes.releases import read_running_releases
+from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     ProcessStatus,
     list_processes,
 )
-from persistence.operations.releases import read_running_releases
-from persistence.operations.selection import DeadLetterSelection
-from persistence.operations.task_status import read_task_status
-from persistence.operations.waiting import WaitingCommands
+from persistence.waiting.failing_commands import read_failing_commands
+from persistence.waiting.lock_waits import find_blocked_wait_lists
+from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.store import WAITS_FOR_ATTEMPT
+from persistence.waiting.task_status import read_task_status
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
 from worker.operations.process_incidents import list_process_incidents
 from worker.operations.schedule_status import describe_next_run, read_schedule_status

@@ -2,17 +2,17 @@
 
 from typing import Any
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
-from persistence.messages.results import FAILED
-from persistence.operations.commands import (
+from persistence.inbox.reader import (
     CAUSATION_ID_HEADER,
     MAX_SEARCHED_ROWS,
     CommandReader,
     CommandStatus,
 )
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import DeadLetterSelection
-from persistence.operations.waiting import WaitingCommands
+from persistence.inbox.results import FAILED
+from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import build_aggregate_report, is_known_aggregate

@@ -9,7 +9,7 @@ from types import GenericAlias
 from typing import Any, get_type_hints
 from uuid import UUID
 
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.dead_letters.store import DeadLetterView
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 

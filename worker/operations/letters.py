@@ -7,13 +7,13 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.ids import AggregateId
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import StoredCommand
-from persistence.messages.results import RETRYING
-from persistence.operations.aggregates import AGGREGATE_ID_HEADER, may_be_hashed_id
-from persistence.operations.commands import CommandReader
-from persistence.operations.letters import DeadLetterReader
+from persistence.aggregates.reference import AGGREGATE_ID_HEADER, may_be_hashed_id
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.store import DeadLetterView
+from persistence.inbox.reader import CommandReader
+from persistence.inbox.results import RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import StoredCommand
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component

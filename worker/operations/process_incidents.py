@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
-from persistence.operations import process_conditions as conditions
-from persistence.operations.processes import (
+from persistence.processes import conditions as conditions
+from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,
     STATUS_OVERDUE_SECONDS,

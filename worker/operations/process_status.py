@@ -2,15 +2,15 @@
 
 from typing import Any
 
-from persistence.operations.process_conditions import describe_condition
-from persistence.operations.processes import (
+from persistence.processes.conditions import describe_condition
+from persistence.processes.releases import UNKNOWN_VERSION, has_unknown_version
+from persistence.processes.reports import (
     PROCESS_CONDITION_NOT_REPORTING,
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,
     PROCESS_STATE_STOPPED,
     ProcessStatus,
 )
-from persistence.operations.releases import UNKNOWN_VERSION, has_unknown_version
 
 _CONDITIONS_WITHOUT_REPORTS = (
     PROCESS_STATE_STOPPED,

@@ -8,17 +8,17 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from persistence.config.project import cli_program_name
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.errors import PersistenceError
-from persistence.messages.results import FAILED
+from persistence.inbox.results import FAILED
 from persistence.operations import states
-from persistence.operations.letters import DeadLetterReader
 from persistence.operations.replays import (
     Operation,
     OperationStore,
     has_waiting_replayed_tasks,
     tally_finished_replayed_commands,
 )
-from persistence.operations.selection import DeadLetterSelection
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.replay_batches import plan_replay_batches

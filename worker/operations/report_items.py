@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.operations.commands import CommandStatus
-from persistence.operations.waiting import WaitingCommand
+from persistence.dead_letters.store import DeadLetterView
+from persistence.inbox.reader import CommandStatus
+from persistence.waiting.reader import WaitingCommand
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.events import describe_message

@@ -6,16 +6,16 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.messages import Task
+from persistence.dead_letters.fingerprint import hash_dead_letter_cause
+from persistence.dead_letters.reader import replay_origin_header_for
+from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.errors import ConcurrentWrite
-from persistence.messages.causes import hash_dead_letter_cause
-from persistence.messages.dead_letters import DeadLetterView
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.outbox import REPLAY_ORIGIN_HEADER
-from persistence.messages.results import FAILED, RETRYING
-from persistence.messages.retries import WAITS_FOR_TASK
-from persistence.operations.letters import replay_origin_header_for
+from persistence.inbox.results import FAILED, RETRYING
+from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
+from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import WAITS_FOR_TASK
 from worker.amqp import wire
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage

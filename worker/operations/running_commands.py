@@ -3,9 +3,9 @@
 from typing import Any
 from uuid import UUID
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.operations.aggregates import AggregateReference
-from persistence.operations.processes import (
+from persistence.processes.reports import (
     PROCESS_STATE_GONE,
     PROCESS_STATE_STOPPED,
     STATUS_OVERDUE_SECONDS,

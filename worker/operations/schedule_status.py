@@ -7,8 +7,8 @@ from enum import StrEnum
 from uuid import UUID
 
 from persistence.engine.database import Database
-from persistence.operations.commands import CommandReader
-from persistence.operations.waiting import WaitingCommands
+from persistence.inbox.reader import CommandReader
+from persistence.waiting.reader import WaitingCommands
 from worker.schedule import Schedule
 from worker.schedule_runs import next_runs
 

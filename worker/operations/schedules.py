@@ -3,8 +3,8 @@
 from typing import Any
 
 from persistence.engine.database import Database
-from persistence.operations.commands import CommandReader
-from persistence.operations.waiting import WaitingCommands
+from persistence.inbox.reader import CommandReader
+from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
 from worker.schedule_runs import next_runs
 

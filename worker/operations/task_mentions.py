@@ -6,8 +6,8 @@ from functools import lru_cache
 from typing import Any
 from uuid import UUID
 
-from persistence.messages.models import StoredCommand
-from persistence.operations.aggregates import AggregateReference
+from persistence.aggregates.reference import AggregateReference
+from persistence.stored_messages import StoredCommand
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.fields import Nested

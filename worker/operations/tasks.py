@@ -3,12 +3,12 @@
 from collections.abc import Collection, Sequence
 from uuid import UUID
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
-from persistence.messages.tasks import UNKNOWN_RESULT_NOTICE
-from persistence.operations import processes
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import DeadLetterSelection
+from persistence.processes import reports as processes
+from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
 from worker.consumer.origin import has_origin
 from worker.operations.foreign_events import stored_foreign_event

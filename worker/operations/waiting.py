@@ -11,15 +11,15 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
-from persistence.messages.retries import (
+from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.reader import WaitingCommand, WaitingCommandGroup, WaitingCommands
+from persistence.waiting.store import (
     WAITS_FOR_ATTEMPT,
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TASK,
     WAITS_FOR_TURN,
 )
-from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
-from persistence.operations.waiting import WaitingCommand, WaitingCommandGroup, WaitingCommands
 from worker.amqp.wire import (
     FIRST_COUNTED_ATTEMPT_HEADER,
     ReceivedMessage,

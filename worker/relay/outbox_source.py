@@ -5,9 +5,9 @@ from math import inf
 from uuid import UUID
 
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
-from persistence.outbox_rows import OutboxRow
-from persistence.relay import RelayDatabaseSession
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from worker.component import Component
 from worker.consumer.log_lines import IS_STARTED_BY_DEV
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus

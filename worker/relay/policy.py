@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from logging import ERROR, WARNING
 from math import inf
 
-from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 
 MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW = 20
 

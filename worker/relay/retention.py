@@ -5,12 +5,12 @@ from contextlib import suppress
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
+from persistence.engine.purge_rules import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE
-from persistence.operations.processes import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
-from persistence.operations.senders import SENDER_COUNTS_PURGE_RULE
-from persistence.relay import RelayDatabaseSession
-from persistence.retention import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.processes.reports import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
 from worker.consumer.error_texts import masked_error_class_and_message
 from worker.runtime.logger import log
 from worker.settings import Settings

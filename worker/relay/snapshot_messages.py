@@ -6,9 +6,9 @@ from uuid import UUID, uuid5
 
 from domain.ids import AggregateId
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
-from persistence.messages.models import OutgoingMessage
 from persistence.operations.replays import SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
+from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
 from schemas.codec import EncodedEvent, MessageCodec
 from schemas.json_body import to_compact_json

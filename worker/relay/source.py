@@ -3,8 +3,8 @@
 from collections.abc import Hashable, Sequence
 from typing import Any, NamedTuple, Protocol, TypeVar
 
-from persistence.messages.models import OutgoingMessage
-from persistence.relay import RelayDatabaseSession
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.stored_messages import OutgoingMessage
 from worker.amqp.publisher import PublishStatus
 
 

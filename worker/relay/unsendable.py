@@ -3,9 +3,9 @@
 import json
 from typing import Any
 
-from persistence.messages import models
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_UNSENDABLE
-from persistence.outbox_rows import OutboxRow
+from persistence import stored_messages as models
+from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
+from persistence.outbox.rows import OutboxRow
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.storable import to_storable_text

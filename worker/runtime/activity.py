@@ -7,9 +7,9 @@ from time import monotonic
 from typing import Any, NamedTuple, Protocol
 from uuid import UUID, uuid4
 
-from persistence.messages.crash_counts import CommandCrashCounts
-from persistence.operations.processes import HandlerTimeouts
-from persistence.operations.subscription_reports import SubscriptionReport
+from persistence.processes.reports import HandlerTimeouts
+from persistence.processes.subscription_reports import SubscriptionReport
+from persistence.waiting.crash_counts import CommandCrashCounts
 
 # Commands that wait for a lock are retried every two seconds. A longer pause ends the period.
 MAX_SECONDS_BETWEEN_LOCK_RETRIES = 8.0

@@ -9,12 +9,12 @@ from typing import NamedTuple
 from prometheus_client import Metric
 from prometheus_client.registry import Collector
 
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementTimeout
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
 from persistence.operations.backlog import Backlog, read_backlog, read_overdue_seconds
-from persistence.operations.processes import PROCESS_ROLES, PROCESS_STATES
-from persistence.operations.task_status import TaskTypeStatus
+from persistence.processes.reports import PROCESS_ROLES, PROCESS_STATES
+from persistence.waiting.task_status import TaskTypeStatus
 from worker.runtime.metric_family import build_metric_family
 
 # For each query; Prometheus allows ten seconds for the whole scrape.

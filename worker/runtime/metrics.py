@@ -10,8 +10,8 @@ from prometheus_client import CollectorRegistry, Counter, Histogram, Metric
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_UNSENDABLE
-from persistence.messages.results import COMMAND_RESULTS
+from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
+from persistence.inbox.results import COMMAND_RESULTS
 from worker.runtime.metric_family import (
     METRIC_PREFIX,
     MetricFamilyType,

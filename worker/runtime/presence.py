@@ -12,9 +12,9 @@ from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
-from persistence.operations import processes
-from persistence.operations.process_conditions import PROCESS_CONDITION_LOCK_WAITS
-from persistence.operations.processes import (
+from persistence.processes import reports as processes
+from persistence.processes.conditions import PROCESS_CONDITION_LOCK_WAITS
+from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     STATUS_INTERVAL_SECONDS,
     STATUS_OVERDUE_SECONDS,

@@ -7,7 +7,8 @@ from typing import Any, NoReturn
 
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.schema import history, remaining_data, writing
+from persistence.operations import remaining_data
+from persistence.schema import history, writing
 from worker.aggregate_entry import Aggregate
 from worker.project import load_aggregates_module
 from worker.runtime.exceptions import InvalidInput

@@ -9,8 +9,8 @@ from typing import Any
 from domain.exceptions import DomainError
 from domain.messages import Task
 from domain.plain_errors import rejection_code
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
-from persistence.messages.tasks import ClaimedTask
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command

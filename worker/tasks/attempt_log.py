@@ -5,8 +5,8 @@ from math import inf
 from time import monotonic
 
 from domain.messages import CommandID
-from persistence.messages import results
-from persistence.messages.results import CommandResult
+from persistence.inbox import results
+from persistence.inbox.results import CommandResult
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.consumer.decoding import DecodedMessage

@@ -5,7 +5,7 @@ from datetime import timedelta
 from math import inf
 from uuid import UUID, uuid4
 
-from persistence.messages.tasks import ClaimedTask, Lease, TaskClaimer
+from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from worker.component import Component
 from worker.tasks.decisions import failure_after_crashes
 from worker.tasks.pool import TaskThreadPool

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from persistence.messages.tasks import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.consumer.attempts import retry_delay_after_attempts
 from worker.consumer.decoding import FAILURE_KIND_CRASH
 from worker.tasks.results import FailedForGood

@@ -11,7 +11,7 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 
 from persistence.config.masking import mask_secrets
-from persistence.messages.tasks import ClaimedTask
+from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.storable import to_storable_text
 from worker.consumer.error_texts import MAX_TRACEBACK_BYTES
 from worker.tasks.attempt import AttemptRunner

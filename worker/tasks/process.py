@@ -10,7 +10,7 @@ from time import monotonic
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.operations.process_conditions import NOT_READY_CANNOT_WRITE
+from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component

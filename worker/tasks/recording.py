@@ -7,12 +7,12 @@ from typing import NamedTuple
 from uuid import UUID
 
 from domain.messages import CommandAccepted, CommandID
-from persistence.messages import results
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import DeadLetter
-from persistence.messages.results import CommandResult
-from persistence.messages.tasks import LockedTask
+from persistence.inbox import results
+from persistence.inbox.results import CommandResult
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import DeadLetter
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.task_claims import LockedTask
 from worker.amqp.wire import LAST_TASK_ATTEMPT_HEADER, message_from_stored_command
 from worker.component import Component
 from worker.consumer.attempts import current_attempt

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from time import monotonic
 
-from persistence.messages.results import CommandResult
+from persistence.inbox.results import CommandResult
 from worker.runtime.health import ProcessHealth
 from worker.tasks.attempt_log import AttemptLog
 from worker.tasks.pool import TaskThreadPool

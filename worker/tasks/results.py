@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from persistence.messages.tasks import ClaimedTask
+from persistence.waiting.task_claims import ClaimedTask
 from worker.consumer.error_texts import (
     masked_error_class_and_message,
     masked_traceback,

@@ -8,7 +8,7 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockHoldingConnection
-from persistence.messages.retries import due_task_notify_channel
+from persistence.waiting.store import due_task_notify_channel
 from worker.runtime.logger import log
 
 SESSION_CHECK_INTERVAL_SECONDS = 5.0

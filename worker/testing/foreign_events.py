@@ -9,7 +9,7 @@ from enum import Enum
 from typing import Any
 from uuid import UUID, uuid4
 
-from persistence.messages.models import StoredCommand
+from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
 from schemas.fields.json_names import declared_json_names
 from worker.amqp.event_intake import as_foreign_event

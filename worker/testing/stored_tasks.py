@@ -7,10 +7,10 @@ from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
-from persistence.messages.dead_letters import DEAD_LETTER_KIND_REJECTED
-from persistence.messages.models import StoredCommand
-from persistence.messages.tasks import ClaimedTask
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
+from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component

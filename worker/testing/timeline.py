@@ -8,7 +8,7 @@ from functools import cached_property
 
 from domain.follow_ups import FollowUp
 from domain.messages import Command, RunSchedule, Task
-from persistence.messages.models import StoredCommand
+from persistence.stored_messages import StoredCommand
 from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component

@@ -15,9 +15,9 @@ from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import RunSchedule, Task
 from persistence.engine.database import Database
-from persistence.messages.models import StoredCommand
-from persistence.messages.retries import WAITING_COMMAND_COLUMNS, waiting_row_from_result
+from persistence.stored_messages import StoredCommand
 from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
+from persistence.waiting.store import WAITING_COMMAND_COLUMNS, waiting_row_from_result
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
 from worker.consumer.batch import BatchProcessor

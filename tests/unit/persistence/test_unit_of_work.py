@@ -9,6 +9,9 @@ import psycopg
 import pytest
 from sqlalchemy import event, exc
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
+from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, dead_letters
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
 from persistence.engine.errors import (
@@ -17,17 +20,14 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.messages.dead_letters import TRUNCATED_BODY_BYTES, dead_letters
-from persistence.messages.due_commands import DueCommands
-from persistence.messages.inbox import InboxEntry, inbox
-from persistence.messages.models import DeadLetter, OutgoingMessage, StoredCommand
-from persistence.messages.outbox import outbox
-from persistence.messages.results import APPLIED, FAILED, REJECTED, RETRYING
-from persistence.messages.retries import retries
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.relay import RelayDatabaseSession
+from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.inbox.store import InboxEntry, inbox
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.outbox.store import outbox
+from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.store import retries
 from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
 from tests.support.retrying import LONG_AGO

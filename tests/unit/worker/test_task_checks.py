@@ -11,7 +11,7 @@ from uuid import uuid4
 import pytest
 
 from domain.introspection.definition_error import DefinitionError
-from persistence.messages.models import StoredCommand
+from persistence.stored_messages import StoredCommand
 from schemas.errors import CatalogueError
 from worker import Component, compose, read_settings
 from worker.operations.decoding import decode_stored_command

@@ -11,8 +11,8 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from opentelemetry.trace import SpanKind
 
 from persistence.engine.database import Database
-from persistence.messages.outbox import outbox
-from persistence.relay import RelayDatabaseSession
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.outbox.store import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus

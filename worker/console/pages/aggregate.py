@@ -6,8 +6,8 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.aggregates import AggregateReference
-from persistence.operations.commands import CommandReader
+from persistence.aggregates.reference import AggregateReference
+from persistence.inbox.reader import CommandReader
 from worker.console.errors import RequestError
 from worker.console.event_summary import summarise_event_body
 from worker.console.pages.aggregate_field import AggregateIdField

@@ -5,7 +5,7 @@ from typing import Any
 
 import click
 
-from persistence.operations.aggregates import AggregateReference
+from persistence.aggregates.reference import AggregateReference
 from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id
 from worker.runtime.exceptions import InvalidInput

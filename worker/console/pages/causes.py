@@ -4,8 +4,8 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from worker.console.errors import RequestError
 from worker.console.pages.letter_filters import parse_dead_letter_filter_form
 from worker.console.request import ConsoleRequest

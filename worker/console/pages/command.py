@@ -4,7 +4,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.commands import MAX_SEARCHED_ROWS
+from persistence.inbox.reader import MAX_SEARCHED_ROWS
 from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest

@@ -9,7 +9,7 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.selection import DeadLetterSelection
 from worker.console.pages.letter_filters import (
     parse_dead_letter_filter,
     parse_dead_letter_filter_form,

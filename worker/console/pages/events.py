@@ -12,8 +12,8 @@ from starlette.responses import Response
 
 from domain.ids import AggregateId
 from persistence.engine.errors import PersistenceError
-from persistence.messages.models import OutgoingMessage
-from persistence.operations.commands import CommandReader
+from persistence.inbox.reader import CommandReader
+from persistence.stored_messages import OutgoingMessage
 from worker.console.errors import RequestError
 from worker.console.event_summary import summarise_event_body
 from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer

@@ -7,9 +7,9 @@ import click
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.errors import PersistenceError
-from persistence.messages.dead_letters import backfill_dead_letter_cause_hashes
-from persistence.operations.selection import DeadLetterSelection
 from worker.console.background_replays import BackgroundReplay
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.pages.letter_filters import parse_dead_letter_filter

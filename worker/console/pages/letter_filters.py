@@ -4,7 +4,7 @@ from typing import Any, NamedTuple
 
 import click
 
-from persistence.operations.selection import DeadLetterSelection
+from persistence.dead_letters.selection import DeadLetterSelection
 from worker.console.pages.aggregate_field import (
     TYPE_WITHOUT_ID_FIELD,
     AggregateIdField,

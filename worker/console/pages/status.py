@@ -6,7 +6,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from persistence.operations.processes import list_processes
+from persistence.processes.reports import list_processes
 from worker.console.errors import RequestError
 from worker.console.metrics_sample import MetricsSample
 from worker.console.overview_tiles import build_tiles, build_unknown_tiles

@@ -9,9 +9,9 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.messages.retries import WAITS_FOR_DATE, WAITS_FOR_TASK
-from persistence.operations.task_status import read_task_status
-from persistence.operations.waiting import WaitingCommandGroup
+from persistence.waiting.reader import WaitingCommandGroup
+from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_TASK
+from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.operations.schedule_status import read_schedule_status

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pika import BasicProperties, data
 
-from persistence.messages.models import OutgoingMessage, StoredCommand
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from tests.support.messages import message
 from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
 from worker.amqp.storable import to_storable_text

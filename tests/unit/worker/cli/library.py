@@ -11,7 +11,7 @@ import pytest
 from rich.console import Console
 
 from persistence.engine.database import Database
-from persistence.messages.due_commands import DueCommands
+from persistence.waiting.due_commands import DueCommands
 from tests.sample import loans
 from tests.support.command_line import worker
 from tests.support.component import settings

@@ -13,7 +13,7 @@ from sqlalchemy import delete
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.operations import commands
+from persistence.inbox import reader as commands
 from persistence.tables import inbox
 from tests.support.command_line import worker
 from tests.support.component import component

@@ -19,11 +19,11 @@ from click.testing import CliRunner, Result
 from rich.console import Console
 
 from domain.messages import Command
+from persistence.dead_letters.fingerprint import hash_dead_letter_cause
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.causes import hash_dead_letter_cause
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.retries import retries
 from persistence.operations.audit import AuditLogReader
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import PYTHON, ROOT, environment
@@ -379,7 +379,7 @@ def test_what_is_thrown_away_is_asked_for_and_written_down(database, words, left
 @pytest.mark.usefixtures("database")
 def test_a_long_purge_tells_how_far_it_is(monkeypatch):
     monkeypatch.setattr(commands, "PURGE_PROGRESS_INTERVAL_SECONDS", 0)
-    monkeypatch.setattr("persistence.operations.purging.ROWS_PER_PURGE_TRANSACTION", 2)
+    monkeypatch.setattr("persistence.dead_letters.purge.ROWS_PER_PURGE_TRANSACTION", 2)
     told = dead("purge", "--all", "--yes")
     assert told.stderr == "Purged 2 of 4 so far.\nPurged 4 of 4 so far.\n"
 

@@ -11,9 +11,9 @@ from uuid import uuid4
 import pytest
 import structlog
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
+from persistence.inbox.store import inbox
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update

@@ -11,7 +11,7 @@ import pytest
 from domain.ids import derive_command_id
 from persistence.operations import backlog
 from persistence.operations.activity import COMMAND_TIME_AND_STATUS_COLUMNS, count_per_interval
-from persistence.operations.work_status import read_work_status
+from persistence.operations.status import read_work_status
 from persistence.tables import outbox, retries
 from tests.sample.loans import LOAN
 from tests.support.command_line import worker

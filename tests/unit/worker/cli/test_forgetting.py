@@ -14,9 +14,9 @@ from domain.messages import Command
 from persistence.aggregates.identity_map import removed
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import retries
+from persistence.engine.text_search import PersonalDataSearch
+from persistence.inbox.senders import SenderCountKey, add_sender_counts
+from persistence.inbox.store import inbox
 from persistence.operations.audit import (
     AUDIT_ENTRIES_PER_PAGE,
     AuditEntry,
@@ -25,9 +25,9 @@ from persistence.operations.audit import (
     audit,
 )
 from persistence.operations.replays import OperationStore, operations
-from persistence.operations.senders import SenderCountKey, add_sender_counts
-from persistence.operations.texts import PersonalDataSearch
+from persistence.outbox.store import outbox
 from persistence.tables import dead_letter_groups, dead_letters, senders
+from persistence.waiting.store import retries
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -7,14 +7,14 @@ import pytest
 import sqlalchemy as sa
 
 from domain.ids import aggregate_uuid
-from persistence.messages.models import OutgoingMessage
-from persistence.operations.commands import CommandReader
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.lock_waits import find_lock_holders
-from persistence.operations.selection import DeadLetterSelection
-from persistence.operations.work_status import read_work_status
-from persistence.outbox_rows import OutboxRow
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.inbox.reader import CommandReader
+from persistence.operations.status import read_work_status
+from persistence.outbox.rows import OutboxRow
+from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
+from persistence.waiting.lock_waits import find_lock_holders
 from tests.sample.natural_ids import INVOICE, PARCEL
 from tests.support.command_line import worker
 from tests.support.component import rows

@@ -11,12 +11,12 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.models import StoredCommand
-from persistence.messages.tasks import ClaimedTask, Lease, TaskClaimer
-from persistence.operations import waiting
-from persistence.operations.work_status import read_work_status
+from persistence.inbox.store import InboxEntry
+from persistence.operations.status import read_work_status
+from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
+from persistence.waiting import reader as waiting
+from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import same_ids
 from tests.support.component import rows
 from tests.support.console import TestClient, console

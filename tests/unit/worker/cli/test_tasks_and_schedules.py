@@ -9,12 +9,12 @@ from uuid import UUID, uuid4
 import pytest
 from click.testing import Result
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.messages.due_commands import DueCommands
-from persistence.messages.models import StoredCommand
-from persistence.messages.tasks import ClaimedTask, Lease, TaskClaimer
-from persistence.operations.aggregates import AggregateReference
+from persistence.stored_messages import StoredCommand
 from persistence.tables import NEVER_DUE_TIMESTAMP, dead_letters, retries
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import bookings, scheduled_bookings
 from tests.support.command_line import worker
 from tests.support.component import rows, settings

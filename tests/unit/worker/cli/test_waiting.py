@@ -12,9 +12,9 @@ import pytest
 from rich.console import Console
 
 from domain.messages import Command
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
+from persistence.inbox.store import inbox
 from persistence.operations.audit import AuditLogReader
 from tests.support.command_line import worker
 from tests.support.component import component, rows

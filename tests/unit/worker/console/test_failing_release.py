@@ -9,11 +9,11 @@ from uuid import uuid4
 
 import pytest
 
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import list_processes, store_status_report
-from persistence.operations.releases import read_running_releases
-from persistence.operations.subscription_reports import SubscriptionReport
+from persistence.processes.releases import read_running_releases
+from persistence.processes.reports import list_processes, store_status_report
+from persistence.processes.subscription_reports import SubscriptionReport
 from persistence.tables import processes, retries
 from tests.support.command_line import worker
 from tests.support.component import component, rows

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from persistence.operations.processes import store_status_report
+from persistence.processes.reports import store_status_report
 from tests.support.console import console
 from tests.support.processes import SIGN
 

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import update
 
 from persistence.engine.database import Database
-from persistence.messages.inbox import inbox
+from persistence.inbox.store import inbox
 from persistence.tables import dead_letters
 from tests.support.component import component, settings
 from tests.support.console import console, console_of, serving, store_dead_letter, wrong

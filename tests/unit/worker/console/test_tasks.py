@@ -9,10 +9,10 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.tasks import Lease, TaskClaimer
-from persistence.operations.processes import ROLE_TASKS, store_status_report
-from persistence.operations.work_status import read_work_status
+from persistence.operations.status import read_work_status
+from persistence.processes.reports import ROLE_TASKS, store_status_report
 from persistence.tables import retries
+from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import bookings
 from tests.support.console import TestClient, console
 from tests.support.messages import message

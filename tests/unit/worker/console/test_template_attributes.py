@@ -7,14 +7,14 @@ from typing import get_type_hints
 
 import pytest
 
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.dead_letters.grouping import DeadLetterGroup
+from persistence.dead_letters.store import DeadLetterView
 from persistence.operations.audit import AuditEntry
-from persistence.operations.groups import DeadLetterGroup
-from persistence.operations.lock_waits import LockBlockedWaitList
-from persistence.operations.processes import ProcessConditionPeriod, ProcessStatus
 from persistence.operations.replays import Operation
-from persistence.operations.waiting import WaitingCommand, WaitingCommandGroup
-from persistence.operations.work_status import WorkStatus
+from persistence.operations.status import WorkStatus
+from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
+from persistence.waiting.lock_waits import LockBlockedWaitList
+from persistence.waiting.reader import WaitingCommand, WaitingCommandGroup
 from worker.console.templating import JINJA_ENVIRONMENT
 from worker.operations.handover import HandoverIncident
 

@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import text
 
 from persistence.engine.database import Database
-from persistence.messages.retries import notify_consumer_of_due_command
+from persistence.waiting.store import notify_consumer_of_due_command
 from tests.support.component import settings
 from tests.support.waiting import wait_for
 from worker.consumer.active import ActiveConsumerLock, NotActive

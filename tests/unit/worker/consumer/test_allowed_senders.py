@@ -7,14 +7,14 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import retries
-from persistence.operations.letters import DeadLetterReader
-from persistence.operations.selection import ALL_DEAD_LETTERS
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox
+from persistence.waiting.store import retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

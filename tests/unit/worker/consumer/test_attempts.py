@@ -9,9 +9,9 @@ import pytest
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.messages.dead_letters import dead_letters
 from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things

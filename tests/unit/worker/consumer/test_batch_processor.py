@@ -6,8 +6,8 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.inbox import inbox
-from persistence.messages.retries import retries
+from persistence.inbox.store import inbox
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due

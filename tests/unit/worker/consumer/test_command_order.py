@@ -11,8 +11,8 @@ import pytest
 from marshmallow import pre_load
 
 from persistence.engine.database import Database
-from persistence.operations.waiting import WaitingCommands
 from persistence.tables import dead_letters, outbox, retries
+from persistence.waiting.reader import WaitingCommands
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
 from tests.sample.things import THING

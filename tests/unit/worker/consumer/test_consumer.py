@@ -15,8 +15,8 @@ from persistence.engine.errors import (
     TransactionConflict,
     UnsuitableDatabase,
 )
-from persistence.messages.results import CommandResult
-from persistence.operations.senders import read_sender_counts
+from persistence.inbox.results import CommandResult
+from persistence.inbox.senders import read_sender_counts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read

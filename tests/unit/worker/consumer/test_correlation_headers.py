@@ -8,10 +8,10 @@ from pika import BasicProperties
 from structlog.testing import capture_logs
 
 from domain.messages import Command
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import retries
+from persistence.outbox.store import outbox
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due

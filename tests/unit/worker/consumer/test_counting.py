@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from persistence.engine.database import Database
-from persistence.messages.results import CommandResult
+from persistence.inbox.results import CommandResult
 from tests.support.messages import codec, message, read
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module

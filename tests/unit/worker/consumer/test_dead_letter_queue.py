@@ -7,9 +7,9 @@ import pytest
 from sqlalchemy import event
 from structlog.testing import capture_logs
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, StatementTimeout
-from persistence.messages.dead_letters import dead_letters
 from persistence.tables import retries
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts

@@ -7,15 +7,15 @@ from uuid import UUID, uuid4
 import pytest
 
 from domain.exceptions import DomainError
-from persistence.messages.inbox import InboxEntry
-from persistence.messages.retries import (
+from persistence.inbox.store import InboxEntry
+from persistence.tables import NEVER_DUE_TIMESTAMP
+from persistence.waiting.store import (
     WAITS_FOR_ATTEMPT,
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TURN,
     WaitingCommandRow,
 )
-from persistence.tables import NEVER_DUE_TIMESTAMP
 from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.consumer.decisions import (

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.retries import retries
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.consumer.batch import BatchProcessor

@@ -7,8 +7,8 @@ from pika import BasicProperties
 
 from domain.messages import CommandID, CommandRejected, EventID
 from persistence.aggregates.identity_map import EventWithAggregateVersion
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import Outbox
+from persistence.outbox.store import Outbox
+from persistence.stored_messages import OutgoingMessage
 from tests.sample.thing import ThingID, Updated
 from tests.sample.things import THING
 from tests.support.component import settings

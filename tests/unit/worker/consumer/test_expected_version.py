@@ -5,7 +5,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.messages.outbox import outbox
+from persistence.outbox.store import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.consumer.batch import BatchProcessor

@@ -6,11 +6,11 @@ from uuid import uuid4
 import pytest
 from pika import BasicProperties
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import outbox
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox
+from persistence.stored_messages import OutgoingMessage
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update

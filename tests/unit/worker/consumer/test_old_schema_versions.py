@@ -6,9 +6,9 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.outbox import outbox
+from persistence.outbox.store import outbox
 from persistence.tables import retries
 from tests.sample.thing_table import things
 from tests.sample.versions import LATER, UpdateValue1

@@ -9,9 +9,9 @@ from persistence.engine.database import Database
 from persistence.engine.errors import (
     DatabaseUnavailable,
 )
-from persistence.messages import crash_counts
 from persistence.tables import dead_letters, retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting import crash_counts
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (

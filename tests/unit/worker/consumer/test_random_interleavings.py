@@ -23,14 +23,14 @@ from sqlalchemy import Table, event
 
 from domain.messages import Command
 from persistence.columns import metadata
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import WAITS_FOR_ATTEMPT
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import WAITS_FOR_ATTEMPT
 from tests.sample.thing import Create
 from tests.sample.thing_table import things
 from tests.support.component import component, rows

@@ -10,8 +10,8 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from domain.follow_ups import FollowUp
-from persistence.messages.inbox import Inbox
-from persistence.retention import DELETE_EXPIRED_COMMANDS
+from persistence.engine.purge_rules import DELETE_EXPIRED_COMMANDS
+from persistence.inbox.store import Inbox
 from persistence.tables import inbox, retries
 from tests.sample import bookings, scripted
 from tests.support.batch_loops import LoopParts

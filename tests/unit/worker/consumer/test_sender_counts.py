@@ -13,7 +13,7 @@ from prometheus_client import generate_latest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.senders import SenderCountKey, add_sender_counts, read_sender_counts
+from persistence.inbox.senders import SenderCountKey, add_sender_counts, read_sender_counts
 from persistence.tables import senders
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component

@@ -12,7 +12,7 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.operations.processes import (
+from persistence.processes.reports import (
     read_last_taken_queue_token,
     record_taken_queue_token,
     store_status_report,

@@ -10,7 +10,7 @@ from persistence.engine.errors import (
     TransactionConflict,
 )
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.messages.models import StoredCommand
+from persistence.stored_messages import StoredCommand
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (

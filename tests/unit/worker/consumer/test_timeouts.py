@@ -1,6 +1,6 @@
 """What a consumer records about a command whose handler hangs."""
 
-from persistence.operations.processes import HandlerTimeouts
+from persistence.processes.reports import HandlerTimeouts
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import component
 from tests.support.messages import UPDATE, read, update

@@ -10,10 +10,10 @@ from sqlalchemy.orm import Session, registry
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.retries import retries
+from persistence.waiting.store import retries
 from tests.sample.sales import sales
 from tests.sample.thing_table import things
 from tests.support.component import rows

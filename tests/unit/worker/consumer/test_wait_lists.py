@@ -15,15 +15,15 @@ import pytest
 
 from domain.messages import Command, CommandID
 from persistence.columns import metadata
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.crash_counts import CommandCrashCounts
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.due_commands import DueCommands
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import WaitingCommandRow
+from persistence.inbox.store import inbox
+from persistence.outbox.store import outbox
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.crash_counts import CommandCrashCounts
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.store import WaitingCommandRow
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows

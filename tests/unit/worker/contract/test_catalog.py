@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner
 from jsonschema import Draft7Validator
 
-from persistence.messages.dead_letters import DEAD_LETTER_KINDS
+from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER

@@ -2,7 +2,7 @@
 
 import pytest
 
-from persistence.operations.replication import PostgresReplicationStatus, SynchronousStandbys
+from persistence.engine.replication import PostgresReplicationStatus, SynchronousStandbys
 from worker.doctor.failover import check_replication_is_synchronous
 
 

@@ -4,15 +4,15 @@ from dataclasses import replace
 from datetime import timedelta
 from uuid import UUID, uuid4
 
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import (
+from persistence.operations.status import read_work_status
+from persistence.processes.reports import (
     ProcessConditionPeriod,
     read_handler_timeouts,
     record_hung_command,
     store_status_report,
 )
-from persistence.operations.work_status import read_work_status
 from persistence.tables import inbox
 from tests.support.component import settings
 from tests.support.processes import SIGN

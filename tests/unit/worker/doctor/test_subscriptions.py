@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 import pytest
 
 from persistence.engine.database import Database
-from persistence.operations.processes import ProcessStatus, list_processes, store_status_report
-from persistence.operations.subscription_reports import EventArrivals, SubscriptionReport
+from persistence.processes.reports import ProcessStatus, list_processes, store_status_report
+from persistence.processes.subscription_reports import EventArrivals, SubscriptionReport
 from tests.sample.deliveries import scanned
 from tests.support.component import settings
 from tests.support.processes import SIGN

@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
 from persistence.operations.hangs import ConsumerProgress
-from persistence.operations.processes import ProcessConditionPeriod, ProcessStatus
-from persistence.operations.work_status import read_work_status
+from persistence.operations.status import read_work_status
+from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from tests.support.component import component, settings
 from tests.support.console import store_dead_letter, wrong
 from tests.support.processes import SIGN

@@ -10,20 +10,20 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import delete
 
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     ConcurrentWrite,
     DatabaseUnavailable,
     PersistenceError,
 )
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.outbox import outbox
+from persistence.inbox.store import inbox
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
 from persistence.operations.retention import OPERATION_PURGE_RULE
-from persistence.operations.selection import ALL_DEAD_LETTERS
-from persistence.relay import RelayDatabaseSession
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.outbox.store import outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.messages import UPDATE, create, read, update

@@ -22,11 +22,11 @@ from click.testing import CliRunner
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.messages.inbox import inbox
-from persistence.messages.retries import retries
+from persistence.inbox.store import inbox
 from persistence.operations.audit import AuditLogReader
 from persistence.operations.replays import OperationStore, operations
 from persistence.tables import dead_letter_groups, dead_letters
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.console import console
 from tests.support.fixtures import make_system, system

@@ -6,10 +6,10 @@ from uuid import UUID, uuid4
 
 import pytest
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.retries import retries
+from persistence.inbox.store import inbox
+from persistence.waiting.store import retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

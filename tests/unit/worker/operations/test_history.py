@@ -8,9 +8,9 @@ from uuid import UUID, uuid4
 import pytest
 from sqlalchemy import text
 
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.operations.groups import DeadLetterGroups
-from persistence.operations.processes import ProcessConditionPeriod, store_status_report
+from persistence.processes.reports import ProcessConditionPeriod, store_status_report
 from persistence.tables import dead_letters, inbox, processes
 from tests.support.command_line import worker
 from tests.support.component import component, rows

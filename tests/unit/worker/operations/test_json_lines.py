@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from persistence.messages.dead_letters import DeadLetterView
+from persistence.dead_letters.store import DeadLetterView
 from worker.operations import json_lines
 from worker.operations.json_lines import from_json_line, to_json_line
 from worker.runtime.exceptions import InvalidInput

@@ -5,8 +5,8 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from persistence.operations import process_conditions as conditions
-from persistence.operations.processes import ProcessConditionPeriod, ProcessStatus
+from persistence.processes import conditions as conditions
+from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from tests.support.processes import SIGN
 from worker.operations.process_incidents import list_process_incidents
 from worker.runtime import activity

@@ -8,11 +8,11 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import TRUNCATED_BODY_BYTES, dead_letters
-from persistence.messages.inbox import inbox
-from persistence.messages.retries import retries
+from persistence.inbox.store import inbox
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import retries
 from tests.support import messages, retrying
 from tests.support.component import component, rows
 from tests.support.deferring import defer

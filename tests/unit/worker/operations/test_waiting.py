@@ -13,16 +13,16 @@ import pytest
 from sqlalchemy import text
 
 from domain.messages import Command
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
+from persistence.dead_letters.store import dead_letters
+from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.inbox import Inbox, inbox
-from persistence.messages.outbox import outbox
-from persistence.messages.retries import retries
-from persistence.operations import paging
-from persistence.operations.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.operations.waiting import COMMANDS_PER_RESCHEDULE_TRANSACTION, WaitingCommands
+from persistence.inbox.store import Inbox, inbox
+from persistence.outbox.store import outbox
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.reader import COMMANDS_PER_RESCHEDULE_TRANSACTION, WaitingCommands
+from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -10,9 +10,9 @@ from structlog.testing import capture_logs
 
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
-from persistence.outbox_rows import OutboxRow
+from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.stored_messages import OutgoingMessage
 from tests.support.component import settings
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES

@@ -6,10 +6,10 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.errors import StatementRefused
+from persistence.engine.purge_rules import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
 from persistence.operations.audit import AUDIT_PURGE_RULE
-from persistence.operations.processes import PROCESS_STATUS_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE
-from persistence.retention import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
 from tests.support.component import settings
 from worker.relay import retention
 from worker.relay.retention import (

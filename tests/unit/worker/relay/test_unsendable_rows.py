@@ -7,12 +7,12 @@ from uuid import UUID, uuid4
 import pytest
 from structlog.testing import capture_logs
 
+from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.messages.dead_letters import dead_letters
-from persistence.messages.models import OutgoingMessage
-from persistence.messages.outbox import outbox
-from persistence.outbox_rows import OutboxRow
-from persistence.relay import RelayDatabaseSession
+from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import outbox
+from persistence.stored_messages import OutgoingMessage
 from tests.support.component import component, rows
 from worker.component import Component
 from worker.operations.replaying import replay_dead_letter

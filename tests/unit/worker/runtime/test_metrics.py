@@ -9,9 +9,9 @@ from prometheus_client import generate_latest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementTimeout
-from persistence.messages.results import COMMAND_RESULTS
+from persistence.inbox.results import COMMAND_RESULTS
 from persistence.operations.backlog import Backlog
-from persistence.operations.processes import list_processes, store_status_report
+from persistence.processes.reports import list_processes, store_status_report
 from tests.support.processes import SIGN
 from worker.runtime import backlog_metrics as module
 from worker.runtime.backlog_metrics import BacklogMetrics

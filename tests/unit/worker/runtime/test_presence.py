@@ -14,7 +14,7 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, TransactionConflict
-from persistence.operations.processes import ProcessStatus, list_processes, read_hung_commands
+from persistence.processes.reports import ProcessStatus, list_processes, read_hung_commands
 from tests.support.waiting import wait_for
 from worker.runtime import presence as module
 from worker.runtime.activity import MainThreadActivity

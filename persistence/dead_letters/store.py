@@ -1,0 +1,171 @@
+"""Stores dead letters, and reads them back without secrets."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+from uuid import UUID
+
+from sqlalchemy import Row, bindparam, select
+
+from persistence.config.masking import mask_secrets
+from persistence.dead_letters.fingerprint import hash_dead_letter_cause
+from persistence.engine.bulk import InsertBuffer, update_rows
+from persistence.engine.database import Database, Transaction
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
+from persistence.stored_messages import DeadLetter
+from persistence.tables import dead_letters
+
+TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
+DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
+DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
+DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
+
+# The kinds of dead letters, which are also the codes of `CommandFailed`, with their descriptions
+# in the catalogue. See docs/reference/wire-format.md.
+DEAD_LETTER_KINDS = {
+    "malformed": "The body is not a JSON object in UTF-8, or has another content type or encoding.",
+    "unknown-type": "No command has this type and schema-version.",
+    "invalid": "The body does not fit the schema. The reason names the fields.",
+    "not-allowed": "The sender may not send this command. Only the sender gets this outcome.",
+    "too-large": "The body is larger than the size limit for commands.",
+    "failed": "Every attempt to apply the command has failed.",
+    DEAD_LETTER_KIND_UNSENDABLE: "The broker will never accept the message as it is.",
+    "expired": "The command waited in the queue for longer than its expiration.",
+    DEAD_LETTER_KIND_CANCELLED: "The command was cancelled while it waited.",
+    "crash": "The process died each time that it handled the command.",
+    "command-id-reused": (
+        "An earlier command had the same command_id and other content. Only the sender gets this"
+        " outcome."
+    ),
+}
+
+
+@dataclass(frozen=True)
+class DeadLetterView:
+    """A stored dead letter, for display. `body` may be truncated; `body_bytes` is its full size."""
+
+    id: int
+    kind: str
+    reason: str
+    command_id: UUID | None
+    type: str | None
+    errors: dict[str, list[str]]
+    traceback: str | None
+    attempts: list[str]
+    body: bytes
+    body_bytes: int
+    properties: dict[str, Any]
+    died_at: datetime
+    fingerprint: str | None = None
+
+    @property
+    def is_whole(self) -> bool:
+        return len(self.body) == self.body_bytes
+
+
+def dead_letter_view_from_row(row: Row[Any]) -> DeadLetterView:
+    """Convert a database row to a `DeadLetterView`, masking any secrets in its texts."""
+    values = {name: value for name, value in row._mapping.items() if name != "component"}
+    return DeadLetterView(**values | _without_secrets(row))
+
+
+def masked_dead_letter_columns(letter: DeadLetter | DeadLetterView) -> dict[str, Any]:
+    """Return a dead letter's text columns with secrets masked, and the hash of its cause."""
+    texts = _without_secrets(letter)
+    group = hash_dead_letter_cause(letter.kind, letter.type, texts["reason"], texts["traceback"])
+    return texts | {"fingerprint": group}
+
+
+def _without_secrets(letter: Any) -> dict[str, Any]:
+    return {
+        "reason": mask_secrets(letter.reason),
+        "traceback": letter.traceback and mask_secrets(letter.traceback),
+        "errors": map_json_strings(letter.errors or {}, mask_secrets),
+    }
+
+
+def map_json_strings(value: Any, change: Callable[[str], str]) -> Any:
+    """Apply a function to every string in a nested JSON value, except the keys of objects."""
+    if isinstance(value, str):
+        return change(value)
+    if isinstance(value, list):
+        return [map_json_strings(each, change) for each in value]
+    if isinstance(value, dict):
+        return {name: map_json_strings(each, change) for name, each in value.items()}
+    return value
+
+
+class DeadLetterStore(InsertBuffer):
+    _table = dead_letters
+
+    def add(self, letter: DeadLetter) -> None:
+        kept = TRUNCATED_BODY_BYTES if letter.is_too_large else None
+        row = {
+            "component": self._component,
+            "kind": letter.kind,
+            "command_id": letter.command_id,
+            "type": letter.type,
+            "attempts": letter.attempts,
+            "body": letter.command.body[:kept],
+            "body_bytes": len(letter.command.body),
+            "properties": letter.command.properties,
+            "died_at": self._transaction.database.now(),
+        }
+        self._rows.append(row | masked_dead_letter_columns(letter))
+
+    def run_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
+        """Return those of these command ids under which a run of a schedule is a dead letter."""
+        column = _dead_letter_columns.command_id
+        # A sender's refused message can have such an id too, but not this header.
+        schedule = _dead_letter_columns.properties[("headers", "retry-schedule")].as_string()
+        query = select_filtered_by_component(dead_letters, column).where(
+            ColumnInListCondition(column), schedule.is_not(None)
+        )
+        parameters = {"component": self._component, "ids": list(command_ids)}
+        return {row.command_id for row in self._transaction.read(query, parameters)}
+
+    def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
+        conditions = (
+            _dead_letter_columns.component == self._component,
+            ColumnInListCondition(_dead_letter_columns.id),
+        )
+        query = (
+            select(dead_letters)
+            .where(*conditions)
+            .order_by(_dead_letter_columns.id)
+            .with_for_update()
+        )
+        rows = self._transaction.read(query, {"ids": list(letter_ids)})
+        return {row.id: dead_letter_view_from_row(row) for row in rows}
+
+
+_dead_letter_columns = dead_letters.c
+_WITHOUT_FINGERPRINT = (
+    select_filtered_by_component(
+        dead_letters,
+        _dead_letter_columns.id,
+        _dead_letter_columns.kind,
+        _dead_letter_columns.type,
+        _dead_letter_columns.reason,
+        _dead_letter_columns.traceback,
+    )
+    .where(_dead_letter_columns.fingerprint.is_(None), _dead_letter_columns.id > bindparam("last"))
+    .order_by(_dead_letter_columns.id)
+    .limit(500)  # in one transaction
+)
+
+
+def backfill_dead_letter_cause_hashes(database: Database, component: str) -> None:
+    """Compute the hash of the cause for each dead letter that was stored without one."""
+    parameters = {"component": component, "last": 0}
+    with translate_driver_errors(), Transaction(database) as transaction:
+        while rows := transaction.execute(_WITHOUT_FINGERPRINT, parameters).all():
+            filled = [
+                {"id": row_id, "fingerprint": hash_dead_letter_cause(*cause)}
+                for row_id, *cause in rows
+            ]
+            update_rows(transaction, dead_letters, ["id"], filled)
+            transaction.commit()
+            parameters["last"] = rows[-1].id

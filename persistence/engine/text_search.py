@@ -1,0 +1,211 @@
+"""Search stored values for a text, ignoring case, Unicode normal form, encoding and JSON escapes.
+
+A sender can store any bytes, so their encoding and their depth of escapes are unknown. The search
+therefore decodes a value in every plausible way, normalises each result, and compares it with the
+normalised search text. No database can do that, so the comparison runs in Python.
+"""
+
+import json
+import re
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
+from unicodedata import normalize
+
+import sqlalchemy as sa
+
+from persistence.dead_letters.store import map_json_strings
+from persistence.engine.database import Database
+from persistence.engine.paging import batch_ids_by_body_size
+
+# Replaces erased text; the triggers of the audit table check for it.
+REDACTION_PLACEHOLDER = "[forgotten]"
+MAX_JSON_UNESCAPE_DEPTH = 5  # levels of JSON inside JSON strings that are decoded
+MIN_DIGITS_OF_GROUPED_NUMBER = 7  # such a number may be written in groups, like a phone number
+
+# Characters that readers do not tell apart, or that editors replace automatically.
+_EQUIVALENT_CHARACTERS = str.maketrans(
+    {"\N{LATIN SMALL LETTER DOTLESS I}": "i"}
+    | dict.fromkeys("\u2010\u2011\u2012\u2013\u2014\u2212", "-")
+    | dict.fromkeys("`\xb4\u02bc\u2018\u2019\u2032", "'")
+    | dict.fromkeys("\u201c\u201d\u201e", '"')
+)
+# The error handler `surrogateescape` turns an invalid byte into U+DC00 plus its value.
+_INVALID_BYTES_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
+_CONTROL_CHARACTER_ESCAPES = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t"}
+_UNICODE_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4})")
+_BACKSLASH_ESCAPE_PATTERN = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
+_IRREGULAR_WHITESPACE = re.compile(r"\s{2,}|[^\S ]")
+_GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER = re.compile(
+    r"(?<=[\xdf\u1e9e\u0130\u0131\u0307])(?=\d)|(?<=\d)(?=[\xdf\u1e9e\u0130\u0131])"
+)
+_DIGIT_GROUP_SEPARATOR = "[ ()./-]{0,9}"
+
+
+class TextSearch:
+    """A substring search that ignores case, Unicode normal form, encoding and JSON escapes."""
+
+    def __init__(self, text: str) -> None:
+        folded = _normalize_text_for_search(text)
+        self._composed_pattern = self._compile_pattern(normalize("NFC", folded))
+        self._decomposed_pattern = self._compile_pattern(normalize("NFD", folded))
+
+    def is_in(self, *values: str | bytes | None) -> bool:
+        """Return whether any of the values contains the search text."""
+        return any(
+            self._matches(unescaped)
+            for value in values
+            if value is not None
+            for decoded in _possible_decodings(value)
+            for unescaped in _possible_unescapings(decoded)
+        )
+
+    def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
+        return re.compile(re.escape(normalised_text))
+
+    def _matches(self, text: str) -> bool:
+        folded = _normalize_text_for_search(text)
+        composed = normalize("NFC", folded)
+        if composed == folded:
+            return bool(self._composed_pattern.search(composed))
+        # Only a text that was stored decomposed is compared that way. Decomposing all texts would
+        # find one Korean name in another, because a syllable can be the start of a longer one.
+        return bool(self._decomposed_pattern.search(normalize("NFD", folded)))
+
+
+class PersonalDataSearch(TextSearch):
+    """A search for a text that identifies a person: a name, a number or an id.
+
+    A number matches only as a whole, not inside a longer number or an id. A long number matches
+    however its digits are grouped.
+    """
+
+    def redact(self, value: Any) -> Any:
+        """Replace each string of a JSON value that mentions the person with a placeholder."""
+        return map_json_strings(
+            value, lambda text: REDACTION_PLACEHOLDER if self.is_in(text) else text
+        )
+
+    def _matches(self, text: str) -> bool:
+        if super()._matches(text):
+            return True
+        if text.isascii():
+            return False
+        # Only ASCII letters and digits continue a number, but folding turns some others into ASCII.
+        separated = _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER.sub("|", text)
+        return separated != text and super()._matches(separated)
+
+    def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
+        text = normalised_text
+        separator = ""
+        if len(re.findall(r"\d", text)) >= MIN_DIGITS_OF_GROUPED_NUMBER:
+            text = re.sub(r"[ ()./+-]", "", text)
+            separator = _DIGIT_GROUP_SEPARATOR
+        characters = [re.escape(character) for character in text]
+        if text[:1].isdigit():
+            # This stands behind the first digit, because `re` finds a literal prefix much faster.
+            characters[0] += "(?<![0-9A-Za-z].)"
+        if text[-1:].isdigit():
+            characters[-1] += "(?![0-9A-Za-z])"
+        return re.compile(separator.join(characters))
+
+
+class ColumnTextSearch(NamedTuple):
+    """A search for the rows in which any of the given text or binary columns contains a text."""
+
+    text: str
+    columns: Sequence[sa.ColumnElement[Any]]
+
+    def prefilter(self, dialect: sa.Dialect) -> sa.ColumnElement[bool]:
+        """Return a cheap SQL condition that is true for all matching rows, and for some others.
+
+        It spares PostgreSQL from sending rows of plain ASCII that cannot match. SQLite runs in
+        this process, so there is nothing to spare.
+        """
+        if dialect.name != "postgresql":
+            return sa.true()
+        ascii_words = re.findall(
+            "[a-z0-9]+", normalize("NFC", _normalize_text_for_search(self.text))
+        )
+        like_pattern = "%".join(["", *ascii_words, ""])
+        conditions: list[sa.ColumnElement[bool]] = []
+        for column in self.columns:
+            data = column
+            if isinstance(column.type, sa.Text):
+                data = sa.func.convert_to(column, "UTF8")
+            # This format has a backslash for each backslash, NUL and byte that is not ASCII.
+            escaped = sa.func.encode(data, "escape", type_=sa.Text)
+            conditions.append(sa.func.strpos(escaped, "\\") > 0)
+            conditions.append(sa.func.lower(sa.collate(escaped, "C")).like(like_pattern))
+        return sa.or_(*conditions)
+
+    def matching_ids(
+        self, database: Database, id_column: sa.Column[int], ids: Sequence[int]
+    ) -> Iterator[int]:
+        """Yield the ids of the rows that contain the search text, in the given order."""
+        search = TextSearch(self.text)
+        query = sa.select(id_column, *self.columns)
+        for batch in batch_ids_by_body_size(database, ids, id_column):
+            matches = {
+                row_id
+                for row_id, *values in database.read(query.where(id_column.in_(batch)))
+                if search.is_in(*values)
+            }
+            yield from (row_id for row_id in batch if row_id in matches)
+
+
+def _normalize_text_for_search(text: str) -> str:
+    """Normalise a text for searching: fold case, collapse whitespace, unify quotes and dashes."""
+    folded = text.casefold().translate(_EQUIVALENT_CHARACTERS)
+    # Case folding turns the Turkish dotted capital I into an i with a second, combining dot.
+    folded = folded.replace("i\N{COMBINING DOT ABOVE}", "i")
+    return _IRREGULAR_WHITESPACE.sub(" ", folded)
+
+
+def _possible_decodings(value: str | bytes) -> Iterator[str]:
+    """Yield the value as text, once for each encoding that it may have."""
+    if isinstance(value, str):
+        yield value
+        return
+    encoding = json.detect_encoding(value)
+    if not encoding.startswith("utf-8"):
+        yield value.decode(encoding, errors="replace")
+    try:
+        yield value.decode(errors="surrogatepass")
+    except UnicodeDecodeError:
+        yield value.decode(errors="surrogateescape").translate(_INVALID_BYTES_AS_LATIN_1)
+    if not value.isascii():
+        yield value.decode("latin-1")
+
+
+def _possible_unescapings(text: str) -> Iterator[str]:
+    """Yield the text itself, and the text after each way of removing its escapes."""
+    yield text
+    if "\0" in text:
+        # UTF-16 that was read byte by byte has a NUL beside each Latin letter.
+        text = text.replace("\0", "")
+        yield text
+    if "\\" not in text:
+        return
+    # Outside JSON a backslash can mean anything, so also try the text without backslashes.
+    yield text.replace("\\", "")
+    with_unicode_decoded, escape_count = _UNICODE_ESCAPE.subn(_escaped_character, text)
+    if escape_count:
+        yield _join_surrogate_pairs(with_unicode_decoded.replace("\\", ""))
+    for _ in range(MAX_JSON_UNESCAPE_DEPTH):
+        text = _join_surrogate_pairs(_BACKSLASH_ESCAPE_PATTERN.sub(_escaped_character, text))
+        yield text
+        if "\\" not in text:
+            return
+
+
+def _escaped_character(escape: re.Match[str]) -> str:
+    """Return the character that a JSON escape stands for."""
+    code = escape[1]
+    if len(code) > 1:
+        return chr(int(code[1:], 16))
+    return _CONTROL_CHARACTER_ESCAPES.get(code, code)
+
+
+def _join_surrogate_pairs(text: str) -> str:
+    """Replace each UTF-16 surrogate pair by its character. JSON escapes emoji as such pairs."""
+    return text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "surrogatepass")

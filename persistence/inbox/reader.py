@@ -1,0 +1,226 @@
+"""Look up commands in the inbox, and their events in the outbox."""
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from sqlalchemy import ColumnElement, Select, Subquery, false, func, or_, select
+
+from domain.ids import AggregateId
+from domain.messages import CommandRejected
+from persistence.aggregates.reference import (
+    AGGREGATE_ID_HEADER,
+    AGGREGATE_TYPE_HEADER,
+    AggregateReference,
+)
+from persistence.engine.database import Database
+from persistence.engine.paging import prevent_index_use_on_sqlite
+from persistence.inbox.results import RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import OutgoingMessage
+from persistence.tables import inbox, outbox
+
+# A search reads only this many of the latest commands or unsent events, because no index helps it.
+MAX_SEARCHED_ROWS = 20_000
+CAUSATION_ID_HEADER = "causation-id"
+
+_SELECT_INBOX_ENTRIES = select(
+    inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
+)
+
+# An event and the time at which its command ended. The time is None if the event is still unsent.
+EventWithTime = tuple[OutgoingMessage, datetime | None]
+
+
+class CommandStatus(NamedTuple):
+    """The state of a command, as the inbox records it.
+
+    Attributes:
+        id: The `command_id`, or the search text if no command was found.
+        state: `applied`, `rejected`, `failed`, `waiting` or `unknown`.
+        at: When the command reached this state.
+        attempt: The number of the attempt that ended the command, or that it waits for.
+        outcome: The outcome of a command that has ended, unless `worker forget` erased it.
+        aggregate_id: The id of the command's aggregate. The inbox has it as text.
+        aggregate_type: The kind of that aggregate.
+        cause_id: For a follow-up, the id of the command that has caused it.
+        schedule: For a run of a schedule, the name of that schedule.
+        planned_at: The time for which that run was planned.
+        exchange: For a command that was made of a subscribed event, the exchange of that event.
+        routing_key: The routing key of that event.
+        waiting: The description of a waiting command, for display.
+    """
+
+    id: UUID | str
+    state: str = "unknown"
+    at: datetime | None = None
+    attempt: int | None = None
+    outcome: OutgoingMessage | None = None
+    aggregate_id: AggregateId | None = None
+    aggregate_type: str | None = None
+    cause_id: UUID | None = None
+    schedule: str | None = None
+    planned_at: datetime | None = None
+    exchange: str | None = None
+    routing_key: str | None = None
+    waiting: dict[str, Any] | None = None
+
+
+class CommandReader:
+    """Read the commands that a component has received. Methods may raise `PersistenceError`."""
+
+    def __init__(self, database: Database, component: str) -> None:
+        self._database = database
+        self._component = component
+        is_own = (
+            prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component) == component
+        )
+        self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
+        self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
+        self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
+
+    def find(self, command_id: UUID) -> CommandStatus | None:
+        """Return the command with this id, or None if the inbox does not have it."""
+        query = _SELECT_INBOX_ENTRIES.where(
+            inbox.c.component == self._component, inbox.c.command_id == command_id
+        )
+        return next(iter(self._fetch_command_statuses(query)), None)
+
+    def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
+        """Return the inbox entry of a command without its outcome, or None if there is none."""
+        query = select(inbox.c.command_id, inbox.c.digest, inbox.c.status, inbox.c.attempt).where(
+            inbox.c.component == self._component, inbox.c.command_id == command_id
+        )
+        rows = self._database.read(query)
+        return InboxEntry(*rows[0]) if rows else None
+
+    def newest(self, limit: int) -> list[CommandStatus]:
+        """Return the latest commands, the newest first."""
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._latest.limit(limit).subquery())
+        )
+
+    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[CommandStatus]:
+        """Find recent commands whose outcome has this aggregate id, correlation id or body text.
+
+        If the text is a UUID (`is_id`), only the bodies of rejections are searched.
+        """
+        outcome = self._searched.c.outcome
+        is_in_body = func.lower(outcome["body"].as_string()).contains(text.lower(), autoescape=True)
+        if is_id:
+            # Earlier releases name the aggregate only in the reason of a rejection.
+            is_in_body = (outcome["type"].as_string() == CommandRejected.__name__) & is_in_body
+        is_match = or_(
+            self._aggregate_id == text,
+            outcome["aggregate_id"].as_string() == text,
+            outcome["correlation_id"].as_string() == text,
+            is_in_body,
+        )
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
+        )
+
+    def ended_commands_of(
+        self, aggregates: Sequence[AggregateReference], limit: int
+    ) -> list[CommandStatus]:
+        """Return the recent commands of these aggregates that have ended, the newest first."""
+        outcome = self._searched.c.outcome
+        is_match = or_(false(), *(is_outcome_of(outcome, aggregate) for aggregate in aggregates))
+        return self._fetch_command_statuses(
+            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
+        )
+
+    def unsent_events(self, header: str, value: UUID, limit: int) -> list[OutgoingMessage]:
+        """Return the events at the front of the outbox that have this header, the newest first."""
+        return self._unsent_events_with_headers({header: str(value)}, limit)
+
+    def _unsent_events_with_headers(
+        self, headers: dict[str, str], limit: int
+    ) -> list[OutgoingMessage]:
+        next_events = (
+            select(outbox)
+            .where(outbox.c.component == self._component, outbox.c.reply_to.is_(None))
+            .order_by(outbox.c.id)
+            .limit(MAX_SEARCHED_ROWS)
+            .subquery()
+        )
+        query = select(next_events).where(
+            *(next_events.c.headers[name].as_string() == text for name, text in headers.items())
+        )
+        rows = self._database.read(query.order_by(next_events.c.id.desc()).limit(limit))
+        return [OutgoingMessage.from_stored(row._asdict()) for row in rows]
+
+    def events_of(
+        self, aggregate_id: AggregateId, limit: int, aggregate_type: str | None = None
+    ) -> list[EventWithTime]:
+        """Return the known events of an aggregate, the newest first.
+
+        These are its unsent events and the first event of each command, which the inbox keeps.
+        Without `aggregate_type`, aggregates of all kinds that have this id are included.
+        """
+        headers = {AGGREGATE_ID_HEADER: str(aggregate_id)}
+        if aggregate_type is not None:
+            headers[AGGREGATE_TYPE_HEADER] = aggregate_type
+        unsent_events = self._unsent_events_with_headers(headers, limit)
+        unsent_by_id = {event.message_id: event for event in unsent_events}
+        events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
+        outcome = self._searched.c.outcome
+        query = _select_inbox_newest_first(self._searched).where(
+            *(outcome[("headers", name)].as_string() == text for name, text in headers.items())
+        )
+        for command in self._fetch_command_statuses(query.limit(limit)):
+            if command.outcome and command.outcome.message_id not in unsent_by_id:
+                events.append((command.outcome, command.at))
+        return events[:limit]
+
+    def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
+        return [_command_from_inbox_row(row) for row in self._database.read(query)]
+
+
+def is_outcome_of(
+    outcome: ColumnElement[Any], aggregate: AggregateReference
+) -> ColumnElement[bool]:
+    """Build the condition that an outcome in the inbox ended a command of this aggregate."""
+    stored_id = func.coalesce(
+        outcome["aggregate_id"].as_string(), outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
+    )
+    stored_type = func.coalesce(
+        outcome["aggregate_type"].as_string(),
+        outcome[("headers", AGGREGATE_TYPE_HEADER)].as_string(),
+        aggregate.type,  # Earlier releases stored only the UUID with a rejection.
+    )
+    return (stored_id == str(aggregate.id)) & (stored_type == aggregate.type)
+
+
+def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
+    """Build a SELECT of inbox entries, newest first, with ties ordered by aggregate version."""
+    outcome = entries.c.outcome
+    version = func.coalesce(
+        outcome[("headers", "new-version")].as_integer(),
+        outcome[("headers", "aggregate-version")].as_integer(),
+        0,
+    )
+    return select(entries).order_by(
+        entries.c.recorded_at.desc(), version.desc(), entries.c.status.desc()
+    )
+
+
+def _command_from_inbox_row(row: Any) -> CommandStatus:
+    state = "waiting" if row.status == RETRYING else row.status
+    command = CommandStatus(row.command_id, state, row.recorded_at, row.attempt)
+    if not row.outcome:
+        return command
+    headers = row.outcome["headers"]
+    cause_id = row.outcome.get("cause_id")
+    planned_at = row.outcome.get("planned_at")
+    return command._replace(
+        outcome=OutgoingMessage.from_stored(row.outcome),
+        aggregate_id=row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER)),
+        aggregate_type=row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER)),
+        cause_id=UUID(cause_id) if cause_id else None,
+        schedule=row.outcome.get("schedule"),
+        planned_at=datetime.fromisoformat(planned_at) if planned_at else None,
+        exchange=row.outcome.get("exchange"),
+        routing_key=row.outcome.get("routing_key"),
+    )

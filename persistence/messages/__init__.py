@@ -1,1 +1,0 @@
-"""The tables that a transaction writes for its commands: inbox, outbox, retries, dead letters."""

@@ -1,0 +1,1 @@
+"""The outbox: events and replies that are committed, and not yet published."""

@@ -1,0 +1,1 @@
+"""The status reports of consumers, relays and task processes."""

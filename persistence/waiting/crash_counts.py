@@ -1,0 +1,98 @@
+"""The crash counts of waiting commands (column `starts`).
+
+A count is raised before the command runs, in a transaction of its own, and lowered again if the
+process survives. So a count that remains shows that a process ended while it had the command.
+"""
+
+from collections.abc import Iterable
+from datetime import datetime
+from functools import cache
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.database import Database
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition
+from persistence.tables import retries
+from persistence.waiting.store import WAITS_FOR_ATTEMPT
+from persistence.waiting.wait_lists import row_id_in_subquery
+
+
+class CommandCrashCounts:
+    """Tracks the crash counts that this process has raised. Methods may raise `PersistenceError`.
+
+    They take the database as an argument, because a thread that ends the process on purpose lowers
+    the counts on a connection of its own.
+    """
+
+    def __init__(self) -> None:
+        self._raised: set[int] = set()
+
+    def raise_counts(self, database: Database, row_ids: Iterable[int]) -> None:
+        """Increment the crash counts of these waiting commands, skipping locked rows."""
+        row_ids = set(row_ids)
+        self._raised |= row_ids  # Before the statement: its answer may get lost.
+        self._raised -= row_ids - _add_to_counts(database, row_ids, 1)
+
+    def lower_counts(self, database: Database) -> None:
+        """Undo this process's increments of commands' crash counts, because it did not crash."""
+        row_ids = set(self._raised)
+        if row_ids:
+            _add_to_counts(database, row_ids, -1)
+            self._raised -= row_ids
+
+    def forget(self, row_ids: Iterable[int]) -> None:
+        """Stop tracking the crash counts of waiting commands whose rows were deleted."""
+        self._raised.difference_update(row_ids)
+
+
+def postpone_command_in_case_of_crash(database: Database, row_id: int, due_at: datetime) -> None:
+    """Postpone a waiting command and its wait list to `due_at`, in case running it crashes."""
+    parameters = {"ids": [row_id], "due": due_at, "last_place": database.increasing_microseconds()}
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        connection.execute(_build_crash_delay_update(database.is_postgresql), parameters)
+
+
+def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> set[int]:
+    """Add `addend` to the crash counts of waiting commands; return the updated row ids."""
+    parameters = {"ids": list(row_ids), "addend": addend}
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        return set(
+            connection.scalars(_build_crash_count_update(database.is_postgresql), parameters)
+        )
+
+
+def _build_update_of_unlocked_rows(is_postgresql: bool) -> sa.Update:
+    unlocked = (
+        sa.select(retries.c.id)
+        .where(ColumnInListCondition(retries.c.id))
+        .with_for_update(skip_locked=True)
+    )
+    return retries.update().where(row_id_in_subquery(unlocked, is_postgresql))
+
+
+@cache
+def _build_crash_count_update(is_postgresql: bool) -> sa.Executable:
+    count = retries.c.starts + sa.bindparam("addend", type_=sa.Integer)
+    # A count may be lowered that was never raised, if the database was away.
+    statement = _build_update_of_unlocked_rows(is_postgresql).values(
+        starts=sa.case((count > 0, count), else_=0)
+    )
+    if is_postgresql:  # A count need not survive a crash of the server.
+        statement = statement.where(sa.func.set_config("synchronous_commit", "off", True) == "off")
+    return statement.returning(retries.c.id)
+
+
+@cache
+def _build_crash_delay_update(is_postgresql: bool) -> sa.Executable:
+    # A dated row would not delay its list before its time, so it gets a place in the list.
+    is_dated = retries.c.joins.is_not(None)
+    last_place = sa.bindparam("last_place", type_=sa.BigInteger)
+    return _build_update_of_unlocked_rows(is_postgresql).values(
+        due_at=sa.bindparam("due", type_=Timestamp),
+        line=sa.func.coalesce(retries.c.line, retries.c.joins),
+        place=sa.case((is_dated, last_place), else_=retries.c.place),
+        reason=sa.case((is_dated, WAITS_FOR_ATTEMPT), else_=retries.c.reason),
+        joins=None,
+    )

@@ -1,0 +1,268 @@
+"""The statements by which the scheduler finds and reads the waiting commands that are due."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from datetime import datetime, timedelta
+from functools import cache
+from itertools import takewhile
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.database import Database, Transaction
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.marks import EARLIEST_TIME, TableScanStartPosition
+from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
+from persistence.stored_messages import StoredCommand
+from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.waiting import wait_lists
+from persistence.waiting.store import (
+    WAITING_COMMAND_COLUMNS,
+    WAITS_FOR_TURN,
+    WaitingCommandRow,
+    waiting_row_from_result,
+)
+from persistence.waiting.wait_lists import (
+    NOW_BIND_PARAMETER,
+    first_id_subquery,
+    select_due_scheduled_ids,
+    select_ids_in_wait_list,
+)
+
+# A transaction commits within this time after it has chosen when a row is due.
+MAX_EXPECTED_COMMIT_DELAY = timedelta(seconds=10)
+WAIT_LISTS_PER_STALL_CHECK = 500
+_LOWEST_UUID = UUID(int=0)
+
+
+class BatchCandidateRow(NamedTuple):
+    """A waiting command that may be put into the next batch, with the size of its body.
+
+    `shares_list` is true if it was scheduled for a date, and its wait list has other commands.
+    """
+
+    row: WaitingCommandRow
+    body_bytes: int
+    shares_list: bool = False
+
+
+class DueRowEnqueueResult(NamedTuple):
+    """How many due scheduled commands joined their wait lists, and which lists a lock blocked."""
+
+    row_count: int
+    blocked_keys: set[UUID]
+
+
+class DueCommands:
+    """Finds and reads a component's due waiting commands. Methods may raise `PersistenceError`."""
+
+    def __init__(self, database: Database, component: str) -> None:
+        self._database = database
+        self._component = component
+        self._earliest_due_at = TableScanStartPosition(EARLIEST_TIME)
+        self._sweep_start = _LOWEST_UUID
+
+    def continue_places(self) -> None:
+        """Make new wait list positions exceed all stored ones, even if this host's clock lags."""
+        ((last_place,),) = self._query_outside_transaction(_SELECT_MAX_WAIT_LIST_POSITION)
+        self._database.increasing_microseconds(last_place or 0)
+
+    def due_rows(
+        self,
+        now: datetime,
+        limit: int,
+        skipped_keys: Collection[UUID] = (),
+        skipped_row_ids: Collection[int] = (),
+    ) -> list[BatchCandidateRow]:
+        """Return the waiting commands that have been due longest, except skipped lists and rows."""
+        parameters = {"own": self._component, "now": now, "limit": limit}
+        parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
+        results = self._earliest_due_at.scan(
+            lambda since: self._query_outside_transaction(
+                _SELECT_DUE_COMMANDS, since=since, **parameters
+            )
+        )
+        if not (skipped_keys or skipped_row_ids):
+            earliest = results[0].due_at if results else now
+            self._earliest_due_at.value = earliest - MAX_EXPECTED_COMMIT_DELAY
+        return [
+            BatchCandidateRow(waiting_row_from_result(result), result[-2], bool(result[-1]))
+            for result in results
+        ]
+
+    def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
+        """Return the earliest time in this period at which a waiting command becomes due."""
+        ((due_at,),) = self._query_outside_transaction(
+            _SELECT_NEXT_DUE_TIME, now=after, until=until
+        )
+        return due_at  # type: ignore[no-any-return]  # the column's type
+
+    def first_in_lines(
+        self, keys: Iterable[UUID], rows_per_list: int, now: datetime
+    ) -> dict[UUID, list[BatchCandidateRow]]:
+        """Return the first waiting commands of each of these wait lists, in their order."""
+        statement = _select_first_rows_of_wait_lists(self._database.is_postgresql)
+        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        return _group_candidates_by_wait_list(
+            self._query_outside_transaction(statement, rows_per_list=rows_per_list, **parameters)
+        )
+
+    def messages(self, row_ids: Iterable[int]) -> dict[int, StoredCommand]:
+        """Load the body and properties of these waiting commands, by row id, if they exist."""
+        results = self._query_outside_transaction(_SELECT_MESSAGES_BY_ID, ids=list(row_ids))
+        return {row_id: StoredCommand(body, properties) for row_id, body, properties in results}
+
+    def place_dated_rows(
+        self, keys: Collection[UUID], rows_per_list: int, now: datetime
+    ) -> DueRowEnqueueResult:
+        """Append scheduled commands whose date has come to their aggregates' wait lists.
+
+        Afterwards only the first row of such a list is due. So a long list neither hides other
+        lists in the index of due rows, nor is it read again and again while it is blocked.
+        """
+        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        statement = _select_first_due_scheduled_ids(self._database.is_postgresql)
+        ids_by_key: dict[UUID, list[int]] = defaultdict(list)
+        for row_id, key in self._query_outside_transaction(
+            statement, rows_per_list=rows_per_list, **parameters
+        ):
+            ids_by_key[key].append(row_id)
+        if not ids_by_key:
+            return DueRowEnqueueResult(0, set())
+        all_ids = [row_id for ids in ids_by_key.values() for row_id in ids]
+        with translate_driver_errors(), Transaction(self._database) as transaction:
+            locked = set(
+                transaction.execute(
+                    _LOCK_DUE_SCHEDULED_ROWS, {"ids": all_ids, "now": now}
+                ).scalars()
+            )
+            # Stop at a row that another transaction holds: later rows would overtake it.
+            movable = {
+                key: [*takewhile(locked.__contains__, ids)] for key, ids in ids_by_key.items()
+            }
+            movable_ids = [row_id for ids in movable.values() for row_id in ids]
+            last_place = self._database.increasing_microseconds()
+            # Reserves these places.
+            self._database.increasing_microseconds(after=last_place + len(movable_ids))
+            transaction.execute(
+                _APPEND_DUE_ROWS_TO_WAIT_LISTS, {"ids": movable_ids, "last_place": last_place}
+            )
+            wait_lists.make_wait_list_heads_due(transaction, self._component, movable)
+            transaction.commit()
+        blocked_keys = {key for key, ids in ids_by_key.items() if movable[key] != ids}
+        return DueRowEnqueueResult(len(movable_ids), blocked_keys)
+
+    def restart_stalled_lists(self) -> None:
+        """Check the next page of wait lists, and make any stalled first command due now.
+
+        A transaction that ends a command does this for the next one. But it does not see a row that
+        another transaction is adding at that moment, and skips a row that is locked.
+        """
+        results = self._query_outside_transaction(
+            _SELECT_WAIT_LIST_KEYS, own=self._component, start=self._sweep_start
+        )
+        keys = [key for (key,) in results]
+        self._sweep_start = max(keys) if len(keys) == WAIT_LISTS_PER_STALL_CHECK else _LOWEST_UUID
+        if keys:
+            with translate_driver_errors(), Transaction(self._database) as transaction:
+                wait_lists.make_wait_list_heads_due(transaction, self._component, keys)
+                transaction.commit()
+
+    def _query_outside_transaction(
+        self, statement: sa.Executable, **parameters: object
+    ) -> Sequence[Any]:
+        """Run a query outside any transaction, which saves two round trips."""
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
+            return connection.execute(statement, {"component": self._component, **parameters}).all()
+
+
+def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:
+    lists: dict[Any, list[BatchCandidateRow]] = defaultdict(list)
+    for result in results:
+        row = waiting_row_from_result(result)
+        lists[row.list_key].append(BatchCandidateRow(row, result[-1]))
+    for candidates in lists.values():
+        candidates.sort(key=lambda candidate: candidate.row.position)
+    return dict(lists)
+
+
+_BATCH_CANDIDATE_COLUMNS = [*WAITING_COMMAND_COLUMNS, sa.func.length(retries.c.body)]
+
+
+@cache
+def _select_first_rows_of_wait_lists(is_postgresql: bool) -> sa.Executable:
+    return wait_lists.select_first_rows_per_wait_list(
+        select_ids_in_wait_list, _BATCH_CANDIDATE_COLUMNS, is_postgresql=is_postgresql
+    )
+
+
+@cache
+def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
+    columns = [retries.c.id, retries.c.joins]
+    query = wait_lists.select_first_rows_per_wait_list(
+        select_due_scheduled_ids, columns, is_postgresql=is_postgresql
+    )
+    return query.order_by(retries.c.due_at, retries.c.id)
+
+
+_first_id_in_wait_list_subquery = first_id_subquery(select_ids_in_wait_list(retries.c.joins))
+_second_due_scheduled_id_subquery = first_id_subquery(
+    select_due_scheduled_ids(retries.c.joins), skip=1
+)
+_wait_list_has_other_rows = sa.case(
+    (retries.c.joins.is_(None), sa.false()),
+    else_=sa.func.coalesce(
+        _first_id_in_wait_list_subquery, _second_due_scheduled_id_subquery
+    ).is_not(None),
+)
+_wait_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
+_SELECT_DUE_COMMANDS = (
+    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _wait_list_has_other_rows)
+    .where(
+        retries.c.due_at >= sa.bindparam("since", type_=Timestamp),
+        retries.c.due_at <= NOW_BIND_PARAMETER,
+    )
+    .where(sa.or_(_wait_list_key.is_(None), ~ColumnInListCondition(_wait_list_key, "skipped_keys")))
+    .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
+    .order_by(retries.c.due_at, retries.c.id)
+    .limit(wait_lists.limit_hidden_from_planner("limit"))
+)
+_SELECT_NEXT_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at)).where(
+    retries.c.due_at > NOW_BIND_PARAMETER,
+    retries.c.due_at <= sa.bindparam("until", type_=Timestamp),
+)
+_SELECT_MAX_WAIT_LIST_POSITION = select_filtered_by_component(
+    retries, sa.func.max(retries.c.place)
+).where(retries.c.line.is_not(None))
+_SELECT_MESSAGES_BY_ID = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(
+    ColumnInListCondition(retries.c.id)
+)
+# An operator may have moved a row since it was read. `IS TRUE` keeps the plan on the primary key.
+_SCHEDULED_ROW_IS_DUE_CONDITION = sa.and_(
+    retries.c.joins.is_not(None), retries.c.due_at <= NOW_BIND_PARAMETER
+).is_(sa.true())
+_LOCK_DUE_SCHEDULED_ROWS = (
+    sa.select(retries.c.id)
+    .where(ColumnInListCondition(retries.c.id), _SCHEDULED_ROW_IS_DUE_CONDITION)
+    .with_for_update(skip_locked=True)
+)
+_rank_by_due_time = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))
+_ids_ranked_by_due_time = (
+    sa.select(retries.c.id, _rank_by_due_time.label("rank"))
+    .where(ColumnInListCondition(retries.c.id))
+    .subquery("ranked")
+)
+_APPEND_DUE_ROWS_TO_WAIT_LISTS = (
+    retries.update()
+    .where(retries.c.id == _ids_ranked_by_due_time.c.id)
+    .values(
+        line=retries.c.joins,
+        joins=None,
+        place=sa.bindparam("last_place", type_=sa.BigInteger) + _ids_ranked_by_due_time.c.rank,
+        reason=WAITS_FOR_TURN,
+        due_at=NEVER_DUE_TIMESTAMP,
+    )
+)
+_SELECT_WAIT_LIST_KEYS = wait_lists.select_wait_list_keys(WAIT_LISTS_PER_STALL_CHECK)

@@ -1,0 +1,649 @@
+"""List and reschedule waiting commands, which are stored in the table `retries`."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from enum import StrEnum
+from functools import lru_cache
+from itertools import islice
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, null, or_, select
+from sqlalchemy.orm import Session
+
+from persistence.aggregates.reference import AggregateReference
+from persistence.columns import Timestamp
+from persistence.dead_letters.fingerprint import hash_dead_letter_cause
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
+from persistence.engine import paging
+from persistence.engine.database import Database
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.text_search import ColumnTextSearch
+from persistence.outbox.store import REPLAY_ORIGIN_HEADER
+from persistence.stored_messages import StoredCommand
+from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
+from persistence.waiting import store as waiting
+from persistence.waiting import wait_lists
+
+COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
+MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
+# A list reads bodies up to this many bytes; it needs them only for the aggregate id.
+MAX_LISTED_BODY_BYTES = 4096
+ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
+# The first start without a result may be the fault of another command in the same batch.
+MIN_STARTS_OF_POISON_MESSAGE = 2
+POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
+
+_HAS_DUE_TIME_CONDITION = retries.c.due_at != NEVER_DUE_TIMESTAMP
+IS_TASK_CONDITION = retries.c.task_type.is_not(None)
+_NEXT_TIME_SQL_EXPRESSION = func.coalesce(retries.c.task_due_at, retries.c.due_at)
+_IS_REPLAYED_CONDITION = (
+    retries.c.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().is_not(None)
+)
+# A replay stores a new row, which does not know the earlier claims. So it counts as one.
+MAY_HAVE_RUN_CONDITION = IS_TASK_CONDITION & or_(
+    retries.c.task_began_at.is_not(None),
+    retries.c.attempt > 1,
+    _IS_REPLAYED_CONDITION,
+)
+_MESSAGE_TYPE_SQL_EXPRESSION = retries.c.properties["type"].as_string()
+# The header names the command that has caused a follow-up. Senders cannot set it.
+IS_FOLLOW_UP_CONDITION = retries.c.properties[("headers", "retry-cause")].as_string().is_not(None)
+# The times of the failed attempts, in UTC and in ISO 8601, the first one first. NULL before any.
+# The inbox has only the time of the latest attempt.
+ATTEMPT_TIMES_SQL_EXPRESSION = func.nullif(
+    retries.c.properties[("headers", "retry-history")].as_string(), ""
+)
+_BODY_IF_SMALL_SQL_EXPRESSION = case(
+    (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
+)
+_IS_POISON_MESSAGE_CONDITION = ~IS_TASK_CONDITION & (
+    retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE
+)
+# The stored error is the same for a poison message and for the commands that were queued behind it.
+_ERROR_SQL_EXPRESSION = case(
+    (_IS_POISON_MESSAGE_CONDITION, POISON_MESSAGE_ERROR), else_=retries.c.error
+).label("error")
+_MOVE_COMMAND = (
+    retries.update()
+    .where(retries.c.id == bindparam("row"))
+    .values(
+        due_at=bindparam("time", type_=Timestamp),
+        place=case(
+            (
+                retries.c.reason == waiting.WAITS_FOR_DATE,
+                bindparam("new_place", type_=retries.c.place.type),
+            ),
+            else_=retries.c.place,
+        ),
+    )
+)
+# With a later time, a lease that has ended would count again.
+_MOVE_TASK = (
+    retries.update()
+    .where(retries.c.id == bindparam("row"))
+    .values(task_due_at=bindparam("time", type_=Timestamp), task_lease=None)
+)
+
+
+class _State(StrEnum):
+    """Whether something has gone wrong with a waiting command."""
+
+    FAILED = "failed"  # It waits for another attempt.
+    PLANNED = "planned"  # It only waits for a date that has not come.
+    PENDING = "pending"  # Its first attempt is due, running or blocked.
+
+
+class _Move(NamedTuple):
+    """The present and the new due time of a waiting command."""
+
+    command_id: UUID
+    old_time: datetime
+    new_time: datetime
+
+
+class WaitingCommand(NamedTuple):
+    """A command that is stored to be applied later.
+
+    Attributes:
+        id: The `command_id`.
+        attempt: The number of the attempt that the command waits for.
+        reason: Why it waits: for a lock, a retry, its date, its turn in a wait list, or a
+            task process.
+        sent: Always 0. The JSON output keeps this key for the programs that read it.
+        due_at: When the command is due; None while it waits for its turn. For a running task, it
+            is the end of the lease, when the task is due again unless a result is recorded.
+        since: When it began to wait: the time of its first attempt, if one has failed.
+        error: The error of the previous attempt, if that one failed.
+        command: The body and the properties of the message.
+        is_running: Whether it is a task that a process has claimed, and whose lease has not ended.
+        may_have_run: Whether it is a task that was ever claimed or replayed.
+        blocked_by: The first command of its wait list, if it has to wait for that one.
+        unfinished_starts: For a poison message, how often it was started without a result; else 0.
+        has_failed: Whether it has failed, and waits for another attempt.
+        is_planned: Whether it only waits for a date that has not come.
+    """
+
+    id: UUID
+    attempt: int
+    reason: str
+    sent: int
+    due_at: datetime | None
+    since: datetime
+    error: str | None
+    command: StoredCommand
+    is_running: bool = False
+    may_have_run: bool = False
+    blocked_by: UUID | None = None
+    unfinished_starts: int = 0
+    has_failed: bool = False
+    is_planned: bool = False
+
+    @property
+    def is_task(self) -> bool:
+        """Whether the command is a task, which the process `worker tasks` runs."""
+        return self.reason == waiting.WAITS_FOR_TASK
+
+
+class WaitingCommandGroup(NamedTuple):
+    """A summary of the waiting commands that share a message type, a reason and a similar error.
+
+    Commands that are only planned never share a group with others.
+
+    Attributes:
+        id: The hash of the cause.
+        type: The message type.
+        reason: Why the commands wait.
+        error: The most frequent wording of their error.
+        commands: The number of commands.
+        since: When the first of them began to wait.
+        follow_ups: How many of the commands are follow-ups.
+        due: How many of the commands have reached their due time. Running tasks do not count.
+        failed: How many of the commands have failed, and wait for another attempt.
+        planned: How many of the commands only wait for a date that has not come: all or none.
+    """
+
+    id: str
+    type: str | None
+    reason: str
+    error: str | None
+    commands: int
+    since: datetime
+    follow_ups: int = 0
+    due: int = 0
+    failed: int = 0
+    planned: int = 0
+
+
+@dataclass(frozen=True)
+class WaitingCommands:
+    """Read and reschedule the waiting commands of one component.
+
+    Attributes:
+        database: The component's database.
+        component: The component's name.
+        type: If given, only commands of this message type are read.
+        within: If given, only commands that began to wait at most this long ago are read.
+        aggregates: If given, only the commands of these aggregates are read.
+        only_failed: Whether to read only commands that have failed, and wait for another attempt.
+    """
+
+    database: Database
+    component: str
+    type: str | None = None
+    within: timedelta | None = None
+    aggregates: Sequence[AggregateReference] | None = None
+    only_failed: bool = False
+
+    def due_next(
+        self, limit: int, *, skip: int = 0, containing: str | None = None
+    ) -> list[WaitingCommand]:
+        """Return the waiting commands that are due next, in order. Large bodies are left empty.
+
+        Args:
+            limit: The maximum number of commands.
+            skip: The number of commands on earlier pages.
+            containing: Only commands that have this text in the body, or as their correlation id.
+        """
+        # Only `due_at` has an index for this order, and it suffices while no task waits.
+        due_at = _NEXT_TIME_SQL_EXPRESSION if self._has_tasks() else retries.c.due_at
+        query = self._select_commands(_BODY_IF_SMALL_SQL_EXPRESSION).order_by(due_at, retries.c.id)
+        if containing is None:
+            return self._fetch_waiting_commands(query.offset(skip).limit(limit))
+        row_ids = list(islice(self._row_ids_mentioning(containing), skip, skip + limit))
+        return self._fetch_waiting_commands(query.where(retries.c.id.in_(row_ids)))
+
+    def count(self) -> int:
+        """Count the waiting commands."""
+        query = self._select_joined_with_inbox(func.count(retries.c.command_id.distinct()))
+        return int(self.database.read(query)[0][0])
+
+    def causes(self) -> list[WaitingCommandGroup]:
+        """Group the waiting commands by cause: problems first, and then by their number."""
+        now = self.database.now()
+        is_due = now >= _NEXT_TIME_SQL_EXPRESSION
+        commands = self._select_joined_with_inbox(
+            retries.c.command_id,
+            case((IS_FOLLOW_UP_CONDITION, retries.c.command_id)).label("follow_up_id"),
+            case((is_due, retries.c.command_id)).label("due_id"),
+            inbox.c.recorded_at,
+            ATTEMPT_TIMES_SQL_EXPRESSION.label("attempt_times"),
+            *_cause_columns(now),
+        )
+        columns = commands.subquery().c
+        cause_columns = (columns.type, columns.reason, columns.error, columns.state)
+        command_count = func.count(columns.command_id.distinct())
+        follow_up_count = func.count(columns.follow_up_id.distinct())
+        due_count = func.count(columns.due_id.distinct())
+        earliest_times = (func.min(columns.recorded_at), func.min(columns.attempt_times))
+        query = (
+            select(*cause_columns, command_count, follow_up_count, due_count, *earliest_times)
+            .group_by(*cause_columns)
+            .order_by(command_count.desc(), columns.error)
+            .limit(MAX_GROUPED_ERRORS)
+        )
+        causes: dict[str, WaitingCommandGroup] = {}
+        for row in self.database.read(query):
+            message_type, reason, error, state, count, follow_ups, due, *times = row
+            failed = count if state == _State.FAILED else 0
+            planned = count if state == _State.PLANNED else 0
+            since = start_of_wait(*times)
+            cause_id = _hash_waiting_cause(message_type, reason, error, state)
+            known = causes.get(cause_id)
+            if known is None:
+                causes[cause_id] = WaitingCommandGroup(
+                    cause_id,
+                    message_type,
+                    reason,
+                    error,
+                    count,
+                    since,
+                    follow_ups,
+                    due,
+                    failed,
+                    planned,
+                )
+            else:
+                causes[cause_id] = known._replace(
+                    commands=known.commands + count,
+                    since=min(known.since, since),
+                    follow_ups=known.follow_ups + follow_ups,
+                    due=known.due + due,
+                    failed=known.failed + failed,
+                    planned=known.planned + planned,
+                )
+        return sorted(causes.values(), key=_display_order)
+
+    def find(self, command_id: UUID) -> WaitingCommand | None:
+        """Return a waiting command with its whole body, or None if it is not waiting."""
+        query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
+        return next(iter(self._fetch_waiting_commands(query.limit(1))), None)
+
+    def tasks_containing(self, text: str) -> Iterator[WaitingCommand]:
+        """Yield the tasks that have a text in their bodies, with these bodies, the newest first."""
+        search = ColumnTextSearch(text, [retries.c.body])
+        candidates = self._select_joined_with_inbox(retries.c.id).where(
+            IS_TASK_CONDITION, search.prefilter(self.database.engine.dialect)
+        )
+        for page in paging.read_query_in_pages(
+            self.database, candidates, paging.IDS_PER_PAGE, retries.c.id, descending=True
+        ):
+            row_ids = list(search.matching_ids(self.database, retries.c.id, [r.id for r in page]))
+            for batch in paging.batch_ids_by_body_size(self.database, row_ids, retries.c.id):
+                query = self._select_commands(retries.c.body).where(retries.c.id.in_(batch))
+                yield from self._fetch_waiting_commands(query.order_by(retries.c.id.desc()))
+
+    def ids(self, cause: str | None = None) -> list[UUID]:
+        """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
+        cause_columns = _cause_columns(self.database.now())
+        query = self._select_joined_with_inbox(retries.c.command_id, *cause_columns)
+        command_ids = (
+            command_id
+            for command_id, *values in self.database.read(query.order_by(retries.c.id))
+            if cause is None or _hash_waiting_cause(*values) == cause
+        )
+        return list(dict.fromkeys(command_ids))
+
+    def count_planned(self, command_ids: Sequence[UUID]) -> int:
+        """Count those of the ids whose commands only wait for a date that has not come."""
+        is_planned = _state_at(self.database.now()) == _State.PLANNED.value
+        return sum(1 for _ in self._read_by_ids(command_ids, is_planned))
+
+    def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
+        """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
+        query = select(retries.c.command_id).where(
+            retries.c.component == self.component, MAY_HAVE_RUN_CONDITION
+        )
+        return {row.command_id for row in self.database.read(query)}.intersection(command_ids)
+
+    def count_running_tasks(self, command_ids: Sequence[UUID]) -> int:
+        """Count those of the ids that belong to tasks which a process is running."""
+        query = self._select_joined_with_inbox(retries.c.command_id).where(
+            _is_running_task(self.database.now())
+        )
+        return len({row.command_id for row in self.database.read(query)}.intersection(command_ids))
+
+    def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
+        """Split command ids, in order, into batches whose bodies fit into memory together."""
+        is_own = retries.c.component == self.component
+        return paging.batch_ids_by_body_size(
+            self.database, command_ids, retries.c.command_id, is_own
+        )
+
+    def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
+        """Make waiting commands due at the given time, or now. Return the changed commands' ids.
+
+        The commands keep their order, so a due time may be some microseconds after the given one.
+
+        A command that waits for its turn is not changed, because it would lose its position. One
+        that waits for a lock can be made due now, but not postponed. One that a consumer is
+        applying at this moment is skipped: it will end, or begin a new wait. So is a running task.
+        """
+        now = self.database.now()
+        new_time = max(to or now, now)
+        is_movable = IS_TASK_CONDITION & ~_is_running_task(now)
+        if to is None:
+            is_movable |= _HAS_DUE_TIME_CONDITION
+        else:
+            is_movable |= retries.c.reason.in_((waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE))
+        moves = _plan_moves(self._read_by_ids(command_ids, is_movable), new_time)
+        if new_time == now:  # A command that is due already keeps its time.
+            moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
+        moved_ids: set[UUID] = set()
+        for start in range(0, len(moves), COMMANDS_PER_RESCHEDULE_TRANSACTION):
+            batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
+            moved_ids |= self._move_in_one_transaction(batch, is_movable)
+        return moved_ids
+
+    def _move_in_one_transaction(
+        self, moves: Sequence[_Move], is_movable: ColumnElement[bool]
+    ) -> set[UUID]:
+        """Move those commands that are still movable and not locked, and return their ids."""
+        time_by_id = {move.command_id: move.new_time for move in moves}
+        lock_rows = self._select_by_ids(is_movable).with_for_update(skip_locked=True)
+        with translate_driver_errors(), self.database.engine.begin() as connection:
+            rows = connection.execute(lock_rows, {"ids": list(time_by_id)}).all()
+            command_moves = []
+            task_moves = []
+            for row in rows:
+                time = time_by_id[row.command_id]
+                parameters = {"row": row.id, "time": time}
+                if row.task_type:
+                    task_moves.append(parameters)
+                else:
+                    place = waiting.datetime_to_microseconds(time)
+                    command_moves.append(parameters | {"new_place": place})
+            if command_moves:
+                connection.execute(_MOVE_COMMAND, command_moves)
+                waiting.notify_consumer_of_due_command(connection, self.component)
+            if task_moves:
+                connection.execute(_MOVE_TASK, task_moves)
+                waiting.notify_task_processes(connection, self.component)
+        return {row.command_id for row in rows}
+
+    def _read_by_ids(
+        self, command_ids: Sequence[UUID], condition: ColumnElement[bool]
+    ) -> Iterator[Any]:
+        """Yield the rows of those of these waiting commands that meet a condition."""
+        query = self._select_by_ids(condition)
+        for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
+            ids = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
+            yield from self.database.read(query, {"ids": ids})
+
+    def _select_by_ids(self, condition: ColumnElement[bool]) -> Select[Any]:
+        """Select the waiting commands in the parameter `ids` that meet a condition."""
+        time = _NEXT_TIME_SQL_EXPRESSION.label("time")
+        columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
+        return select(*columns).where(
+            retries.c.component == self.component,
+            waiting.INBOX_AWAITS_RETRY_CONDITION,
+            ColumnInListCondition(retries.c.command_id),
+            condition,
+        )
+
+    def _has_tasks(self) -> bool:
+        query = select(retries.c.id).where(retries.c.component == self.component, IS_TASK_CONDITION)
+        return bool(self.database.read(query.order_by(retries.c.task_type).limit(1)))
+
+    def _row_ids_mentioning(self, text: str) -> Iterator[int]:
+        """Yield row ids of waiting commands with the text in their body or as correlation id."""
+        search = ColumnTextSearch(text, [retries.c.body])
+        # These rows match without a look at their bodies, which may be large.
+        is_known_match = retries.c.properties["correlation_id"].as_string() == text
+        with suppress(ValueError):
+            wait_list_key = func.coalesce(retries.c.line, retries.c.joins)
+            is_known_match |= wait_list_key == UUID(text)
+        query = self._select_joined_with_inbox(
+            retries.c.id, retries.c.due_at, is_known_match.label("is_known_match")
+        )
+        query = query.where(or_(is_known_match, search.prefilter(self.database.engine.dialect)))
+        for page in paging.read_query_in_pages(
+            self.database, query, paging.IDS_PER_PAGE, retries.c.due_at, retries.c.id
+        ):
+            row_ids = [row.id for row in page if not row.is_known_match]
+            matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
+            yield from (row.id for row in page if row.is_known_match or row.id in matches)
+
+    def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
+        """Select columns of the waiting commands, joined with their inbox entries."""
+        query = select(*columns).join_from(retries, inbox, waiting.RETRY_TO_INBOX_JOIN_CONDITION)
+        component: ColumnElement[str] = retries.c.component
+        if self.aggregates is not None:
+            # The indexes of the wait lists find few rows; that of the due times would read all.
+            component = component.concat("")
+        query = query.where(component == self.component)
+        if self.type is not None:
+            query = query.where(self.type == _MESSAGE_TYPE_SQL_EXPRESSION)
+        if self.within is not None:
+            start = (self.database.now() - self.within).astimezone(UTC)
+            start_text = start.isoformat(timespec="milliseconds")
+            attempt_times = func.coalesce(ATTEMPT_TIMES_SQL_EXPRESSION, start_text)
+            query = query.where(inbox.c.recorded_at >= start, attempt_times >= start_text)
+        if self.only_failed:
+            query = query.where(_state_at(self.database.now()) == _State.FAILED.value)
+        if self.aggregates is not None:
+            query = query.where(is_command_of(self.database, self.component, self.aggregates))
+        return query
+
+    def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
+        """Build the SELECT for `_fetch_waiting_commands`, with the given body expression."""
+        now = self.database.now()
+        due_at = case((_HAS_DUE_TIME_CONDITION, retries.c.due_at), else_=retries.c.task_due_at)
+        # A dated row belongs to the wait list only from its date on.
+        list_key = func.coalesce(retries.c.line, case((retries.c.due_at <= now, retries.c.joins)))
+        return self._select_joined_with_inbox(
+            retries.c.command_id,
+            retries.c.attempt,
+            retries.c.reason,
+            due_at.label("next_at"),
+            inbox.c.recorded_at,
+            ATTEMPT_TIMES_SQL_EXPRESSION.label("attempt_times"),
+            _ERROR_SQL_EXPRESSION,
+            case((_IS_POISON_MESSAGE_CONDITION, retries.c.starts), else_=0).label("starts"),
+            body.label("listed_body"),
+            retries.c.properties,
+            _is_running_task(now).label("is_running"),
+            MAY_HAVE_RUN_CONDITION.label("may_have_run"),
+            list_key.label("list_key"),
+            _state_at(now).label("state"),
+        )
+
+    def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommand]:
+        rows = self.database.read(query)
+        first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
+        commands = []
+        for row in rows:
+            first_id = first_id_by_key.get(row.list_key)
+            command = WaitingCommand(
+                id=row.command_id,
+                attempt=row.attempt,
+                reason=row.reason,
+                sent=0,
+                due_at=row.next_at,
+                since=start_of_wait(row.recorded_at, row.attempt_times),
+                error=row.error,
+                command=StoredCommand(row.listed_body, row.properties),
+                is_running=row.is_running,
+                may_have_run=row.may_have_run,
+                blocked_by=None if first_id == row.command_id else first_id,
+                unfinished_starts=row.starts,
+                has_failed=row.state == _State.FAILED,
+                is_planned=row.state == _State.PLANNED,
+            )
+            commands.append(command)
+        return commands
+
+    def _first_commands_of(self, list_keys: set[UUID]) -> dict[UUID, UUID]:
+        """Return the id of the first command of each wait list, by the key of the list."""
+        if not list_keys:
+            return {}
+        query = wait_lists.select_first_rows_per_wait_list(
+            wait_lists.select_ids_in_wait_list,
+            [retries.c.line, retries.c.command_id],
+            is_postgresql=self.database.is_postgresql,
+        )
+        now = self.database.now()
+        parameters = wait_lists.wait_list_query_parameters(self.component, list_keys, now)
+        rows = self.database.read(query, parameters | {"rows_per_list": 1})
+        return {row.line: row.command_id for row in rows}
+
+
+def _display_order(group: WaitingCommandGroup) -> tuple[bool, bool, int]:
+    """Return a sort key: groups with an error first, those that are only planned last."""
+    return bool(group.planned), not group.error, -group.commands
+
+
+def _state_at(now: datetime) -> ColumnElement[str]:
+    """Build the SQL expression for the `_State` of a waiting command."""
+    # A claim raises the crash count, and each result resets it. So a count beyond that of the
+    # running attempt shows that a process has died, or that a lease has run out.
+    has_lost_attempt = retries.c.starts > case((_is_running_task(now), 1), else_=0)
+    # These headers remain when a lock or an earlier command blocks the next attempt.
+    has_earlier_attempts = ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None) | _IS_REPLAYED_CONDITION
+    has_failed = or_(
+        retries.c.reason == waiting.WAITS_FOR_ATTEMPT,
+        has_earlier_attempts & (retries.c.reason != waiting.WAITS_FOR_DATE),
+        _IS_POISON_MESSAGE_CONDITION,
+        IS_TASK_CONDITION & (retries.c.error.is_not(None) | has_lost_attempt),
+    )
+    has_date = retries.c.reason.in_((waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK))
+    is_planned = has_date & (now < _NEXT_TIME_SQL_EXPRESSION) & ~_is_running_task(now)
+    return case(
+        (has_failed, _State.FAILED.value),
+        (is_planned, _State.PLANNED.value),
+        else_=_State.PENDING.value,
+    )
+
+
+def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
+    """Return the columns whose values are the arguments of `_hash_waiting_cause`."""
+    message_type = _MESSAGE_TYPE_SQL_EXPRESSION.label("type")
+    return message_type, retries.c.reason, _ERROR_SQL_EXPRESSION, _state_at(now).label("state")
+
+
+def _plan_moves(rows: Iterable[Any], new_time: datetime) -> list[_Move]:
+    """Give waiting commands new due times that keep their order, from `new_time` on.
+
+    Rows with the same time are taken in the order of their ids. So the time rises by a microsecond
+    wherever the ids fall. The moves are returned in an order in which no command has overtaken
+    another after any number of them, because a consumer may look between two transactions.
+    """
+    moves = []
+    time = new_time
+    previous_id = 0
+    for row in sorted(rows, key=lambda row: (row.time, row.id)):
+        if row.line:  # Its place decides, and not its time.
+            moves.append(_Move(row.command_id, row.time, new_time))
+            continue
+        if row.id < previous_id:
+            time += timedelta(microseconds=1)
+        previous_id = row.id
+        moves.append(_Move(row.command_id, row.time, time))
+    advanced = [move for move in moves if move.new_time <= move.old_time]
+    postponed = [move for move in moves if move.new_time > move.old_time]
+    return advanced + postponed[::-1]
+
+
+def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
+    """Return the time of the first failed attempt or, without one, when the command was stored."""
+    first_time = (attempt_times or "").partition(" ")[0]
+    try:
+        return min(recorded_at, datetime.fromisoformat(first_time))
+    except (ValueError, TypeError):  # No attempt has failed, or the header is not a time in UTC.
+        return recorded_at
+
+
+def _is_running_task(now: datetime) -> ColumnElement[bool]:
+    """Build the condition that a row is a task whose lease has not ended."""
+    return IS_TASK_CONDITION & retries.c.task_lease.is_not(None) & (retries.c.task_due_at > now)
+
+
+def may_task_have_run(session: Session, row_id: int) -> bool:
+    """Return whether the task in a row of `retries` was ever claimed or replayed."""
+    query = select(MAY_HAVE_RUN_CONDITION).where(retries.c.id == row_id)
+    with translate_driver_errors():
+        return bool(session.execute(query).scalar())
+
+
+def is_command_of(
+    database: Database, component: str, aggregates: Sequence[AggregateReference]
+) -> ColumnElement[bool]:
+    """Build the condition that a waiting command is for one of these aggregates. It is indexed."""
+    is_listed = _is_in_wait_lists(component, [aggregate.key for aggregate in aggregates])
+    conditions = []
+    for aggregate in aggregates:
+        condition = _is_in_wait_lists(component, [aggregate.key])
+        # The key of any other id than a UUID includes the kind.
+        if aggregate.owns_type and isinstance(aggregate.id, UUID):
+            rows = database.read(select(_MESSAGE_TYPE_SQL_EXPRESSION).where(condition).distinct())
+            own_types = [type_ for (type_,) in rows if aggregate.owns_type(type_)]
+            condition &= _MESSAGE_TYPE_SQL_EXPRESSION.in_(own_types)
+        conditions.append(condition)
+    # The first condition lets the database use the indexes in spite of the OR.
+    return is_listed & or_(false(), *conditions)
+
+
+def _is_in_wait_lists(component: str, keys: Sequence[UUID]) -> ColumnElement[bool]:
+    # With `line IN keys OR joins IN keys`, SQLite would read all rows of the component.
+    listed = retries.alias("listed")
+    in_line = select(listed.c.id).where(listed.c.component == component, listed.c.line.in_(keys))
+    dated = select(listed.c.id).where(listed.c.joins.in_(keys))
+    return retries.c.id.in_(in_line.union_all(dated))
+
+
+@lru_cache(MAX_GROUPED_ERRORS)
+def _hash_waiting_cause(
+    message_type: str | None, reason: str, error: str | None, state: str
+) -> str:
+    """Return the hash that waiting commands with the same cause share."""
+    has_date = reason in (waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK)
+    if has_date and not error and state != _State.PLANNED:
+        error = state  # Nothing else tells these commands from those that are only planned.
+    return hash_dead_letter_cause(reason, message_type, error or "", None)
+
+
+def group_of_pending_tasks(task_type: str) -> str:
+    """Return the id of the group of those tasks of a type whose first attempt is due or running."""
+    return _hash_waiting_cause(task_type, waiting.WAITS_FOR_TASK, None, _State.PENDING.value)
+
+
+def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:
+    """Yield the stored messages that may be decoded again: waiting commands, then dead letters.
+
+    Each has `id`, `body`, `properties`, `kind` and `body_bytes` (the size before any truncation).
+    The last two are None for a waiting command.
+    """
+    query = select(
+        retries.c.id,
+        retries.c.body,
+        retries.c.properties,
+        null().label("kind"),
+        null().label("body_bytes"),
+    ).where(retries.c.component == component)
+    for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
+        yield from page
+    yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)

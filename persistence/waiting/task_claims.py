@@ -1,0 +1,260 @@
+"""The statements by which task processes claim tasks and record their attempts.
+
+A task is a row of `retries` with a `task_type`. There is no state "running": a claim moves the
+task's due time to the end of its lease, so a task whose process has died becomes due again.
+A claim also raises the crash count, and any recorded result resets it.
+"""
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from functools import cache
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.config.masking import mask_secrets
+from persistence.engine.database import Database, Transaction
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.queries import ColumnInListCondition
+from persistence.stored_messages import StoredCommand
+from persistence.tables import retries
+from persistence.waiting.store import (
+    WAITING_COMMAND_COLUMNS,
+    WaitingCommandRow,
+    waiting_row_from_result,
+)
+from persistence.waiting.wait_lists import (
+    NOW_BIND_PARAMETER,
+    limit_hidden_from_planner,
+    row_id_in_subquery,
+)
+
+# From this crash count on, a task is suspected of killing its process. One crash proves nothing,
+# because all tasks that run in a process are counted when it dies.
+SUSPECT_CRASH_COUNT = 2
+_ANY_CRASH_COUNT = 2**31 - 1
+# Part of the reason of a dead letter, if an attempt of its task may have had an effect.
+UNKNOWN_RESULT_NOTICE = "Its work may have been done."
+
+
+class Lease(NamedTuple):
+    """The right to run tasks until `ends_at`. All tasks of one claim share the `id`."""
+
+    id: UUID
+    ends_at: datetime
+
+
+class ClaimedTask(NamedTuple):
+    """A task that this process has claimed.
+
+    Attributes:
+        command_id: The id of the task.
+        type: Its public name, such as `task.Charge`.
+        message: Its stored body and properties.
+        lease_id: The id of the claim.
+        crash_count: How many earlier attempts in a row have ended without a result.
+    """
+
+    command_id: UUID
+    type: str
+    message: StoredCommand
+    lease_id: UUID
+    crash_count: int
+
+    @property
+    def is_suspect(self) -> bool:
+        return self.crash_count >= SUSPECT_CRASH_COUNT
+
+
+class LockedTask(NamedTuple):
+    """The present state of a task's row, which this transaction has locked."""
+
+    row: WaitingCommandRow
+    lease_id: UUID | None
+    began_at: datetime | None
+
+
+class TaskClaimer:
+    """Finds and claims the due tasks of a component. Methods may raise `PersistenceError`."""
+
+    def __init__(self, database: Database, component: str) -> None:
+        self._database = database
+        self._component = component
+
+    def next_due_times(self, types: Sequence[str], *, with_suspects: bool) -> dict[str, datetime]:
+        """Return the earliest due time of each of these types that has a task. Only reads."""
+        parameters: dict[str, Any] = {f"type_{index}": type_ for index, type_ in enumerate(types)}
+        parameters["crash_limit"] = _crash_limit(with_suspects)
+        (times,) = self._execute(_select_next_due_times(len(types)), parameters)
+        return {type_: time for type_, time in zip(types, times, strict=True) if time is not None}
+
+    def claim(
+        self, task_type: str, limit: int, lease: Lease, *, with_suspects: bool
+    ) -> list[ClaimedTask]:
+        """Claim up to `limit` due tasks of one type, in one committed statement.
+
+        At most one of them is a suspect, and none unless `with_suspects` is set.
+        """
+        parameters = {
+            "type": task_type,
+            "limit": limit,
+            "now": self._database.now(),
+            "lease": lease.id,
+            "lease_ends_at": lease.ends_at,
+            "crash_limit": _crash_limit(with_suspects),
+        }
+        rows = self._execute(_build_claim_statement(self._database.is_postgresql), parameters)
+        return [
+            ClaimedTask(
+                row.command_id,
+                task_type,
+                StoredCommand(row.body, row.properties),
+                lease.id,
+                crash_count=row.starts - 1,
+            )
+            for row in rows
+        ]
+
+    def release(self, lease_ids: Collection[UUID]) -> None:
+        """Undo claims: their unfinished tasks are due at once, and no crash is counted."""
+        statement = _build_release_statement(self._database.is_postgresql)
+        self._execute(statement, {"ids": list(lease_ids), "now": self._database.now()})
+
+    def _execute(self, statement: sa.Executable, parameters: dict[str, Any]) -> Sequence[Any]:
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
+            return connection.execute(statement, {"own": self._component, **parameters}).all()
+
+
+class TaskRows:
+    """Locks and updates the rows of tasks in one transaction."""
+
+    def __init__(self, transaction: Transaction, component: str) -> None:
+        self._transaction = transaction
+        self._component = component
+
+    def lock(self, command_ids: Collection[UUID]) -> tuple[dict[UUID, LockedTask], set[UUID]]:
+        """Lock the rows of tasks without blocking.
+
+        Returns:
+            The locked tasks by id, and the ids of those that another transaction has locked. A
+            task whose row is gone is in neither.
+        """
+        parameters = {"own": self._component, "ids": list(command_ids)}
+        locked = {
+            row.command_id: LockedTask(
+                waiting_row_from_result(row), row.task_lease, row.task_began_at
+            )
+            for row in self._transaction.read(_LOCK_TASKS, parameters)
+        }
+        missing = [command_id for command_id in command_ids if command_id not in locked]
+        if not missing:
+            return locked, set()
+        rows = self._transaction.read(_SELECT_TASK_IDS, parameters | {"ids": missing})
+        return locked, {row.command_id for row in rows}
+
+    def schedule_retry(
+        self, row_id: int, message: StoredCommand, attempt: int, due_at: datetime, error: str
+    ) -> None:
+        """End a task's lease after a failed attempt, and set the time of the next one.
+
+        The row is updated in place, so that the late success of another attempt still finds it.
+        """
+        parameters = {
+            "row": row_id,
+            "new_properties": message.properties,
+            "new_attempt": attempt,
+            "due": due_at,
+            "new_error": mask_secrets(error),
+        }
+        with translate_driver_errors():
+            self._transaction.execute(_SCHEDULE_RETRY, parameters)
+
+
+def _crash_limit(with_suspects: bool) -> int:
+    return _ANY_CRASH_COUNT if with_suspects else SUSPECT_CRASH_COUNT
+
+
+# In updates, no parameter may have the name of a column.
+_IS_OWN_ROW = retries.c.component == sa.bindparam("own", type_=sa.Text)
+_IS_BELOW_CRASH_LIMIT = retries.c.starts < sa.bindparam("crash_limit", type_=sa.Integer)
+
+
+@cache
+def _select_next_due_times(type_count: int) -> sa.Executable:
+    def earliest_due_time(index: int) -> sa.ColumnElement[Any]:
+        has_type = retries.c.task_type == sa.bindparam(f"type_{index}")
+        query = sa.select(retries.c.task_due_at).where(_IS_OWN_ROW, has_type, _IS_BELOW_CRASH_LIMIT)
+        first = query.order_by(retries.c.task_due_at).limit(sa.literal_column("1", sa.Integer))
+        return first.scalar_subquery()
+
+    return sa.select(*map(earliest_due_time, range(type_count)))
+
+
+@cache
+def _build_claim_statement(is_postgresql: bool) -> sa.Executable:
+    candidates = (
+        sa.select(retries.c.id, retries.c.starts)
+        .where(_IS_OWN_ROW, retries.c.task_type == sa.bindparam("type"), _IS_BELOW_CRASH_LIMIT)
+        .where(retries.c.task_due_at <= NOW_BIND_PARAMETER)
+        .order_by(retries.c.task_due_at, retries.c.id)
+        .limit(limit_hidden_from_planner("limit"))
+        .with_for_update(skip_locked=True)
+        .cte("candidates")
+    )
+    is_suspect = candidates.c.starts >= SUSPECT_CRASH_COUNT
+    first_suspect = sa.select(sa.func.min(candidates.c.id)).where(is_suspect).correlate(None)
+    chosen_ids = sa.select(candidates.c.id).where(
+        sa.or_(~is_suspect, candidates.c.id == first_suspect.scalar_subquery())
+    )
+    return (
+        retries.update()
+        .where(row_id_in_subquery(chosen_ids, is_postgresql))
+        .values(
+            starts=retries.c.starts + 1,
+            task_lease=sa.bindparam("lease", type_=sa.Uuid),
+            task_due_at=sa.bindparam("lease_ends_at", type_=Timestamp),
+            task_began_at=sa.func.coalesce(retries.c.task_began_at, NOW_BIND_PARAMETER),
+        )
+        .returning(retries.c.command_id, retries.c.body, retries.c.properties, retries.c.starts)
+    )
+
+
+@cache
+def _build_release_statement(is_postgresql: bool) -> sa.Executable:
+    # One locked row must not keep the others from being released before the process exits.
+    leased_ids = (
+        sa.select(retries.c.id)
+        .where(_IS_OWN_ROW, retries.c.task_type.is_not(None))
+        .where(ColumnInListCondition(retries.c.task_lease))
+        .with_for_update(skip_locked=True)
+    )
+    return (
+        retries.update()
+        .where(row_id_in_subquery(leased_ids, is_postgresql))
+        .values(starts=retries.c.starts - 1, task_lease=None, task_due_at=NOW_BIND_PARAMETER)
+        .returning(retries.c.id)
+    )
+
+
+_SELECT_TASK_IDS = sa.select(retries.c.command_id).where(
+    _IS_OWN_ROW, ColumnInListCondition(retries.c.command_id)
+)
+_LOCK_TASKS = (
+    sa.select(*WAITING_COMMAND_COLUMNS, retries.c.task_lease, retries.c.task_began_at)
+    .where(_IS_OWN_ROW, ColumnInListCondition(retries.c.command_id))
+    .with_for_update(skip_locked=True)
+)
+_SCHEDULE_RETRY = (
+    retries.update()
+    .where(retries.c.id == sa.bindparam("row"))
+    .values(
+        properties=sa.bindparam("new_properties", type_=retries.c.properties.type),
+        attempt=sa.bindparam("new_attempt", type_=sa.Integer),
+        error=sa.bindparam("new_error", type_=sa.Text),
+        task_due_at=sa.bindparam("due", type_=Timestamp),
+        task_lease=None,
+        starts=0,
+    )
+)

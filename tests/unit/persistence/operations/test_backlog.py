@@ -1,0 +1,134 @@
+"""What is told of the rows that wait."""
+
+from datetime import UTC, datetime
+from typing import Any
+
+from sqlalchemy import Table
+
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.dead_letters.store import DEAD_LETTER_KINDS, dead_letters
+from persistence.engine.database import Database
+from persistence.operations import backlog as module
+from persistence.operations.backlog import read_backlog
+from persistence.operations.status import read_work_status
+from persistence.outbox.store import outbox
+from persistence.waiting.store import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TASK,
+    WAITS_FOR_TURN,
+    retries,
+)
+
+NOW = datetime.now(UTC)
+
+
+Row = dict[str, Any]
+
+
+def store(database: Database, table: Table, *rows: Row, component: str = "tests") -> None:
+    with database.engine.begin() as connection:
+        for row in rows:
+            connection.execute(table.insert(), {"component": component, **row})
+
+
+def message(timestamp: int, reply_to: str | None = None) -> Row:
+    texts = dict.fromkeys(("type", "body", "message_id", "correlation_id"), "x")
+    return {**texts, "timestamp": timestamp, "reply_to": reply_to, "headers": {}}
+
+
+def letter(kind: str) -> Row:
+    rest = {"reason": "r", "errors": {}, "attempts": [], "body": b"", "body_bytes": 0}
+    return {"kind": kind, **rest, "properties": {}, "died_at": NOW}
+
+
+RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": WAITS_FOR_ATTEMPT}
+NOBODY = dict.fromkeys(
+    (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN, WAITS_FOR_TASK), 0
+)
+
+
+def test_where_nothing_waits_all_is_0_and_no_event_is_the_oldest(database):
+    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
+    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY, [])
+
+
+def test_events_and_replies_wait_but_only_events_grow_old(database):
+    store(database, outbox, message(100, "q"), message(200), message(150), message(300, "q"))
+    found = read_backlog(database, "tests")
+    assert (found.outbox_messages, found.oldest_event) == (4, 200)
+
+
+def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database):
+    store(
+        database,
+        retries,
+        RETRY,
+        {**RETRY, "reason": WAITS_FOR_LOCK},
+        {**RETRY, "reason": WAITS_FOR_DATE},
+    )
+    assert (
+        read_backlog(database, "tests").retries == read_work_status(database, "tests").retries == 2
+    )
+
+
+def test_commands_that_wait_are_counted_by_reason_with_the_bytes_of_their_bodies(database):
+    dated, failed = {**RETRY, "reason": WAITS_FOR_DATE}, {**RETRY, "body": b"1234567"}
+    store(database, retries, {**dated, "body": b"123"}, {**dated, "body": b"12"}, failed)
+    store(database, retries, {**RETRY, "reason": "novel"})
+    found = read_backlog(database, "tests")
+    assert found.waiting == {
+        WAITS_FOR_LOCK: 0,
+        WAITS_FOR_ATTEMPT: 1,
+        WAITS_FOR_DATE: 2,
+        WAITS_FOR_TURN: 0,
+        WAITS_FOR_TASK: 0,
+        "novel": 1,
+    }
+    assert found.waiting_bytes == {
+        WAITS_FOR_LOCK: 0,
+        WAITS_FOR_ATTEMPT: 7,
+        WAITS_FOR_DATE: 5,
+        WAITS_FOR_TURN: 0,
+        WAITS_FOR_TASK: 0,
+        "novel": 0,
+    }
+
+
+def test_dead_letters_of_a_group_on_hold_do_not_alert(database):
+    held, own = ({**letter("crash"), "fingerprint": name} for name in ("held", "own"))
+    store(database, dead_letters, held, own, letter("crash"))
+    DeadLetterGroups(database, "tests").say("held", on_hold=True)
+    found = read_backlog(database, "tests")
+    assert (found.dead_letters["crash"], found.alerting["crash"]) == (3, 2)
+
+
+def test_dead_letters_are_counted_by_kind_a_new_one_too(database):
+    store(database, dead_letters, letter("crash"), letter("crash"), letter("novel"))
+    counts = read_backlog(database, "tests").dead_letters
+    assert (counts["crash"], counts["novel"], counts["failed"]) == (2, 1, 0)
+
+
+def test_what_another_component_has_is_not_ours(database):
+    for table, row in ((outbox, message(1)), (retries, RETRY), (dead_letters, letter("crash"))):
+        store(database, table, row, component="shipping")
+    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
+    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY, [])
+
+
+def test_a_look_ends_at_so_many_rows(database, monkeypatch):
+    monkeypatch.setattr(module, "MAX_COUNTED_ROWS", 2)
+    store(database, outbox, *[message(1)] * 3)
+    store(database, retries, *[RETRY] * 3)
+    store(database, dead_letters, *[letter("crash")] * 3)
+    found = read_backlog(database, "tests")
+    assert (found.outbox_messages, found.retries, found.dead_letters["crash"]) == (2, 2, 2)
+    assert found.waiting[WAITS_FOR_ATTEMPT] == 2
+
+
+def test_the_size_of_many_deadlines_is_extrapolated_from_the_first(database, monkeypatch):
+    monkeypatch.setattr(module, "MAX_MEASURED_DEADLINES", 2)
+    store(database, retries, RETRY, *[{**RETRY, "reason": WAITS_FOR_DATE, "body": b"123"}] * 5)
+    found = read_backlog(database, "tests")
+    assert (found.waiting[WAITS_FOR_DATE], found.waiting_bytes[WAITS_FOR_DATE]) == (5, 15)
