@@ -21,9 +21,9 @@ from tests.suites import is_extended
 from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
 from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
-from worker.dev import ports
-from worker.dev.processes import ServerProcess
-from worker.project import load_aggregates_module
+from worker.runtime.project import load_aggregates_module
+from worker.tooling.dev import ports
+from worker.tooling.dev.processes import ServerProcess
 
 pytest_plugins = ["worker.testing.fixtures"]  # in the clone, some are replaced here
 

@@ -17,10 +17,10 @@ from time import monotonic
 from tools.engine import engine
 from tools.servers import server_folder
 from tools.workers import ROOT
-from worker.dev import docker_compose
-from worker.dev.errors import ServerFailed
-from worker.dev.ports import find_free_port
-from worker.dev.processes import interrupt_on_termination_signals
+from worker.tooling.dev import docker_compose
+from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.ports import find_free_port
+from worker.tooling.dev.processes import interrupt_on_termination_signals
 
 Words = Callable[..., list[str]]
 OURS = ("migrate", "consumer", "relay", "tasks")

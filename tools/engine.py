@@ -12,7 +12,7 @@ from subprocess import DEVNULL, run
 
 from tools import debian, packages
 from tools.workers import ROOT
-from worker.dev.processes import ServerProcess, wait_until_ready
+from worker.tooling.dev.processes import ServerProcess, wait_until_ready
 
 _SUITE = "trixie"  # its Docker knows Compose 2
 _PACKAGES = (

@@ -17,6 +17,6 @@ compile pyproject.toml --all-extras --output-file requirements-dev.lock
 compile pyproject.toml --extra console --constraint requirements-dev.lock --output-file requirements.lock
 # What a new project begins with.
 compile pyproject.toml --extra project --constraint requirements-dev.lock \
-    --output-file worker/scaffold/project/requirements-dev.lock
+    --output-file worker/tooling/scaffold/project/requirements-dev.lock
 # An older pip wants `name[extra]` in the list, where that is what another package asks for.
 compile tools/libraries/requirements.in --no-strip-extras --output-file tools/libraries/requirements.lock

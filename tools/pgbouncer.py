@@ -12,8 +12,8 @@ from tools.packages import found_or_installed
 from tools.postgresql import server_user
 from tools.processes import as_user
 from tools.servers import server_folder
-from worker.dev.ports import LOOPBACK, find_free_port
-from worker.dev.processes import ServerProcess, wait_until_ready
+from worker.tooling.dev.ports import LOOPBACK, find_free_port
+from worker.tooling.dev.processes import ServerProcess, wait_until_ready
 
 _PLACES = f"{os.environ.get('PATH', '')}:/usr/sbin:/usr/local/sbin"
 

@@ -9,8 +9,8 @@ from urllib.request import urlopen
 
 from tools.packages import found_or_installed
 from tools.servers import server_folder
-from worker.dev.ports import LOOPBACK, find_free_port
-from worker.dev.processes import ServerProcess, wait_until_ready
+from worker.tooling.dev.ports import LOOPBACK, find_free_port
+from worker.tooling.dev.processes import ServerProcess, wait_until_ready
 
 _EVERY = "1s"  # between two scrapes. It is also their timeout, even on a busy machine.
 _CONFIGURATION = """\

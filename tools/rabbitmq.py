@@ -9,16 +9,20 @@ from pathlib import Path
 from tools.packages import Say, in_silence, install_rabbitmq
 from tools.processes import start_on_a_free_port
 from tools.servers import server_folder
-from worker.dev import docker_compose, servers
-from worker.dev.errors import ServerFailed
-from worker.dev.ports import find_free_port
-from worker.dev.private_rabbitmq import (
+from worker.tooling.dev import docker_compose, servers
+from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.ports import find_free_port
+from worker.tooling.dev.private_rabbitmq import (
     ERLANG_ISOLATION_ARGUMENTS,
     IsolatedRabbitMQNode,
     find_rabbitmq_scripts,
     installed_rabbitmq_version,
 )
-from worker.dev.processes import ServerProcess, interrupt_on_termination_signals, run_program
+from worker.tooling.dev.processes import (
+    ServerProcess,
+    interrupt_on_termination_signals,
+    run_program,
+)
 
 _ADVANCED = "advanced.config"
 _COOKIE = ".erlang.cookie"  # who knows it belongs to the cluster

@@ -31,17 +31,17 @@ __all__ = [
 sys.meta_path.append(LateRegistration())
 
 _MODULE_BY_LAZY_EXPORT = {
-    "Aggregate": "worker.aggregate_entry",
+    "Aggregate": "worker.definition.aggregate",
     "Client": "worker.client.client",
     "ClientClosed": "worker.client.requests",
     "Component": "worker.component",
     "Outcome": "worker.client.outcome",
     "QueueMissing": "worker.runtime.exceptions",
     "Result": "worker.client.outcome",
-    "Schedule": "worker.schedule",
+    "Schedule": "worker.definition.schedule",
     "Settings": "worker.settings",
-    "Subscription": "worker.subscription",
-    "TaskHandler": "worker.task_handler",
+    "Subscription": "worker.definition.subscription",
+    "TaskHandler": "worker.definition.task_handler",
     "TeamSettings": "worker.team",
     "compose": "worker.composition",
     "json_text": "worker.runtime.showing",
@@ -51,18 +51,18 @@ _MODULE_BY_LAZY_EXPORT = {
 
 if TYPE_CHECKING:
     from worker.__main__ import main
-    from worker.aggregate_entry import Aggregate
     from worker.client.client import Client
     from worker.client.outcome import Outcome, Result
     from worker.client.requests import ClientClosed
     from worker.component import Component
     from worker.composition import compose
+    from worker.definition.aggregate import Aggregate
+    from worker.definition.schedule import Schedule
+    from worker.definition.subscription import Subscription
+    from worker.definition.task_handler import TaskHandler
     from worker.runtime.exceptions import QueueMissing
     from worker.runtime.showing import json_text
-    from worker.schedule import Schedule
     from worker.settings import Settings, read_settings
-    from worker.subscription import Subscription
-    from worker.task_handler import TaskHandler
     from worker.team import TeamSettings
 else:
 

@@ -13,13 +13,14 @@ from persistence.schema.number_check import install_number_column_check
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
-from worker import dispatch, permissions
-from worker.aggregate_entry import Aggregate
-from worker.definition import ComponentDefinition, as_definition
-from worker.project import wrong_component_hint
+from worker import dispatch
+from worker.amqp import permissions
+from worker.definition.aggregate import Aggregate
+from worker.definition.parts import ComponentDefinition, as_definition
+from worker.definition.task_handler import TaskHandlerClass
+from worker.runtime.project import wrong_component_hint
 from worker.runtime.tracing import Tracing
 from worker.settings import Settings
-from worker.task_handler import TaskHandlerClass
 
 # Existing projects import `Aggregate` from this module.
 __all__ = ["Aggregate", "Component"]

@@ -11,23 +11,26 @@ from domain.messages import Command
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
-from worker.aggregate_entry import Aggregate
+from worker.amqp.permissions import check_sender_rule_command_types
 from worker.component import Component
-from worker.composition_checks import check_aggregate_definitions, check_handler_dependencies
-from worker.definition import ComponentDefinition, as_definition, read_definition
-from worker.derivation import subclass_handler_with_other_events
-from worker.permissions import check_sender_rule_command_types
-from worker.schedule import Schedule
-from worker.schedule_checks import check_schedules
-from worker.settings import Settings, import_aggregates_module
-from worker.subscription import Subscription
-from worker.subscription_checks import check_subscription_queue_name, check_subscriptions
-from worker.task_checks import (
+from worker.definition.aggregate import Aggregate
+from worker.definition.aggregate_checks import (
+    check_aggregate_definitions,
+    check_handler_dependencies,
+)
+from worker.definition.derivation import subclass_handler_with_other_events
+from worker.definition.parts import ComponentDefinition, as_definition, read_definition
+from worker.definition.schedule import Schedule
+from worker.definition.schedule_checks import check_schedules
+from worker.definition.subscription import Subscription
+from worker.definition.subscription_checks import check_subscription_queue_name, check_subscriptions
+from worker.definition.task_checks import (
     check_task_definitions,
     check_task_handler_settings,
     derive_task_schemas,
 )
-from worker.task_handler import TaskHandlerClass
+from worker.definition.task_handler import TaskHandlerClass
+from worker.settings import Settings, import_aggregates_module
 
 
 def compose(

@@ -11,7 +11,7 @@ from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import LockTimeout
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import Aggregate, AggregateKindAndId
+from worker.definition.aggregate import Aggregate, AggregateKindAndId
 from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 

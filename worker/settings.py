@@ -11,21 +11,21 @@ from urllib.parse import urlsplit
 
 from environs import validate
 
-import worker.environment
+import worker.runtime.environment
 from persistence.config import environment, project
 from persistence.config.masking import (
     register_secret_for_masking,
     register_url_passwords_for_masking,
 )
 from persistence.engine.database import Database
-from worker import permissions
+from worker.amqp import permissions
 from worker.amqp.broker import Broker
 from worker.amqp.correlation import parse_correlation_header_names
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
-from worker.project import aggregates_module_name, load_aggregates_module
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
+from worker.runtime.project import aggregates_module_name, load_aggregates_module
 from worker.team import TeamSettings, read_team_settings
 
 ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
@@ -164,7 +164,7 @@ class Settings(BrokerSettings):
         return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
 
 
-@worker.environment.raise_as_settings_error()
+@worker.runtime.environment.raise_as_settings_error()
 def read_settings() -> Settings:
     """Read the settings from environment variables. No server is contacted.
 
@@ -182,7 +182,7 @@ def read_settings() -> Settings:
         component = compose(read_settings())
         ```
     """
-    env = worker.environment.EnvVariableReader()
+    env = worker.runtime.environment.EnvVariableReader()
     # In every process, because any of them could log it.
     register_secret_for_masking(os.environ.get("CONSOLE_TOKEN", ""))
     _check_prometheus_folder_writable()

@@ -114,7 +114,7 @@ class MigrationMissing(UnsuitableDatabase):
 
 # Prefixes of SQLSTATEs and of SQLite's error names, by exception class. The longest matching prefix
 # decides; without a match, the class is `StatementRefused`. The consumer's reaction to each class
-# is described in worker/consumer/recovery.py.
+# is described in worker/processing/recovery.py.
 _SQL_ERROR_PREFIXES_BY_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "08 25 28 3D 53 57 58 SQLITE",  # 28: authentication failed
     # The timeouts for an idle transaction, for a whole transaction, and for a statement.

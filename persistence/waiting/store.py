@@ -20,7 +20,7 @@ from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
 from persistence.waiting.wait_lists import make_wait_list_heads_due
 
 # Why a command waits: for a lock, for another attempt, for its date, or behind others of its
-# aggregate. worker/consumer/decisions.py chooses the reason. A new one also belongs in the
+# aggregate. worker/processing/decisions.py chooses the reason. A new one also belongs in the
 # texts of worker/operations/waiting.py, in docs/reference/waiting-commands.md and in
 # docs/explanation/architecture.md.
 WAITS_FOR_LOCK = "lock"

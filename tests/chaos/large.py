@@ -23,7 +23,7 @@ from tests.support.waiting import wait_for
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 THINGS = [str(uuid4()) for _ in range(1000)]
 WAVE = 5_000

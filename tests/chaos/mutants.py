@@ -32,15 +32,16 @@ from tests.support import hanging
 from tests.support.misbehaving import held
 from worker.amqp.wire import message_from_stored_command
 from worker.cli import main
-from worker.consumer import batch_runner, database_outage, handler_runner
+from worker.consumer import batch_runner, database_outage
 from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.follow_ups import FollowUpEncoder, store_follow_up
 from worker.consumer.takeover import QueueTakeover
+from worker.definition.task_handler import TaskHandler
+from worker.processing import handler_runner
+from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
-from worker.task_handler import TaskHandler
 from worker.tasks import recording
 from worker.tasks.results import FinishedAttempt, Succeeded
 

@@ -22,7 +22,7 @@ from tests.support.waiting import hold, wait_for
 from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 HEARTBEAT = 6  # seconds: short, so that silence is noticed soon; the watchdog gives 8 at least
 RATE = 400  # commands a second, at most

@@ -14,7 +14,7 @@ from tests.sample import timers
 from tests.sample.tickets import TICKET, Reserve
 from tests.sample.timers import Ring, Start, Timer, TimerDTO, TimerHandler, Tinker
 from worker import Aggregate
-from worker.consumer.follow_ups import InvalidFollowUp
+from worker.processing.follow_ups import InvalidFollowUp
 from worker.testing import World
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade

@@ -24,9 +24,9 @@ from tests.sample.checked_bookings import (
     SendReceipt,
 )
 from worker import Aggregate, TeamSettings
-from worker.consumer.follow_ups import InvalidFollowUp
+from worker.definition.schedule_runs import run_command
+from worker.processing.follow_ups import InvalidFollowUp
 from worker.runtime.exceptions import SettingsError
-from worker.schedule_runs import run_command
 from worker.testing import Wire, World, steps
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade

@@ -15,7 +15,7 @@ from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 OLD_FLAGS = "quorum_queue,implicit_default_bindings,virtual_host_metadata,user_limits"
 

@@ -23,8 +23,8 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.node import FOLDER, node_modules
 from worker.composition import compose
-from worker.contract.document import build_asyncapi_document
-from worker.contract.page import generate_subscriber_code_examples, snippets
+from worker.tooling.contract.document import build_asyncapi_document
+from worker.tooling.contract.page import generate_subscriber_code_examples, snippets
 
 SETTINGS = {
     "AGGREGATES": "tests.sample.aggregates",

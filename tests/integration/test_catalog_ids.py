@@ -18,7 +18,7 @@ from tests.support.clients import LANGUAGES, clients_of
 from tests.support.foreign import SentCommand
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.contract.page import generate_publisher_code_examples
+from worker.tooling.contract.page import generate_publisher_code_examples
 
 TEXT_IDS = ["LAMP", "lamp", "007", "7", "a/b", "Žofie"]
 LARGE_ID = 2**53 + 1

@@ -11,8 +11,8 @@ from tests.support.component import settings
 from tools.chromium import chromium
 from tools.node import node_modules
 from worker.composition import compose
-from worker.contract.document import build_asyncapi_document
-from worker.contract.page import render_catalogue_page
+from worker.tooling.contract.document import build_asyncapi_document
+from worker.tooling.contract.page import render_catalogue_page
 
 pytestmark = pytest.mark.server  # a browser is no server, but has to be had in the same way
 

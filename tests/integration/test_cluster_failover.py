@@ -17,7 +17,7 @@ from tests.support.waiting import hold, wait_for
 from tools.packages import in_silence, install_rabbitmq
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import server_folder
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
 

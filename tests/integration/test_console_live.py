@@ -18,7 +18,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher
 from worker.amqp.topology import declare
 from worker.amqp.wire import amqp_properties_for_new_command
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 
 def test_a_page_hears_what_it_asked_for_and_nobody_listens_once_it_is_gone(

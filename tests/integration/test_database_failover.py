@@ -23,9 +23,9 @@ from tests.support.replicated import (
 )
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
-from worker.doctor import examine
-from worker.doctor.findings import CheckFinding
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import CheckFinding
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = pytest.mark.server
 

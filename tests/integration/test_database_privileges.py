@@ -22,7 +22,7 @@ from tools.servers import install_programs, server_folder
 pytestmark = pytest.mark.server
 
 USERS_SQL = ROOT / "deploy" / "postgresql" / "users.sql"
-PROJECT_COMPOSE = ROOT / "worker" / "scaffold" / "project" / "docker-compose.yml"
+PROJECT_COMPOSE = ROOT / "worker" / "tooling" / "scaffold" / "project" / "docker-compose.yml"
 OWNER, WORKER, READER = "component_owner", "component_worker", "component_reader"
 MASK_AN_ENTRY = "SELECT audit_masked(1, '\"[forgotten]\"')"
 

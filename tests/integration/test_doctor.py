@@ -25,9 +25,9 @@ from worker.amqp.declarations import (
     render_rabbitmq_definitions_json,
     render_topology_operator_yaml,
 )
-from worker.dev.ports import find_free_port
-from worker.doctor import examine
+from worker.operations.doctor import examine
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 
 @pytest.fixture
@@ -69,7 +69,9 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
             waits.append(seconds)
             store_status_report(database, ours.component_name, replace(SIGN, is_active=True))
 
-        monkeypatch.setattr("worker.doctor.database_checks.sleep", register_during_the_wait)
+        monkeypatch.setattr(
+            "worker.operations.doctor.database_checks.sleep", register_during_the_wait
+        )
         assert problems_mentioning(ours, "Another program") == []
     (seconds,) = waits
     assert seconds > STATUS_INTERVAL_SECONDS, "a consumer must have time for one report"

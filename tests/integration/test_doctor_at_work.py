@@ -10,7 +10,7 @@ from tests.support import interpreter
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 
 def doctor(system: System, *options: str, **settings: str) -> subprocess.CompletedProcess[str]:

@@ -24,10 +24,10 @@ from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import server_folder
-from worker.dev.ports import find_free_port
-from worker.doctor import examine
-from worker.doctor.findings import CheckFinding
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import CheckFinding
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 BROKER_SUBJECTS = ("broker", "topology")
 LETTER = {
@@ -280,7 +280,7 @@ def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql)
 
 
 def test_a_table_of_dead_rows_is_named(postgresql, monkeypatch):
-    monkeypatch.setattr("worker.doctor.maintenance.MAX_TOLERATED_DEAD_ROWS", 5)
+    monkeypatch.setattr("worker.operations.doctor.maintenance.MAX_TOLERATED_DEAD_ROWS", 5)
     dead = text("SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 'outbox'")
     with connect(postgresql.url) as connection:
         connection.execute(text("VACUUM outbox"))  # other tests have left some, and each look does

@@ -24,9 +24,9 @@ from tests.support.waiting import wait_for
 from worker import Subscription
 from worker.composition import compose
 from worker.console.sampling import MetricsSampler
-from worker.dev.ports import find_free_port
-from worker.doctor import examine
+from worker.operations.doctor import examine
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 EVENT = "parcel.Scanned"
 

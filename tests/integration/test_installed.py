@@ -16,7 +16,7 @@ from tests.support.foreign import SentCommand
 from tests.support.project import PACKAGES, PYTHON
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = pytest.mark.slow
 

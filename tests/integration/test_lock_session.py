@@ -6,7 +6,7 @@ from tests.support.foreign import SentCommand, create
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 SLOW_POLLING = "tests.support.slow_polling"
 

@@ -8,7 +8,7 @@ from tests.support.foreign import SentCommand, create, update
 from tests.support.health import metric
 from tests.support.system import System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 
 def test_a_consumer_shows_what_waits_while_there_is_no_relay(system: System) -> None:

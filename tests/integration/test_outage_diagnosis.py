@@ -19,7 +19,7 @@ from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
 from tests.support.traffic import Traffic, start_consumers
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 HTML = {"accept": "text/html"}
 MISBEHAVING = {"AGGREGATES": "tests.support.misbehaving_things"}

@@ -23,7 +23,7 @@ from tests.support.system import Process, System, running_system
 from tests.support.waiting import hold, wait_for
 from tests.unit.persistence.engine.test_database_checks import configure_pooler
 from tools.pgbouncer import pgbouncer
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 HEARTBEAT = 4  # seconds: short, so that silence is noticed soon
 

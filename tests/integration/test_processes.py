@@ -27,9 +27,9 @@ from tests.support.postgresql import CLEANER, PostgreSQLServer
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
 from worker.runtime.supervisor import ChildProcess
 from worker.runtime.watchdog import HUNG_EXIT_CODE
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = pytest.mark.new_processes
 

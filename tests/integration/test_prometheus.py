@@ -21,7 +21,7 @@ from tests.support.system import ROOT, running_system
 from tests.support.waiting import wait_for
 from tools import dashboard
 from tools.prometheus import programs, prometheus
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 DEPLOYED = ROOT / "deploy" / "prometheus"
 RULES = yaml.safe_load((DEPLOYED / "rules.yml").read_text())["groups"][0]["rules"]

@@ -254,7 +254,7 @@ def test_a_database_of_one_user_moves_to_three_with_the_documented_commands(tmp_
 
 @pytest.mark.server
 def test_a_new_project_works_as_a_user_who_cannot_change_its_tables(tmp_path: Path) -> None:
-    text = (ROOT / "worker" / "scaffold" / "project" / "docker-compose.yml").read_text()
+    text = (ROOT / "worker" / "tooling" / "scaffold" / "project" / "docker-compose.yml").read_text()
     users = yaml.safe_load(text)["configs"]["database-users"]["content"]
     (tmp_path / "users.sql").write_text(re.sub(r"\$\{\w+\}", "s", users))
     install_programs()

@@ -12,7 +12,7 @@ from tests.support.health import get
 from tests.support.system import System, running_system
 from tests.support.tls_servers import PASSWORD, ROTATING, TLSServers
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 FIRST, SECOND, THIRD = PASSWORD, "second-password", "third-password"
 

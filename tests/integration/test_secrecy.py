@@ -16,7 +16,7 @@ from tests.support.span_collector import TRACE, collector
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.console.routes import CONSOLE_HTTP_ROUTES
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 MARK = "Mustermann-4711"
 READER, ALL = "token-of-the-reader-0123", "token-of-everybody-0123"

@@ -16,9 +16,9 @@ from tests.support.postgresql import as_worker
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
-from worker.dev.addresses import choose_readiness_urls
-from worker.dev.ports import LOOPBACK, find_free_port
 from worker.settings import read_settings
+from worker.tooling.dev.addresses import choose_readiness_urls
+from worker.tooling.dev.ports import LOOPBACK, find_free_port
 
 SAMPLE = {"AGGREGATES": bookings.__name__}
 

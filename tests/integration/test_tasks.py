@@ -20,7 +20,7 @@ from tests.support.proxy import Proxy
 from tests.support.span_collector import TRACE, collector
 from tests.support.system import ROOT, Process
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 SAMPLE = {"AGGREGATES": bookings.__name__}
 MAY_HAVE_BEEN_DONE = "Its work may have been done."

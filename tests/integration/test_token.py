@@ -9,7 +9,7 @@ from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 
 def test_a_consumer_waits_for_the_token_says_so_and_then_holds_it(system: System) -> None:

@@ -20,9 +20,9 @@ from tools.rabbitmq import RabbitMQNode
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.topology import TopologyDeclarer, declare
-from worker.dev.ports import find_free_port
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 QUORUM = {"x-queue-type": "quorum"}
 EARLIER = {"on RabbitMQ 3": QUORUM, "on RabbitMQ 4": {**QUORUM, "x-delivery-limit": -1}}

@@ -15,7 +15,7 @@ from tests.support.foreign import create, update
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 MISBEHAVING = "tests.support.misbehaving"
 FORGED = "amq.rabbitmq.reply-to.g2dkAA5ub2RlQGxvY2FsaG9zdAAAAAAAAAAAAAAAAA==.abc"

@@ -19,8 +19,8 @@ from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 
 
 class Bug(Exception):

@@ -4,15 +4,15 @@ from collections.abc import Callable
 
 from tests.support.intake import FakeIntake
 from worker.component import Component
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import CommandMessageDecoder
 from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.locks import LongLockTracker
-from worker.consumer.schedule_planner import SchedulePlanner
-from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.dispatch import noop_heartbeat
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.locks import LongLockTracker
+from worker.processing.schedule_planner import SchedulePlanner
+from worker.processing.scheduler import WaitingCommandScheduler
 from worker.runtime.activity import MainThreadActivity
 
 

@@ -17,9 +17,9 @@ from tests.support.messages import message
 from worker import Subscription
 from worker.amqp.event_intake import as_foreign_event
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, undecoded_row
-from worker.consumer.subscriptions.translation import EventTranslator
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, undecoded_row
+from worker.processing.translation import EventTranslator
 
 _release_numbers = count()
 

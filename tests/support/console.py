@@ -23,9 +23,9 @@ from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
-from worker.dev.ports import find_free_port
+from worker.processing.batch import BatchProcessor
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 with catch_warnings():  # it would rather have a successor of httpx, which few have yet
     simplefilter("ignore", StarletteDeprecationWarning)

@@ -5,7 +5,7 @@ from uuid import UUID
 from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.messages import CREATE, create, read
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 def create_waiting_command(database: Database) -> UUID:

@@ -7,11 +7,11 @@ from importlib.util import cache_from_source
 from pathlib import Path
 
 from tests.support.project import ROOT
-from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
-from worker.scaffold.imports import find_files_importing_aggregate
-from worker.scaffold.names import NameSpellings
-from worker.scaffold.programs import format_with_ruff
-from worker.scaffold.sample import SAMPLE_AGGREGATE_NAME, possible_aggregate_file_paths
+from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.imports import find_files_importing_aggregate
+from worker.tooling.scaffold.names import NameSpellings
+from worker.tooling.scaffold.programs import format_with_ruff
+from worker.tooling.scaffold.sample import SAMPLE_AGGREGATE_NAME, possible_aggregate_file_paths
 
 FILE = "worker/aggregates.py"
 _OF_THE_COMPONENT = re.compile(r"(000\d|0010|c\d{3})_")  # as its migrations are called

@@ -15,8 +15,8 @@ from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker.amqp.wire import ReceivedMessage
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
 
 
 def command(type: str, aggregate_id: UUID, **fields: Any) -> ReceivedMessage:

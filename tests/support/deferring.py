@@ -2,9 +2,9 @@
 
 from datetime import UTC, datetime
 
-from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decisions import wait_decision_after_database_error
-from worker.consumer.decoding import DecodedMessage
+from worker.processing.batch import BatchProcessor, BatchResult
+from worker.processing.decisions import wait_decision_after_database_error
+from worker.processing.decoding import DecodedMessage
 
 
 def defer(

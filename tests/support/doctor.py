@@ -14,10 +14,10 @@ from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
-from worker.dev.ports import find_free_port
-from worker.doctor import examine
-from worker.doctor.findings import CheckFinding
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import CheckFinding
 from worker.settings import Settings
+from worker.tooling.dev.ports import find_free_port
 
 _GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q="
 _SOON = {  # milliseconds

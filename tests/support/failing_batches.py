@@ -13,11 +13,11 @@ from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message
 from worker.amqp.intake import Delivery
-from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decisions import Wait
-from worker.consumer.decoding import MessageBatch
-from worker.consumer.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy, LongLockTracker
+from worker.processing.batch import BatchProcessor, BatchResult
+from worker.processing.decisions import Wait
+from worker.processing.decoding import MessageBatch
+from worker.processing.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy, LongLockTracker
 from worker.runtime.activity import MainThreadActivity
 
 # Called with the delivery tags of a batch before it runs. It raises to make the batch fail.

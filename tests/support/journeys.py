@@ -14,7 +14,7 @@ from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 EXCHANGE_TYPES = ("fanout", "direct", "topic")
 READING = "reading subscribed events"

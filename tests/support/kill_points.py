@@ -19,7 +19,7 @@ from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.cli import main
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 from worker.relay.publisher import BatchPublisher
 
 CONSUMER_POINTS = {

@@ -12,8 +12,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from tests.support.retrying import make_due
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.batch import BatchProcessor, BatchResult
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 AGGREGATES = (*natural_ids.AGGREGATES, *reviewed_loans.AGGREGATES)
 

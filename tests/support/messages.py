@@ -11,7 +11,7 @@ from schemas.codec import MessageCodec
 from tests.sample.things import THING
 from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.composition import build_message_catalogue
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 
 MAX_BYTES = 10_000
 CREATE, UPDATE = "thing.Create", "thing.UpdateValue"

@@ -14,8 +14,8 @@ from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker import Aggregate
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 from worker.testing.wire import Published
 
 TEXT_IDS = [

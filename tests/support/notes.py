@@ -18,7 +18,7 @@ from tests.support.messages import message
 from worker import Aggregate
 from worker.amqp.intake import Delivery
 from worker.composition import compose
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 
 WRITE = "note.Write"
 REMIND = "note.Remind"

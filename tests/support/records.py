@@ -9,8 +9,8 @@ from typing import Any
 from uuid import UUID, uuid4
 
 import sqlalchemy as sa
-
 from domain.handling import AggregateRoot, Change, CommandHandler, handles
+
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
@@ -19,8 +19,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
 
 PUT = "record.Put"
 _table_numbers = count()

@@ -13,9 +13,9 @@ from tests.sample.thing import UpdateValue
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
 from worker.operations.replaying import Replay
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 
 
 class ReplayScenario:

@@ -6,7 +6,7 @@ from persistence.engine.database import Database
 from persistence.tables import NEVER_DUE_TIMESTAMP, retries
 from persistence.waiting.due_commands import DueCommands
 from tests.support.messages import MAX_BYTES, codec
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the database's differ
 

@@ -19,7 +19,7 @@ from tests.support.certificates import LONG_AGO, Authority
 from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
 from tools.rabbitmq import RabbitMQNode
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 PERMISSIONS = pages.example("reference/security.md", "broker-permissions")
 PASSWORD = "s3cret"  # what no output may show

@@ -8,7 +8,7 @@ from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 
 class Traffic:

@@ -17,8 +17,8 @@ from tests.support.project import ROOT
 from tests.support.tls_servers import rights
 from tools import packages
 from worker.amqp.url import DEFAULT_HEARTBEAT_SECONDS
-from worker.dev.docker_compose import generate_compose_passwords
 from worker.settings import read_settings
+from worker.tooling.dev.docker_compose import generate_compose_passwords
 
 KUBERNETES = ROOT / "deploy" / "kubernetes"
 SYSTEMD = ROOT / "deploy" / "systemd"
@@ -190,7 +190,7 @@ def test_the_migration_job_gets_the_audit_retention_if_it_is_set() -> None:
 
 
 @pytest.mark.parametrize(
-    ("folder", "relay"), [(".", "relay"), ("worker/scaffold/project", "component")]
+    ("folder", "relay"), [(".", "relay"), ("worker/tooling/scaffold/project", "component")]
 )
 def test_compose_gives_migrate_and_the_relay_the_same_audit_retention(
     folder: str, relay: str
@@ -223,7 +223,7 @@ def test_only_task_processes_may_connect_to_any_port() -> None:
     assert selected == ["component-tasks"]
 
 
-@pytest.mark.parametrize("folder", [".", "worker/scaffold/project"])
+@pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
 def test_compose_starts_a_task_process_on_request_and_without_the_broker(folder: str) -> None:
     tasks = yaml.safe_load((ROOT / folder / "docker-compose.yml").read_text())["services"]["tasks"]
     assert tasks["profiles"] == tasks["command"] == ["tasks"]

@@ -26,9 +26,9 @@ from tests.support.records import PUT, Records, record_aggregate
 from worker.cli import cli
 from worker.composition import compose
 from worker.console.schema_forms import form_fields_for_schema
-from worker.contract.document import build_asyncapi_document
-from worker.contract.page import render_catalogue_page, snippets
 from worker.operations.drafts import build_validated_command_draft
+from worker.tooling.contract.document import build_asyncapi_document
+from worker.tooling.contract.page import render_catalogue_page, snippets
 
 # The keywords of SQLite that PostgreSQL does not list as its own.
 SQLITE_KEYWORDS = """autoincrement exclusive fail glob ignore indexed pragma query regexp rowid

@@ -16,11 +16,11 @@ from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
 from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
-from worker.contract.comparison import compare_asyncapi_documents
-from worker.contract.document import build_asyncapi_document
-from worker.contract.page import render_catalogue_page
 from worker.operations.drafts import build_validated_command_draft
 from worker.runtime.showing import json_text
+from worker.tooling.contract.comparison import compare_asyncapi_documents
+from worker.tooling.contract.document import build_asyncapi_document
+from worker.tooling.contract.page import render_catalogue_page
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]
 

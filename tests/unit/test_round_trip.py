@@ -19,7 +19,7 @@ from jsonschema import Draft7Validator
 from domain.introspection.attributes import Meta
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from tests.support.records import PUT, Records, record_aggregate
-from worker.contract.document import build_asyncapi_document
+from worker.tooling.contract.document import build_asyncapi_document
 
 SEEDS = range(12)
 TEXTS = ["", " ", "007", "1e3", "null", "\\N", "a'b\"c\\", "tab\tline\r\n", "žluť 😀", "%s :x"]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.dev.processes import ServerProcess
+from worker.tooling.dev.processes import ServerProcess
 
 
 def test_no_server_is_started_without_the_mark():

@@ -11,7 +11,7 @@ from tests.support.messages import MAX_BYTES, message
 from tests.support.project import ROOT
 from worker.aggregates import AGGREGATES
 from worker.composition import build_message_catalogue
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandMessageDecoder
 
 PAGE = (ROOT / "docs" / "reference" / "wire-format.md").read_text()
 SHOWN = dict(re.findall(r"^```json ([\w.]+)\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL))

@@ -17,8 +17,8 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import where_it_is_there
 from tests.upgrades.release import Release
-from worker.scaffold.aggregate_list import AggregatesModuleSourceCode
-from worker.scaffold.programs import format_with_ruff
+from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.programs import format_with_ruff
 
 CLONED = Release("dade5c8")
 MIGRATIONS = "persistence/migrations"

@@ -17,7 +17,7 @@ from tests.support.waiting import wait_for
 from tests.upgrades.release import RELEASES, STORED_WORK, Release
 from tests.upgrades.stored_work import HOLD_SECONDS, RUN_PLACE, TASK_PLACES
 from tests.upgrades.workload import AMOUNT, IS_RUN, PARCEL_ID, Workload, copy_component_into
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 EACH_SECOND = "* * * * * *"
 HOUR_SECONDS = 3600

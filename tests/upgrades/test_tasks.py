@@ -19,7 +19,7 @@ from tests.support.waiting import wait_for
 from tests.upgrades import scheduled_bookings
 from tests.upgrades.commands import create, where_it_is_there
 from tests.upgrades.release import Release, call_old
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 pytestmark = [
     where_it_is_there,

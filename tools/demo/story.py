@@ -9,7 +9,7 @@ from uuid import uuid4
 
 from tools.demo.client import Client, Received
 from tools.demo.stage import Stage
-from worker.dev.processes import run_worker_command
+from worker.tooling.dev.processes import run_worker_command
 
 PATIENCE = 30.0  # seconds for each thing that has to happen
 

@@ -11,11 +11,11 @@ from worker.cli import printing
 from worker.cli.extras import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
-from worker.contract.accepted import read_accepted_breaking_changes
-from worker.contract.check import check_contract_compatibility, read_released_contracts
-from worker.contract.stored_commands import count_undecodable_commands
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
+from worker.tooling.contract.accepted import read_accepted_breaking_changes
+from worker.tooling.contract.check import check_contract_compatibility, read_released_contracts
+from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 RELEASED_CONTRACTS_FOLDER = Path("contract")
 
@@ -25,14 +25,14 @@ _SENDER_LIST_COLUMNS = ("type", "version", "sender", "first_seen", "last_seen", 
 def print_catalog(html: bool, release: str) -> None:
     """Print the AsyncAPI document of the component's messages, as JSON or as an HTML page."""
     with explain_missing_package_extra("catalog"):
-        from worker.contract.document import build_asyncapi_document  # noqa: PLC0415
+        from worker.tooling.contract.document import build_asyncapi_document  # noqa: PLC0415
 
     catalog = build_asyncapi_document(compose(load_settings_and_logging()), release)
     if not html:
         click.echo(json_text(catalog, indent=2))
         return
     with explain_missing_package_extra("catalog"):
-        from worker.contract.page import render_catalogue_page  # noqa: PLC0415
+        from worker.tooling.contract.page import render_catalogue_page  # noqa: PLC0415
 
     click.echo(render_catalogue_page(catalog))
 
@@ -47,7 +47,7 @@ def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
             f" {cli_program_name()} catalog --release 1.0.0 > contract/1.0.0.json"
         )
     with explain_missing_package_extra("catalog"):
-        from worker.contract.document import build_asyncapi_document  # noqa: PLC0415
+        from worker.tooling.contract.document import build_asyncapi_document  # noqa: PLC0415
 
     current = build_asyncapi_document(component, "this")
     accepted = read_accepted_breaking_changes(RELEASED_CONTRACTS_FOLDER / "accepted.toml")

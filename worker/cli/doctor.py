@@ -23,9 +23,9 @@ from worker.cli import printing
 from worker.cli.declare import load_bindings
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import is_json_requested
-from worker.doctor import examine
-from worker.doctor.configuration import explain_settings_error
-from worker.doctor.findings import (
+from worker.operations.doctor import examine
+from worker.operations.doctor.configuration import explain_settings_error
+from worker.operations.doctor.findings import (
     FINDING_OK,
     FINDING_UNKNOWN,
     FINDING_WARNING,
@@ -33,7 +33,7 @@ from worker.doctor.findings import (
     SETTINGS_CHECK_SUBJECT,
     CheckFinding,
 )
-from worker.doctor.report import DoctorReport
+from worker.operations.doctor.report import DoctorReport
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.showing import format_with_secrets_masked, json_text
 from worker.settings import Settings

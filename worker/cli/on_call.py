@@ -16,13 +16,13 @@ from worker.cli import printing
 from worker.cli.doctor import print_problem
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import import_definition
-from worker.doctor import examine
-from worker.doctor.findings import FINDING_OK
+from worker.definition.schedule import Schedule
 from worker.operations import handover, process_status
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import FINDING_OK
 from worker.runtime.showing import format_with_secrets_masked
 from worker.runtime.time_options import resolve_past_time
 from worker.runtime.units import format_duration
-from worker.schedule import Schedule
 
 _PROCESS_COLUMNS = ("name", "activity", "for", "held", "busy", "pid", "host", "began_at", "release")
 _ENDED_STATES = (PROCESS_STATE_STOPPED, PROCESS_STATE_GONE)

@@ -27,7 +27,6 @@ from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
-from worker.dev.processes import HAS_TASK_HANDLERS_LINE
 from worker.relay.relay import OutboxRelay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
@@ -54,6 +53,7 @@ from worker.runtime.watchdog import (
 )
 from worker.settings import Settings
 from worker.tasks.process import TaskProcess
+from worker.tooling.dev.processes import HAS_TASK_HANDLERS_LINE
 
 MAX_PORT_NUMBER = 65535
 READINESS_QUERY_TIMEOUT_SECONDS = 5.0
@@ -264,7 +264,7 @@ def run_development(trial: bool) -> None:
             click.echo(HAS_TASK_HANDLERS_LINE)
         return
     with explain_missing_package_extra("console"):
-        from worker.dev.run import main  # noqa: PLC0415
+        from worker.tooling.dev.run import main  # noqa: PLC0415
 
     main()
 

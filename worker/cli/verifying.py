@@ -9,19 +9,19 @@ import click
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.number_check import check_columns_keep_numbers_exact
-from worker.aggregate_entry import Aggregate
 from worker.cli import printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import is_json_requested
 from worker.composition import compose, import_aggregate_definitions
-from worker.runtime.logger import log
-from worker.runtime.showing import escape_line, json_text
-from worker.runtime.units import format_count_with_noun
-from worker.verification import (
+from worker.definition.aggregate import Aggregate
+from worker.operations.verification import (
     aggregate_problem_to_json,
     spot_check_stored_aggregates,
     verify_all_stored_aggregates,
 )
+from worker.runtime.logger import log
+from worker.runtime.showing import escape_line, json_text
+from worker.runtime.units import format_count_with_noun
 
 
 def verify_stored_aggregates(names: tuple[str, ...]) -> None:

@@ -11,9 +11,9 @@ from schemas.codec import MessageCodec
 from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, MAX_AMQP_PROPERTY_BYTES
-from worker.consumer.headers import DELIVER_AT_HEADER
-from worker.consumer.read_back import find_changed_field
-from worker.project import aggregates_module_name, wrong_component_hint
+from worker.processing.headers import DELIVER_AT_HEADER
+from worker.processing.read_back import find_changed_field
+from worker.runtime.project import aggregates_module_name, wrong_component_hint
 
 MAX_AGGREGATE_VERSION = 2**63 - 1
 

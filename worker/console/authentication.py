@@ -12,7 +12,7 @@ from typing import NamedTuple
 from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import ConsoleAccessToken, read_tokens_file
-from worker.consumer.log_lines import IS_STARTED_BY_DEV
+from worker.processing.log_lines import IS_STARTED_BY_DEV
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 

@@ -9,16 +9,19 @@ from worker.amqp.management import ManagementClient
 from worker.amqp.topology import QueueOrExchangeStatus, inspect_declaration
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
-from worker.doctor.broker import explain_broker_error
-from worker.doctor.findings import (
+from worker.operations.doctor.broker import explain_broker_error
+from worker.operations.doctor.findings import (
     BROKER_CHECK_SUBJECT,
     TOPOLOGY_CHECK_SUBJECT,
 )
-from worker.doctor.queue_status import QueueStatus, read_queue_status
-from worker.doctor.queues import check_queue_existence_and_usage
-from worker.doctor.report import DoctorReport
-from worker.doctor.subscription_status import SubscriptionStatus, read_subscription_status
-from worker.doctor.subscriptions import check_subscriptions
+from worker.operations.doctor.queue_status import QueueStatus, read_queue_status
+from worker.operations.doctor.queues import check_queue_existence_and_usage
+from worker.operations.doctor.report import DoctorReport
+from worker.operations.doctor.subscription_status import (
+    SubscriptionStatus,
+    read_subscription_status,
+)
+from worker.operations.doctor.subscriptions import check_subscriptions
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 

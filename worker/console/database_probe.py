@@ -14,16 +14,16 @@ from persistence.operations.backlog import read_longest_wait_seconds
 from persistence.operations.status import read_work_status
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
-from worker.doctor.database import check_schema_version, explain_database_error
-from worker.doctor.event_versions import check_event_versions
-from worker.doctor.findings import (
+from worker.operations.aggregate_lookup import find_aggregate
+from worker.operations.doctor.database import check_schema_version, explain_database_error
+from worker.operations.doctor.event_versions import check_event_versions
+from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
 )
-from worker.doctor.report import DoctorReport
-from worker.doctor.tasks import check_tasks
-from worker.doctor.work import check_processes_and_backlogs
-from worker.operations.aggregate_lookup import find_aggregate
+from worker.operations.doctor.report import DoctorReport
+from worker.operations.doctor.tasks import check_tasks
+from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.settings import Settings
 
 

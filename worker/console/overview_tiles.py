@@ -9,8 +9,8 @@ from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
-from worker.doctor.findings import FINDING_WRONG
-from worker.doctor.processes import describe_consumer_states
+from worker.operations.doctor.findings import FINDING_WRONG
+from worker.operations.doctor.processes import describe_consumer_states
 from worker.runtime.units import format_duration
 
 UNKNOWN = "unknown"

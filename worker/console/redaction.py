@@ -11,7 +11,7 @@ from persistence.config.masking import mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.task_status import TaskTypeStatus
-from worker.doctor.findings import CheckFinding
+from worker.operations.doctor.findings import CheckFinding
 from worker.operations.letters import describe_dead_letter
 
 # The parts of dead letters and events that every user may see.

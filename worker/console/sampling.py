@@ -13,12 +13,12 @@ from worker.console.broker_probe import BrokerProbe
 from worker.console.database_probe import DatabaseProbe
 from worker.console.metrics_sample import MetricsSample
 from worker.console.sample_history import SAMPLES_PER_POINT_IN_24H_PLOT, SampleHistory
-from worker.doctor.findings import (
+from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
 )
-from worker.doctor.readiness import check_readiness_endpoints
-from worker.doctor.report import DoctorReport
+from worker.operations.doctor.readiness import check_readiness_endpoints
+from worker.operations.doctor.report import DoctorReport
 from worker.settings import Settings
 
 SAMPLE_INTERVAL_SECONDS = 5.0

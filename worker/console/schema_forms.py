@@ -3,9 +3,9 @@
 import json
 from typing import Any
 
-from worker.contract.page import types_of
 from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.showing import pretty_json
+from worker.tooling.contract.page import types_of
 
 JsonSchema = dict[str, Any]
 

@@ -14,7 +14,7 @@ from worker.console.tokens import (
     ConsoleAccessToken,
     read_tokens_file,
 )
-from worker.environment import EnvVariableReader, raise_as_settings_error
+from worker.runtime.environment import EnvVariableReader, raise_as_settings_error
 from worker.runtime.exceptions import SettingsError
 
 _PUBLIC_URL_PATTERN = re.compile(r"(https?://[\w.-]+(:\d+)?(/[\w.~-]+)*/?)?\Z", re.ASCII)

@@ -19,10 +19,10 @@ from worker.console.background_replays import BackgroundReplays
 from worker.console.recent_views import RecentViews
 from worker.console.sampling import MetricsSampler
 from worker.console.settings import ConsoleSettings
-from worker.contract.document import build_asyncapi_document
 from worker.runtime.release import release
 from worker.runtime.showing import json_text
 from worker.settings import Settings
+from worker.tooling.contract.document import build_asyncapi_document
 
 READ_POOL_CONNECTIONS = 8
 PAGE_QUERY_TIMEOUT_SECONDS = 5.0

@@ -10,9 +10,8 @@ from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.fingerprint import innermost_project_frame
-from worker.contract.page import create_template_environment
-from worker.doctor.locks import describe_lock_holders
-from worker.doctor.processes import describe_consumer_states
+from worker.operations.doctor.locks import describe_lock_holders
+from worker.operations.doctor.processes import describe_consumer_states
 from worker.runtime.showing import (
     escape_multiline,
     format_with_secrets_masked,
@@ -20,6 +19,7 @@ from worker.runtime.showing import (
     pretty_json,
 )
 from worker.runtime.units import format_count_with_noun, format_duration
+from worker.tooling.contract.page import create_template_environment
 
 SECONDS_PER_DAY = 86400
 

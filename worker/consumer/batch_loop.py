@@ -16,16 +16,16 @@ from persistence.engine.errors import (
 )
 from persistence.write_probe import check_database_writable
 from worker.component import Component
-from worker.consumer import decisions, recovery
-from worker.consumer.batch import BatchProcessor, BatchResult
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import DecodedMessage, MessageBatch
 from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.headers import schema_version_from_headers
-from worker.consumer.locks import BatchLockWaitPolicy, LongLockTracker
 from worker.consumer.pending import LockBlockedDuplicateCommands, PendingCommands
-from worker.consumer.recovery import DatabaseState
-from worker.consumer.scheduler import SchedulerObserver, WaitingCommandScheduler
+from worker.processing import decisions, recovery
+from worker.processing.batch import BatchProcessor, BatchResult
+from worker.processing.decoding import DecodedMessage, MessageBatch
+from worker.processing.headers import schema_version_from_headers
+from worker.processing.locks import BatchLockWaitPolicy, LongLockTracker
+from worker.processing.recovery import DatabaseState
+from worker.processing.scheduler import SchedulerObserver, WaitingCommandScheduler
 from worker.runtime.logger import log
 
 # A new command waits for about so long while waiting ones are due.

@@ -4,12 +4,12 @@ from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
 from worker.consumer.active import ActiveConsumerLock, NotActive
-from worker.consumer.batch import BatchResult
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
 from worker.consumer.database_outage import DatabaseOutageWaiter
 from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
+from worker.processing.batch import BatchResult
 from worker.runtime.activity import MainThreadActivity
 from worker.runtime.logger import log
 from worker.runtime.pause import MainLoopWaiter

@@ -22,23 +22,23 @@ from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
 from worker.consumer.active import ActiveConsumerLock, NotActive
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_runner import BatchRunner, BatchSource
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
 from worker.consumer.database_outage import DatabaseOutageWaiter
 from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
-from worker.consumer.decoding import CommandMessageDecoder
 from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.locks import LongLockTracker
 from worker.consumer.notifications import DueCommandNotificationListener
-from worker.consumer.schedule_planner import SchedulePlanner
-from worker.consumer.scheduler import WaitingCommandScheduler
 from worker.consumer.subscription_monitor import SubscriptionMonitor
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
 from worker.consumer.subscriptions.factory import SubscriptionConsumerFactory
 from worker.consumer.takeover import QueueTakeover
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.locks import LongLockTracker
+from worker.processing.schedule_planner import SchedulePlanner
+from worker.processing.scheduler import WaitingCommandScheduler
 from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import ProcessHealth

@@ -12,11 +12,11 @@ from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.outbox.store import MESSAGE_KIND_RETRY
 from persistence.waiting.store import WAITS_FOR_DATE
 from worker.amqp.storable import to_storable_text
-from worker.consumer.batch import BatchResult
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version_from_headers
-from worker.consumer.older_releases import is_legacy_retry_message
-from worker.consumer.origin import has_origin
+from worker.processing.batch import BatchResult
+from worker.processing.decoding import DecodedMessage
+from worker.processing.headers import schema_version_from_headers
+from worker.processing.older_releases import is_legacy_retry_message
+from worker.processing.origin import has_origin
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics

@@ -8,8 +8,8 @@ from persistence.engine.database import Database
 from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
 from persistence.write_probe import check_database_writable
 from worker.consumer.active import LOCK_POLL_SECONDS, ActiveConsumerLock
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import MessageBatch
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import MessageBatch
 from worker.runtime.backoff import OutageRetrier
 from worker.runtime.health import ProcessHealth
 from worker.runtime.outage import OutageTracker

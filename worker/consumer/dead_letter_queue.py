@@ -9,9 +9,9 @@ from persistence.engine import errors
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.intake import Intake
-from worker.consumer.batch import BatchProcessor, BatchResult
-from worker.consumer.decoding import MessageBatch
 from worker.consumer.deliveries import QueueDeliveries
+from worker.processing.batch import BatchProcessor, BatchResult
+from worker.processing.decoding import MessageBatch
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log

@@ -1,9 +1,9 @@
 """Takes messages from a queue, decodes them, and acknowledges them."""
 
 from worker.amqp.intake import Intake
-from worker.consumer.crash_probe import find_crashing_messages
-from worker.consumer.decoding import DecodedMessage, MessageBatch, MessageDecoder
 from worker.dispatch import HeartbeatCallback
+from worker.processing.crash_probe import find_crashing_messages
+from worker.processing.decoding import DecodedMessage, MessageBatch, MessageDecoder
 from worker.runtime.activity import MainThreadActivity
 
 

@@ -7,7 +7,7 @@ from time import monotonic
 from uuid import UUID
 
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.decoding import DecodedMessage, MessageBatch
+from worker.processing.decoding import DecodedMessage, MessageBatch
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
 BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping
 from persistence.processes.subscription_reports import EventArrivals, SubscriptionReport
 from worker.amqp.bindings import Binding
 from worker.component import Component
-from worker.consumer.subscriptions.translation import OTHER_EVENTS_LABEL, EventFate
+from worker.processing.translation import OTHER_EVENTS_LABEL, EventFate
 from worker.runtime.health import ProcessHealth
 
 EventCounts = Mapping[tuple[str, str, str], int]  # by exchange, name and fate

@@ -11,11 +11,11 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.headers import schema_version_from_headers
-from worker.consumer.origin import ORIGIN_HEADERS
 from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import stored_foreign_event
+from worker.processing.decoding import DecodedMessage
+from worker.processing.headers import schema_version_from_headers
+from worker.processing.origin import ORIGIN_HEADERS
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text

@@ -8,17 +8,17 @@ from persistence.config.project import cli_program_name
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.crash_probe import find_crashing_messages
-from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
-from worker.consumer.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
-from worker.consumer.headers import schema_version_from_headers
-from worker.consumer.inspection import inspect_message
-from worker.consumer.origin import has_origin, is_foreign_event
 from worker.dispatch import noop_heartbeat
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
-from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.processing.crash_probe import find_crashing_messages
+from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
+from worker.processing.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
+from worker.processing.headers import schema_version_from_headers
+from worker.processing.inspection import inspect_message
+from worker.processing.origin import has_origin, is_foreign_event
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 

@@ -11,8 +11,8 @@ from persistence.config.project import cli_program_name
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
-from worker.consumer.decisions import RESERVED_COMMAND_ID_REASON
-from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
 
 
 class CommandDraft(NamedTuple):

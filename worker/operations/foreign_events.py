@@ -10,9 +10,9 @@ from schemas.errors import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
-from worker.consumer.origin import is_foreign_event
-from worker.consumer.subscriptions.translation import EventFate, EventTranslator
+from worker.processing.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
+from worker.processing.origin import is_foreign_event
+from worker.processing.translation import EventFate, EventTranslator
 from worker.runtime.exceptions import NotReplayable
 
 NO_COMMAND_REASON = "The subscription's function returns no command for its event."

@@ -20,11 +20,11 @@ from persistence.waiting.lock_waits import find_blocked_wait_lists
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.store import WAITS_FOR_ATTEMPT
 from persistence.waiting.task_status import read_task_status
+from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
 from worker.operations.process_incidents import list_process_incidents
 from worker.operations.schedule_status import describe_next_run, read_schedule_status
 from worker.runtime.units import format_count_with_noun
-from worker.schedule import Schedule
 
 DEFAULT_HANDOVER_REPORT_PERIOD = timedelta(hours=12)
 MAX_HANDOVER_ROWS_PER_QUERY = 200  # the limit for dead-letter groups, and for audit entries

@@ -13,6 +13,7 @@ from persistence.inbox.reader import (
 )
 from persistence.inbox.results import FAILED
 from persistence.waiting.reader import WaitingCommands
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import build_aggregate_report, is_known_aggregate
@@ -25,7 +26,6 @@ from worker.operations.report_items import (
     summarize_dead_letter,
 )
 from worker.operations.running_commands import RunningCommands
-from worker.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.settings import Settings
 
 

@@ -17,8 +17,6 @@ from persistence.stored_messages import StoredCommand
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage, NotDecoded
-from worker.consumer.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.decoding import decode_for_replay
 from worker.operations.foreign_events import (
@@ -26,6 +24,8 @@ from worker.operations.foreign_events import (
     stored_foreign_event,
     why_event_needs_no_replay,
 )
+from worker.processing.decoding import DecodedMessage, NotDecoded
+from worker.processing.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3

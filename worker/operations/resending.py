@@ -18,14 +18,14 @@ from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.store import WAITS_FOR_TASK
 from worker.amqp import wire
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.older_releases import message_matches_stored_digest
-from worker.consumer.wait_lists import wait_list_key
 from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body
 from worker.operations.decoding import decode_for_replay
 from worker.operations.foreign_events import stored_foreign_event, why_event_needs_no_replay
 from worker.operations.tasks import is_task_letter
+from worker.processing.decoding import DecodedMessage
+from worker.processing.older_releases import message_matches_stored_digest
+from worker.processing.wait_lists import wait_list_key
 from worker.relay.unsendable import return_dead_letter_to_outbox
 from worker.runtime.exceptions import NotReplayable
 

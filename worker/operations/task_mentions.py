@@ -16,16 +16,16 @@ from schemas.fields.fast_schema import FastMarshmallowSchema
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.inspection import aggregate_of_message_type
-from worker.consumer.origin import (
+from worker.definition.task_checks import derive_task_schemas
+from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
+from worker.operations.decoding import upcast_body
+from worker.processing.inspection import aggregate_of_message_type
+from worker.processing.origin import (
     cause_of,
     comes_from_subscription,
     is_foreign_event,
     was_stored_as_internal,
 )
-from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
-from worker.operations.decoding import upcast_body
-from worker.task_checks import derive_task_schemas
 
 
 def is_task_naming(

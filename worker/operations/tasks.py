@@ -10,9 +10,9 @@ from persistence.engine.database import Database
 from persistence.processes import reports as processes
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
-from worker.consumer.origin import has_origin
 from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter
+from worker.processing.origin import has_origin
 from worker.runtime.units import format_count_with_noun
 
 REPLAYED_TASK_NOTICE = (

@@ -26,16 +26,16 @@ from worker.amqp.wire import (
     message_from_stored_command,
 )
 from worker.component import Component
-from worker.consumer.builtin import BuiltinCommandHandlers
-from worker.consumer.inspection import (
+from worker.operations.foreign_events import event_origin_fields
+from worker.operations.task_mentions import only_aggregate_named_by_task
+from worker.processing.builtin import BuiltinCommandHandlers
+from worker.processing.inspection import (
     aggregate_id_in_body,
     aggregate_of_message_type,
     inspect_message,
 )
-from worker.consumer.origin import cause_of, schedule_of, was_stored_as_internal
-from worker.consumer.recorder import CommandResultRecorder
-from worker.operations.foreign_events import event_origin_fields
-from worker.operations.task_mentions import only_aggregate_named_by_task
+from worker.processing.origin import cause_of, schedule_of, was_stored_as_internal
+from worker.processing.recorder import CommandResultRecorder
 from worker.runtime.units import format_duration
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt

@@ -9,7 +9,7 @@ from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from worker.component import Component
-from worker.consumer.log_lines import IS_STARTED_BY_DEV
+from worker.processing.log_lines import IS_STARTED_BY_DEV
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.relay.unsendable import give_up_message
 from worker.runtime.metrics import Metrics

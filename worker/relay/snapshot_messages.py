@@ -12,8 +12,8 @@ from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
 from schemas.codec import EncodedEvent, MessageCodec
 from schemas.json_body import to_compact_json
-from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import SCHEMA_VERSION_HEADER
+from worker.definition.aggregate import Aggregate
 
 _REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()
 

@@ -11,7 +11,7 @@ from schemas.codec import uuid_or_none
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.consumer.log_lines import outgoing_message_log_line
+from worker.processing.log_lines import outgoing_message_log_line
 from worker.runtime.logger import log
 
 # A property of the dead letter: `event` or `reply`. A command has none.

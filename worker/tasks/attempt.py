@@ -15,11 +15,11 @@ from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import CommandMessageDecoder, may_be_known_to_another_release
-from worker.consumer.error_texts import masked_error_message, masked_traceback
-from worker.consumer.follow_ups import FollowUpEncoder
+from worker.definition.task_handler import TaskHandler
 from worker.dispatch import ProjectCodeGuard
-from worker.task_handler import TaskHandler
+from worker.processing.decoding import CommandMessageDecoder, may_be_known_to_another_release
+from worker.processing.error_texts import masked_error_message, masked_traceback
+from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.results import AttemptFailed, AttemptResult, FailedForGood, Succeeded
 
 

@@ -9,8 +9,8 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.log_lines import IS_STARTED_BY_DEV, LogLineFields, command_log_line
+from worker.processing.decoding import DecodedMessage
+from worker.processing.log_lines import IS_STARTED_BY_DEV, LogLineFields, command_log_line
 from worker.runtime.logger import log
 from worker.tasks.results import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 

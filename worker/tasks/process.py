@@ -14,6 +14,7 @@ from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
+from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
 from worker.runtime.health import ProcessHealth
@@ -23,7 +24,6 @@ from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
-from worker.task_handler import TaskHandlerClass
 from worker.tasks.attempt import AttemptRunner
 from worker.tasks.attempt_log import AttemptLog
 from worker.tasks.claiming import TaskDispatcher

@@ -15,11 +15,11 @@ from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.task_claims import LockedTask
 from worker.amqp.wire import LAST_TASK_ATTEMPT_HEADER, message_from_stored_command
 from worker.component import Component
-from worker.consumer.attempts import current_attempt
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.error_texts import describe_failed_attempt
-from worker.consumer.follow_ups import InvalidFollowUp, store_follow_up
-from worker.consumer.recorder import CommandResultRecorder
+from worker.processing.attempts import current_attempt
+from worker.processing.decoding import DecodedMessage
+from worker.processing.error_texts import describe_failed_attempt
+from worker.processing.follow_ups import InvalidFollowUp, store_follow_up
+from worker.processing.recorder import CommandResultRecorder
 from worker.tasks.decisions import Retry, decide_after_failed_attempt, with_unknown_result_notice
 from worker.tasks.results import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 

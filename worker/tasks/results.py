@@ -5,12 +5,12 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from persistence.waiting.task_claims import ClaimedTask
-from worker.consumer.error_texts import (
+from worker.processing.error_texts import (
     masked_error_class_and_message,
     masked_traceback,
     traceback_without_messages,
 )
-from worker.consumer.follow_ups import EncodedFollowUp
+from worker.processing.follow_ups import EncodedFollowUp
 
 
 @dataclass(frozen=True, slots=True)

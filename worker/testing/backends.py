@@ -15,7 +15,7 @@ from domain.follow_ups import FollowUp
 from persistence.engine.database import Database
 from persistence.engine.errors import SavepointsRequired
 from persistence.unit_of_work import UnitOfWork
-from worker.aggregate_entry import Aggregate
+from worker.definition.aggregate import Aggregate
 from worker.settings import Settings, read_settings
 from worker.testing.memory import DTOsByAggregateType, InMemoryViewReader, MemoryRepository
 

@@ -12,8 +12,8 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
-from worker.aggregate_entry import Aggregate
-from worker.project import aggregates_module_name, load_aggregates_module
+from worker.definition.aggregate import Aggregate
+from worker.runtime.project import aggregates_module_name, load_aggregates_module
 from worker.settings import read_settings
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
 from worker.testing.scenarios import Facade, World

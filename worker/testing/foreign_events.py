@@ -15,10 +15,10 @@ from schemas.fields.json_names import declared_json_names
 from worker.amqp.event_intake import as_foreign_event
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.consumer.decoding import DecodedMessage
-from worker.consumer.subscriptions.translation import EventTranslator
+from worker.definition.subscription import Subscription
+from worker.processing.decoding import DecodedMessage
+from worker.processing.translation import EventTranslator
 from worker.runtime.exceptions import Quit
-from worker.subscription import Subscription
 
 
 class ForeignEventSource:

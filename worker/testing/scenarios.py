@@ -12,10 +12,10 @@ from domain.exceptions import DomainError
 from domain.ids import AggregateId
 from domain.messages import Command, CommandAccepted, Event, RunSchedule, Task
 from schemas.errors import Undecodable
-from worker.aggregate_entry import Aggregate
 from worker.composition import import_aggregate_definitions
-from worker.consumer.decoding import DecodedMessage
-from worker.schedule import Schedule
+from worker.definition.aggregate import Aggregate
+from worker.definition.schedule import Schedule
+from worker.processing.decoding import DecodedMessage
 from worker.team import TeamSettings
 from worker.testing.backends import Backend, NothingChanged, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp

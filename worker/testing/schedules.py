@@ -5,8 +5,8 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.messages import RunSchedule
-from worker.schedule import Schedule
-from worker.schedule_runs import run_command
+from worker.definition.schedule import Schedule
+from worker.definition.schedule_runs import run_command
 
 
 def schedule_named(schedules: Sequence[Schedule], name: str) -> Schedule:

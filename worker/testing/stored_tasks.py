@@ -14,7 +14,7 @@ from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.consumer.follow_ups import FollowUpEncoder
+from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.recording import record_attempts
 from worker.tasks.results import FailedForGood, FinishedAttempt, Succeeded
 

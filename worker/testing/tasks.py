@@ -7,8 +7,8 @@ from datetime import datetime
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.messages import Command, Task
 from worker.component import Component
-from worker.task_checks import check_task_handler_settings
-from worker.task_handler import QueryHandlerFactory
+from worker.definition.task_checks import check_task_handler_settings
+from worker.definition.task_handler import QueryHandlerFactory
 from worker.tasks.attempt import isolated_context
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings

@@ -9,11 +9,11 @@ from functools import cached_property
 from domain.follow_ups import FollowUp
 from domain.messages import Command, RunSchedule, Task
 from persistence.stored_messages import StoredCommand
-from worker.aggregate_entry import Aggregate
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.composition import build_message_codec, import_definition
-from worker.consumer.follow_ups import FollowUpEncoder
+from worker.definition.aggregate import Aggregate
+from worker.processing.follow_ups import FollowUpEncoder
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 from worker.testing.schedules import ScheduleRunTracker

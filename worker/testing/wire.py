@@ -20,15 +20,15 @@ from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
 from persistence.waiting.store import WAITING_COMMAND_COLUMNS, waiting_row_from_result
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
-from worker.consumer.follow_ups import store_follow_up
-from worker.consumer.origin import cause_of
-from worker.consumer.schedule_planner import encode_run
-from worker.consumer.scheduler import WaitingCommandScheduler
-from worker.definition import read_definition
+from worker.definition.parts import read_definition
+from worker.definition.schedule import Schedule
 from worker.operations.decoding import decode_stored_command
-from worker.schedule import Schedule
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.follow_ups import store_follow_up
+from worker.processing.origin import cause_of
+from worker.processing.schedule_planner import encode_run
+from worker.processing.scheduler import WaitingCommandScheduler
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance

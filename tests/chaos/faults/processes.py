@@ -11,8 +11,8 @@ from tests.chaos.worker import SLOW_MARK
 from tests.support.health import get
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
 from tests.support.waiting import hold, wait_for
-from worker.dev.ports import find_free_port
 from worker.runtime.watchdog import HUNG_EXIT_CODE
+from worker.tooling.dev.ports import find_free_port
 
 DROPPED = "log_lines_dropped"  # the metric's name, without prefix and suffix
 

@@ -14,7 +14,7 @@ from tests.chaos.subscriptions import mutants
 from tests.support import installed
 from tests.support.system import Process, System
 from tools.servers import server_folder
-from worker.dev.ports import find_free_port
+from worker.tooling.dev.ports import find_free_port
 
 MUTANTS_MODULE = "subscription_mutants"
 # Leaves out the deadlines of orders and the nightly run, which outlast the test.

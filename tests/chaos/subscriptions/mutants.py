@@ -14,7 +14,7 @@ from uuid import uuid4
 
 from worker import main
 from worker.amqp.event_intake import EventIntake
-from worker.consumer.subscriptions import translation
+from worker.processing import translation
 
 
 def ack_event_before_commit() -> None:

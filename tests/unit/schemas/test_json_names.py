@@ -20,9 +20,9 @@ from tests.support.component import settings
 from tests.support.messages import MAX_BYTES, message
 from tests.support.records import Records, record_aggregate
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
-from worker.contract.document import build_asyncapi_document
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
+from worker.tooling.contract.document import build_asyncapi_document
 
 COMPONENT = compose(settings(), [BASKET])
 COMMAND_ID = str(uuid4())

@@ -12,7 +12,7 @@ from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 def test_a_component_is_put_together_without_a_database():

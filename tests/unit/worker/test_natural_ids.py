@@ -13,7 +13,7 @@ from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
 from tests.support.component import rows
 from tests.support.natural_ids import IDS, INTEGER_IDS, KEYS, TEXT_IDS, Warehouse
 from worker import Aggregate
-from worker.verification import verify_all_stored_aggregates
+from worker.operations.verification import verify_all_stored_aggregates
 
 KINDS = pytest.mark.parametrize("kind", ["article", "invoice"])
 

@@ -19,7 +19,7 @@ from persistence.outbox.relay_session import RelayDatabaseSession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.publisher import PublishStatus
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 from worker.relay.outbox_source import create_event_outbox_source
 from worker.runtime.metrics import Metrics
 

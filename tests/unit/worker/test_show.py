@@ -17,7 +17,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli, printing
 from worker.component import Component
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 @pytest.fixture

@@ -16,8 +16,8 @@ from persistence.outbox.store import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 from worker.relay.outbox_source import create_event_outbox_source
 from worker.relay.policy import EVENT_PUBLISHING_POLICY
 from worker.relay.publisher import BatchPublisher

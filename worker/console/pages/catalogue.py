@@ -12,7 +12,7 @@ from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
 from worker.console.roles import ROLE_READ
 from worker.console.state import ConsoleState
 from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
-from worker.contract.page import render_catalogue_page
+from worker.tooling.contract.page import render_catalogue_page
 
 
 def show_catalogue(request: ConsoleRequest) -> Response:

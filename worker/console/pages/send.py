@@ -11,13 +11,13 @@ from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
 from worker.console.roles import ROLE_PURGE, ROLE_SEND
 from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
-from worker.contract.messages import EXAMPLE_UUID
-from worker.contract.page import command_id_json_key, generate_publisher_code_examples
 from worker.operations.actions import audit_if_database_reachable
 from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.operations.sending import QUEUE_FULL_MESSAGE, CommandSender
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
+from worker.tooling.contract.messages import EXAMPLE_UUID
+from worker.tooling.contract.page import command_id_json_key, generate_publisher_code_examples
 
 CommandTypeDescription = dict[str, Any]  # The AsyncAPI description of one message.
 

@@ -15,9 +15,9 @@ from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
 from worker.console.sample_history import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLOT
 from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
-from worker.doctor import examine
-from worker.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
 from worker.operations import handover, process_status
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
 from worker.runtime.time_options import PAST_TIME_CLICK_TYPE, resolve_past_time
 from worker.runtime.units import format_duration
 

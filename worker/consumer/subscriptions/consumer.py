@@ -11,10 +11,10 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.component import Component
-from worker.consumer.batch import BatchResult
 from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.decoding import MessageBatch
 from worker.consumer.subscriptions.connection import SubscriptionConnection
+from worker.processing.batch import BatchResult
+from worker.processing.decoding import MessageBatch
 from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log

@@ -6,15 +6,15 @@ from functools import partial
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.component import Component
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_size import BatchSizer
 from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.locks import LongLockTracker
-from worker.consumer.scheduler import SchedulerObserver, WaitingCommandScheduler
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
-from worker.consumer.subscriptions.translation import EventTranslator
 from worker.dispatch import HeartbeatCallback
+from worker.processing.batch import BatchProcessor
+from worker.processing.locks import LongLockTracker
+from worker.processing.scheduler import SchedulerObserver, WaitingCommandScheduler
+from worker.processing.translation import EventTranslator
 from worker.runtime.activity import MainThreadActivity
 
 

@@ -11,7 +11,7 @@ from persistence.inbox.reader import CommandReader, EventWithTime
 from persistence.outbox.store import outbox
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from persistence.operations.audit import (
 from persistence.operations.erasure import PersonalDataEraser
 from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.schema.migrating import migrate
-from worker.consumer.error_texts import masked_error_class_and_message
+from worker.processing.error_texts import masked_error_class_and_message
 
 WORKER = "audit_worker"
 

@@ -15,7 +15,7 @@ from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied, migrate
 from tests.support.project import ROOT
-from worker.project import load_aggregates_module
+from worker.runtime.project import load_aggregates_module
 
 load_aggregates_module()
 import_all_table_modules()

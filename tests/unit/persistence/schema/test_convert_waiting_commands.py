@@ -25,7 +25,7 @@ from tests.support.messages import CREATE, create
 from tests.support.project import ROOT
 from tests.support.retrying import LONG_AGO, read_due
 from tests.support.waiting import wait_for
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 OUTCOME = OutgoingMessage("thing.Created", "{}", "event", "first", 1, {"new-version": 1})
 

@@ -50,11 +50,11 @@ from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.consumer import Consumer
-from worker.project import load_aggregates_module
+from worker.processing.batch import BatchProcessor
 from worker.relay.relay import OutboxRelay
 from worker.runtime.health import ProcessHealth
+from worker.runtime.project import load_aggregates_module
 from worker.runtime.stop import StopFlag
 
 load_aggregates_module()

@@ -26,9 +26,9 @@ from persistence.schema.migrating import migrate
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.project import ROOT
-from worker.doctor import examine
-from worker.doctor.findings import CheckFinding
-from worker.doctor.privileges import check_audit_and_schema_privileges
+from worker.operations.doctor import examine
+from worker.operations.doctor.findings import CheckFinding
+from worker.operations.doctor.privileges import check_audit_and_schema_privileges
 
 MASK_AN_ENTRY = "SELECT audit_masked(1, '\"[forgotten]\"')"
 DELETE_OLD_ENTRIES = "SELECT audit_ended('tests', 0, now(), 10)"

@@ -16,7 +16,7 @@ from persistence.engine.database import Database
 from persistence.schema.history import MigrationHistory
 from persistence.schema.writing import NextMigration, tables_of, tables_referring_to
 from tests.support.project import ROOT
-from worker.project import load_aggregates_module
+from worker.runtime.project import load_aggregates_module
 
 VERSIONS = ROOT / "persistence" / "migrations" / "versions"
 

@@ -18,7 +18,7 @@ from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WAITS_FOR_TURN
 from tests.support.retrying import LONG_AGO
-from worker.consumer.scheduler import WaitingCommandScheduler
+from worker.processing.scheduler import WaitingCommandScheduler
 
 COMPONENT = "billing"
 

@@ -10,9 +10,9 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.management import ManagementClient
-from worker.dev.ports import find_free_port
-from worker.doctor.management import connect_to_management_api
+from worker.operations.doctor.management import connect_to_management_api
 from worker.runtime.exceptions import ManagementApiError
+from worker.tooling.dev.ports import find_free_port
 
 Answer = tuple[int, dict[str, str], bytes]
 

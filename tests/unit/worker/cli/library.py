@@ -18,8 +18,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 
 NEXT_YEAR = {"deliver-at": (datetime.now(UTC) + timedelta(days=365)).isoformat()}
 

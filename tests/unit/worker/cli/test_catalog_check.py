@@ -15,10 +15,10 @@ from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.contract.document import build_asyncapi_document
-from worker.contract.stored_commands import count_undecodable_commands
+from worker.processing.batch import BatchProcessor
 from worker.runtime.exceptions import InvalidInput
+from worker.tooling.contract.document import build_asyncapi_document
+from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 
 @pytest.fixture

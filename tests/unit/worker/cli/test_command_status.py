@@ -19,8 +19,8 @@ from tests.support.command_line import worker
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import printing
-from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import OperatorActions
+from worker.processing.batch import BatchProcessor
 
 
 @pytest.fixture

@@ -9,8 +9,8 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.command_line import worker
-from worker.dev.ports import find_free_port
 from worker.runtime.exceptions import SettingsError
+from worker.tooling.dev.ports import find_free_port
 
 
 @pytest.fixture(autouse=True)

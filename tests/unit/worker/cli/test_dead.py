@@ -32,7 +32,7 @@ from worker.cli import cli, printing
 from worker.cli import dead as commands
 from worker.cli.dead_groups import sparkline
 from worker.cli.operations import show_replay_or_snapshot_progress
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 from worker.runtime.exceptions import StopRequested
 
 THING = uuid4()

@@ -12,8 +12,8 @@ from tests.support.component import settings
 from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.cli import doctor as cli
 from worker.cli import printing
-from worker.doctor.findings import BACKLOG_CHECK_SUBJECT, BROKER_CHECK_SUBJECT
-from worker.doctor.report import DoctorReport
+from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, BROKER_CHECK_SUBJECT
+from worker.operations.doctor.report import DoctorReport
 
 ESCAPE = "\x1b[31m"
 

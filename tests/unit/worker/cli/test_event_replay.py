@@ -9,8 +9,8 @@ from tests.support.billing import Billing
 from tests.support.command_line import worker
 from tests.support.console import console
 from tests.unit.worker.cli.library import as_json, on_terminal, run
-from worker.contract.stored_commands import count_undecodable_commands
 from worker.operations import replaying
+from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 ORIGIN = {"exchange": "billing", "routing_key": "OrderPaid"}
 ORIGIN_HEADERS = {"retry-event": 1, "retry-exchange": "billing", "retry-routing-key": "OrderPaid"}

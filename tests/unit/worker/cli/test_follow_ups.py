@@ -20,8 +20,8 @@ from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.unit.worker.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.cli.send_report import SendResultPrinter
-from worker.dev.welcome import example_shell_lines
 from worker.operations.drafts import CommandDraft
+from worker.tooling.dev.welcome import example_shell_lines
 
 LATE = datetime(2099, 1, 1, tzinfo=UTC)
 

@@ -31,9 +31,9 @@ from persistence.waiting.store import retries
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
 from worker.operations import actions
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 
 NAME, OTHER = "Max Müller", "Erika Müller"
 OF_AGGREGATES = {"sample_things", "entities"}  # the first has no migration, and is nobody's

@@ -24,13 +24,13 @@ from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.unit.worker.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from worker.component import Component
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
-from worker.consumer.scheduler import WaitingCommandScheduler
-from worker.contract.stored_commands import count_undecodable_commands
-from worker.doctor.tasks import check_tasks
+from worker.operations.doctor.tasks import check_tasks
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.scheduler import WaitingCommandScheduler
 from worker.tasks.recording import record_attempts
 from worker.tasks.results import AttemptFailed, FinishedAttempt
+from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 ID = str(uuid4())
 CHARGE, REMIND, EXPIRE, PRINT = "task.Charge", "client.Remind", "bill.Expire", "task.Print"

@@ -21,12 +21,12 @@ from tests.support.component import rows, settings
 from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder, undecoded_row
-from worker.consumer.origin import cause_origin_headers
-from worker.consumer.schedule_planner import SchedulePlanner
 from worker.operations import replaying
 from worker.operations.task_mentions import is_task_naming
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, undecoded_row
+from worker.processing.origin import cause_origin_headers
+from worker.processing.schedule_planner import SchedulePlanner
 from worker.tasks.recording import record_attempts
 from worker.tasks.results import (
     AttemptFailed,

@@ -10,8 +10,8 @@ from tests.sample.customers import CUSTOMER
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.customers import Customers, store
-from worker import verification as sampling
-from worker.doctor import stored_aggregates
+from worker.operations import verification as sampling
+from worker.operations.doctor import stored_aggregates
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import printing
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 def fail(command: Command) -> None:

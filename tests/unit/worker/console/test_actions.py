@@ -26,8 +26,8 @@ from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from worker.console.roles import ALL_ROLES
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
 from worker.operations.letters import describe_dead_letter
+from worker.processing.batch import BatchProcessor
 
 REPLAYER = ConsoleAccessToken("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
 

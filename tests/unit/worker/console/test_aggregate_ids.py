@@ -17,7 +17,7 @@ from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console.event_summary import summarise_event_body
 from worker.console.pages import send
-from worker.consumer.decisions import Wait
+from worker.processing.decisions import Wait
 
 HTML = {"accept": "text/html"}
 LARGE = 2**53 + 1

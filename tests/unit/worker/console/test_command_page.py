@@ -10,9 +10,9 @@ from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
+from worker.amqp.permissions import parse_allowed_senders
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
-from worker.permissions import parse_allowed_senders
+from worker.processing.batch import BatchProcessor
 
 SECRET = "s3cr3t-of-the-body"
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")

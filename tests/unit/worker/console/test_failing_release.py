@@ -22,10 +22,10 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from worker.cli import printing
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
-from worker.doctor.findings import BROKER_CHECK_SUBJECT
-from worker.doctor.report import DoctorReport
 from worker.operations.actions import OperatorActions
+from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT
+from worker.operations.doctor.report import DoctorReport
+from worker.processing.batch import BatchProcessor
 
 HTML = {"accept": "text/html"}
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")

@@ -10,8 +10,8 @@ from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, console
 from tests.support.messages import UPDATE, codec, message, update
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
 
 LARGE, COUNT = 2**20, 30
 SIZES = {"max_message_bytes": 2 * LARGE}

@@ -19,9 +19,9 @@ from tests.support.waiting import wait_for
 from worker.console import sampling
 from worker.console.metrics_sample import MetricsSample
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
-from worker.doctor.report import DoctorReport
+from worker.operations.doctor.report import DoctorReport
 from worker.operations.waiting import cancel_waiting_command
+from worker.processing.batch import BatchProcessor
 
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 Verdict = Callable[..., tuple[str, str]]

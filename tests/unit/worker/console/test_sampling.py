@@ -18,7 +18,7 @@ from worker.console.metrics_sample import MetricsSample
 from worker.console.plots import svg_path_data_for_series
 from worker.console.sample_history import SAMPLES_PER_POINT_IN_24H_PLOT
 from worker.console.sampling import MetricsSampler
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: Database):

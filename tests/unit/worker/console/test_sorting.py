@@ -10,7 +10,7 @@ from tests.support.component import component
 from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, UPDATE, read
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 HTML = {"accept": "text/html"}
 

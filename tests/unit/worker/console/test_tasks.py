@@ -20,12 +20,12 @@ from tests.support.processes import SIGN
 from worker import Schedule
 from worker.component import Component
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
-from worker.consumer.schedule_planner import SchedulePlanner
-from worker.doctor.schedules import report_next_run
-from worker.doctor.tasks import check_tasks
+from worker.operations.doctor.schedules import report_next_run
+from worker.operations.doctor.tasks import check_tasks
 from worker.operations.schedule_status import read_schedule_status
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.schedule_planner import SchedulePlanner
 from worker.runtime.backlog_metrics import BacklogMetrics
 from worker.runtime.metrics import Metrics
 

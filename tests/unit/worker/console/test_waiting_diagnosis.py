@@ -13,7 +13,7 @@ from tests.support.component import component
 from tests.support.console import console
 from tests.support.messages import CREATE, create, read
 from worker.console.templating import format_state_value
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 
 def fail(command):

@@ -24,8 +24,8 @@ from worker.amqp.intake import MAX_BATCH_BYTES
 from worker.consumer import batch_runner
 from worker.consumer import consumer as module
 from worker.consumer.active import NotActive
-from worker.consumer.batch import BatchResult
 from worker.consumer.consumer import Consumer
+from worker.processing.batch import BatchResult
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import ProcessHealth
 from worker.runtime.metrics import Metrics

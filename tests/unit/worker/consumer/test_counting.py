@@ -10,8 +10,8 @@ from persistence.inbox.results import CommandResult
 from tests.support.messages import codec, message, read
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
-from worker.consumer.batch import BatchResult
 from worker.consumer.counting import ConsumerMetrics
+from worker.processing.batch import BatchResult
 from worker.runtime.health import ProcessHealth
 from worker.runtime.metrics import Metrics
 

@@ -22,9 +22,9 @@ from persistence.inbox.store import inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import database_outage as module
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.database_outage import DatabaseOutageWaiter
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 from worker.runtime.health import ProcessHealth
 
 GONE = DatabaseUnavailable("gone")

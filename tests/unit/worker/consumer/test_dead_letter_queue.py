@@ -18,11 +18,11 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
 from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
-from worker.consumer.batch import BatchProcessor
 from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadLetterQueueConsumer
-from worker.consumer.decoding import CommandMessageDecoder, DecodedMessage
 from worker.consumer.deliveries import QueueDeliveries
 from worker.dispatch import noop_heartbeat
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 from worker.runtime.activity import MainThreadActivity
 from worker.runtime.exceptions import BrokerUnavailable
 

@@ -24,7 +24,7 @@ from tests.support.messages import create, update
 from tests.support.retrying import LONG_AGO
 from worker.consumer import batch_loop
 from worker.consumer.batch_size import BatchSizer
-from worker.consumer.scheduler import WaitingCommandScheduler
+from worker.processing.scheduler import WaitingCommandScheduler
 
 
 @pytest.fixture

@@ -18,8 +18,8 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.locks import BatchLockWaitPolicy
+from worker.processing.batch import BatchProcessor
+from worker.processing.locks import BatchLockWaitPolicy
 
 
 class Bug(Exception):

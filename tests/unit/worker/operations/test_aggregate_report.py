@@ -35,7 +35,7 @@ from tests.unit.worker.cli.test_tasks_and_schedules import (
 )
 from worker.cli import printing
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 ERROR = "RuntimeError: the card of Ann is [bold]blocked"

@@ -19,7 +19,7 @@ from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import recent_views
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 THING, APPLIED, WAITS = (UUID(int=number) for number in (1, 2, 3))
 LOOKS = {

@@ -36,7 +36,7 @@ from tests.support.retrying import read_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.cli import cli
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 
 __all__ = ["make_system", "system"]
 

@@ -16,8 +16,8 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
-from worker.consumer.batch import BatchProcessor
 from worker.operations.replaying import replay_dead_letter
+from worker.processing.batch import BatchProcessor
 from worker.runtime.exceptions import NotReplayable
 
 

@@ -18,8 +18,8 @@ from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from worker.console.tokens import ConsoleAccessToken
-from worker.consumer.batch import BatchProcessor
 from worker.operations.actions import OperatorActions
+from worker.processing.batch import BatchProcessor
 
 HTML = {"accept": "text/html"}
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")

@@ -18,9 +18,9 @@ from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
 from worker.operations.replaying import replay_dead_letter
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 from worker.runtime.exceptions import NotReplayable
 
 

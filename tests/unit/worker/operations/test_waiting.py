@@ -28,11 +28,11 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import DecodedMessage
 from worker.operations.actions import OperatorActions
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.waiting import cancel_waiting_command, describe_waiting_command
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import DecodedMessage
 
 
 class WaitingScenario:

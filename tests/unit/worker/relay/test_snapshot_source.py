@@ -21,8 +21,8 @@ from tests.support.component import rows
 from tests.support.messages import message
 from tests.support.orders import orders_component
 from worker.amqp.publisher import PublishStatus
-from worker.consumer.batch import BatchProcessor
-from worker.consumer.decoding import CommandMessageDecoder
+from worker.processing.batch import BatchProcessor
+from worker.processing.decoding import CommandMessageDecoder
 from worker.relay.snapshot_messages import SnapshotMessage
 from worker.relay.snapshot_source import SnapshotMessageSource
 

@@ -23,7 +23,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.wire import message_from_pika
 from worker.cli import cli, printing, watch
-from worker.consumer.batch import BatchProcessor
+from worker.processing.batch import BatchProcessor
 from worker.runtime.logs import configure_logs
 from worker.runtime.showing import (
     escape_line,

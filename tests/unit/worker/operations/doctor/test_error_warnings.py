@@ -1,0 +1,22 @@
+"""A finding quotes the first line of an error, and keeps the place where it was raised."""
+
+import pytest
+
+from worker.operations.doctor.error_warnings import build_warning_with_error
+
+PLACE = " (at shop/order.py:12 in pay)"
+
+
+@pytest.mark.parametrize(
+    ("error", "quoted"),
+    [
+        (r"Server error 503\x0aFor more information, see", "Server error 503"),
+        ("x" * 200 + PLACE, "x" * 120 + " [...]" + PLACE),
+        ("KeyError: 0" + PLACE, "KeyError: 0" + PLACE),
+    ],
+)
+def test_the_quoted_error(error, quoted):
+    finding = build_warning_with_error(
+        summary="Failed.", error_label="Error", error=error, remedy="", page="", affected_commands=1
+    )
+    assert finding.facts == f"Error: {quoted}."

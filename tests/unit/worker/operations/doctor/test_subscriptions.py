@@ -1,0 +1,101 @@
+"""How the doctor judges bindings and the versions of subscribed events."""
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from persistence.engine.database import Database
+from persistence.processes.reports import ProcessStatus, list_processes, store_status_report
+from persistence.processes.subscription_reports import EventArrivals, SubscriptionReport
+from tests.sample.deliveries import scanned
+from tests.support.component import settings
+from tests.support.processes import SIGN
+from worker import Subscription
+from worker.amqp.bindings import Binding
+from worker.amqp.declarations import subscription_queue_declaration
+from worker.amqp.topology import QueueOrExchangeStatus
+from worker.operations.doctor.event_versions import warn_of_other_versions
+from worker.operations.doctor.subscription_status import (
+    ForeignExchangeStatus,
+    SubscriptionStatus,
+    binding_routes,
+)
+from worker.operations.doctor.subscriptions import check_subscriptions
+
+NOW = 1_800_000_000.0
+BINDING = Binding("carrier", "Scanned")
+QUEUE = QueueOrExchangeStatus(subscription_queue_declaration("shop"), True, consumers=1)
+
+
+@pytest.mark.parametrize(
+    ("exchange_type", "binding_key", "expected"),
+    [
+        ("fanout", "", True),
+        ("direct", "parcel.Scanned", True),
+        ("direct", "#", False),
+        ("topic", "#", True),
+        ("topic", "parcel.*", True),
+        ("topic", "parcel.Scanned.#", True),
+        ("topic", "*", False),
+        ("topic", "parcel.Scan.#", False),
+    ],
+)
+def test_a_binding_of_an_administrator_may_have_another_key(exchange_type, binding_key, expected):
+    assert binding_routes(exchange_type, binding_key, "parcel.Scanned") is expected
+
+
+@pytest.mark.parametrize(
+    ("versions", "subscribed_at", "other_at", "warnings"),
+    [
+        pytest.param([1], None, None, 0, id="no events"),
+        pytest.param([1], None, NOW, 1, id="only others"),
+        pytest.param([1], NOW - 600, NOW, 1, id="the publisher has switched"),
+        pytest.param([1], NOW - 2, NOW, 0, id="both versions"),
+        pytest.param([1], None, NOW - 90_000, 0, id="long ago"),
+        pytest.param([2], None, NOW, 0, id="another release"),
+    ],
+)
+def test_only_other_versions_cause_a_warning(versions, subscribed_at, other_at, warnings):
+    arrivals = [EventArrivals(*BINDING, versions, subscribed_at, other_at)]
+    subscriptions = [Subscription(*BINDING, scanned)]
+    assert len(list(warn_of_other_versions(arrivals, subscriptions, NOW))) == warnings
+
+
+@pytest.mark.parametrize(
+    ("seen", "refused", "state", "words"),
+    [
+        ({"exists": True}, [BINDING], "wrong", "is forbidden"),
+        ({"exists": None}, [BINDING], "wrong", "is missing or forbidden"),
+        ({"exists": True, "unbound_keys": []}, [BINDING], "warning", "Its bindings exist"),
+        ({"exists": True, "is_permitted": True}, [BINDING], "warning", "latest attempt"),
+        ({"exists": None, "is_permitted": False}, [], "ok", "exist"),
+        ({"exists": True}, None, "warning", "Cannot check"),
+    ],
+)
+def test_the_report_of_the_consumer_completes_the_view_of_another_user(seen, refused, state, words):
+    report = SubscriptionReport(refused, [EventArrivals(*BINDING, [1])])
+    now = datetime.now(UTC)
+    reported = vars(SIGN) | {"subscriptions": report, "is_active": True}
+    consumer = ProcessStatus(**reported, began_at=now, seen_at=now, hung_command=None, silent=1)
+    status = SubscriptionStatus(QUEUE, [ForeignExchangeStatus("carrier", **seen)])
+
+    _, finding = check_subscriptions(status, [consumer], [BINDING], settings())
+
+    assert finding.state == state
+    assert words in finding.sentence
+
+
+def test_the_report_is_read_as_it_was_stored(migrated_sqlite_url):
+    report = SubscriptionReport([BINDING], [EventArrivals(*BINDING, [1, 2], NOW)])
+    with Database(migrated_sqlite_url) as database:
+        store_status_report(database, "shop", replace(SIGN, subscriptions=report))
+        (process,) = list_processes(database, "shop")
+    assert process.subscriptions == report
+
+
+def test_a_foreign_exchange_name_cannot_put_code_into_a_remedy():
+    status = SubscriptionStatus(QUEUE, [], stale_exchanges=["a`b`c"])
+    findings = check_subscriptions(status, [], [], settings())
+    (finding,) = [each for each in findings if "a`b`c" in each.sentence]
+    assert r"'a\x60b\x60c'" in finding.remedy

@@ -1,0 +1,227 @@
+"""A command that meets a locked row or table waits, and other commands go on."""
+
+import itertools
+from contextlib import suppress
+from time import monotonic
+from typing import Any
+from unittest.mock import Mock
+from uuid import uuid4
+
+import pytest
+
+from persistence.engine.database import Database
+from persistence.engine.errors import (
+    LockTimeout,
+)
+from persistence.tables import retries
+from tests.sample.thing import UpdateValue
+from tests.sample.thing_table import things
+from tests.support.component import rows
+from tests.support.failing_batches import (
+    LOCKED,
+    REFUSED,
+    FailingBatchLoop,
+    fine,
+    locked_table,
+    objecting,
+)
+from tests.support.messages import create, update
+from worker.definition.aggregate import AggregateKindAndId
+from worker.dispatch import CommandDispatcher
+from worker.processing import locks, settlement
+from worker.processing.locks import LOCKED_TABLE_RETRY_SECONDS
+from worker.processing.recovery import MIN_CONFLICTS_FOR_OUTAGE
+
+
+@pytest.fixture
+def harness(sqlite: Database) -> FailingBatchLoop:
+    return FailingBatchLoop(sqlite)
+
+
+def test_only_the_command_that_needs_the_lock_waits(harness):
+    assert harness.settle(50, objecting(LOCKED, 37)) == {"applied": 49, "retrying": 1}
+    assert sorted(harness.intake.settled) == list(range(1, 51))
+    assert not harness.loop.is_blocked_by_locked_tables
+
+
+def test_it_waits_in_the_line_of_its_aggregate_and_says_why(harness):
+    harness.settle(5, objecting(LOCKED, 3))
+    (row,) = rows(harness.component.database, retries)
+    assert (row["reason"], row["attempt"], row["error"]) == ("lock", 1, "LockTimeout: lock timeout")
+
+
+def test_later_commands_for_the_same_aggregate_stay_behind_it(harness):
+    thing = uuid4()
+    harness.deliver(create(thing))
+    harness.go_on(objecting(LOCKED, 1))
+    harness.deliver(update(thing, "a"))
+    harness.deliver(create(uuid4()))
+    harness.deliver(update(thing, "b"))
+    assert harness.go_on(fine) == {"applied": 1, "retrying": 3}
+    waiting = [(row["line"], row["reason"]) for row in rows(harness.component.database, retries)]
+    assert waiting == [(thing, "lock"), (thing, "turn"), (thing, "turn")]
+
+
+def test_a_lock_on_everything_is_an_outage_in_which_all_are_kept(harness):
+    with pytest.raises(LockTimeout):
+        harness.settle(50, objecting(LOCKED, *range(1, 51)))
+    assert len(harness.intake.settled) <= MIN_CONFLICTS_FOR_OUTAGE
+    assert harness.loop.unsettled
+
+
+def test_after_a_lock_on_everything_all_are_applied_in_their_order(harness):
+    with pytest.raises(LockTimeout):
+        harness.settle(50, objecting(LOCKED, *range(1, 51)))
+    waiting = len(harness.intake.settled)
+    assert harness.go_on(fine) == {"applied": 50 - waiting, "retrying": waiting}
+    assert harness.intake.settled[waiting:] == sorted(harness.intake.settled[waiting:])
+
+
+def test_however_many_rows_are_locked_the_others_go_on(harness):
+    settled = harness.settle(500, objecting(LOCKED, *range(1, 400, 13)), 500)
+    assert settled == {"applied": 469, "retrying": 31}
+
+
+def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
+    passed, thing, lock = [0.0], uuid4(), CommandDispatcher.lock
+    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
+    monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
+    harness.deliver(create(thing))
+    harness.go_on(fine)
+    locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
+    monkeypatch.setattr(CommandDispatcher, "lock", locked)
+    harness.locks.note_long_lock()
+    harness.deliver(update(thing, "a"))
+    harness.go_on(fine)
+    for _ in range(8):
+        passed[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
+        harness.make_all_due()
+        harness.go_on(fine)
+    assert harness.waited == [True] + 9 * [False]
+
+
+def test_a_locked_table_moves_no_backlog_into_ours(harness):
+    for _ in range(3):
+        with suppress(LockTimeout):
+            harness.settle(20, locked_table("thing"))
+    assert harness.loop.is_blocked_by_locked_tables
+    assert harness.intake.settled == rows(harness.component.database, retries) == []
+    assert 0 < harness.loop.seconds_until_work <= LOCKED_TABLE_RETRY_SECONDS
+
+
+def test_what_a_locked_table_kept_is_applied_in_its_order(harness, monkeypatch):
+    with pytest.raises(LockTimeout):
+        harness.settle(20, locked_table("thing"))
+    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
+    assert harness.go_on(fine) == {"applied": 20}
+    assert harness.intake.settled == list(range(1, 21))
+
+
+def test_a_command_whose_class_raises_stays_behind_those_that_a_locked_table_keeps(
+    harness, monkeypatch
+):
+    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    thing = uuid4()
+    harness.deliver(create(thing))
+    with pytest.raises(LockTimeout):
+        harness.go_on(locked_table("thing"))
+    monkeypatch.setattr(UpdateValue, "__init__", Mock(side_effect=RuntimeError("a bug")))
+    harness.deliver(update(thing, "second"))
+    harness.go_on(fine)
+    assert harness.intake.settled == []
+
+
+def test_a_command_that_waits_for_a_lock_is_tried_without_new_ones(harness):
+    harness.settle(1, objecting(LOCKED, 1))
+    harness.make_all_due()
+    harness.settle(2, fine)
+    assert harness.tried[-2:] in ([[1], [2, 3]], [[2, 3], [1]])
+
+
+def test_a_locked_table_is_tried_again_with_one_of_the_commands_that_wait_for_it(harness):
+    with pytest.raises(LockTimeout):
+        harness.settle(20, locked_table("thing"))
+    assert len(harness.loop.batch_for_dry_run) == 1
+
+
+def test_what_waited_before_a_table_was_locked_comes_first(harness, monkeypatch):
+    thing, passed = uuid4(), [0.0]
+    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
+    harness.deliver(create(thing))
+    harness.go_on(fine)
+    harness.deliver(update(thing, "first"))
+    harness.go_on(objecting(REFUSED, 2))
+    assert harness.reasons() == ["attempt"]
+    harness.deliver(update(thing, "second"))
+    for _ in range(9):
+        with suppress(LockTimeout):
+            harness.go_on(locked_table("thing"), steps=1)
+    harness.make_all_due()
+    for _ in range(9):
+        with suppress(LockTimeout):
+            harness.go_on(locked_table("thing"), steps=1)
+    passed[0] += 60
+    harness.go_on(fine)
+    assert [row["value"] for row in rows(harness.component.database, things)] == ["second"]
+
+
+def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(harness, monkeypatch):
+    """Its first command waits for a second aggregate, which the new one does not name."""
+    thing, lock = uuid4(), CommandDispatcher.lock
+
+    def second_is_locked(
+        handlers: CommandDispatcher, commands: Any, **policy: Any
+    ) -> set[AggregateKindAndId]:
+        needs_it = any(getattr(command, "value", None) == "first" for command in commands)
+        return lock(handlers, commands, **policy) | ({("thing", thing)} if needs_it else set())
+
+    monkeypatch.setattr(CommandDispatcher, "lock", second_is_locked)
+    harness.takes_waiting = True
+    harness.deliver(create(thing))
+    harness.deliver(update(thing, "first"))
+    harness.go_on(fine, steps=4)
+    harness.deliver(update(thing, "second"))
+    harness.deliver(create(uuid4()))
+    harness.scheduler.wake_up()
+    harness.go_on(fine, steps=9)
+    assert harness.intake.settled == [1, 2, 3, 4]
+
+
+@pytest.mark.parametrize("looks", range(1, 5))
+def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
+    harness, monkeypatch, looks
+):
+    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    with pytest.raises(LockTimeout):
+        harness.settle(4, locked_table("thing"))
+    clock = itertools.chain([0.0] * looks, itertools.repeat(2 * LOCKED_TABLE_RETRY_SECONDS))
+    monkeypatch.setattr(locks, "monotonic", lambda: next(clock))
+    harness.objection = fine
+    for _ in range(9):
+        harness.loop.step()
+    assert harness.intake.settled == [1, 2, 3, 4]
+
+
+def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(harness, monkeypatch):
+    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    harness.settle(1, objecting(REFUSED, 1))
+    harness.make_all_due()
+    harness.objection = locked_table("thing")
+    for _ in range(2):  # with and without waiting for locks
+        harness.loop.step()
+    assert harness.locks.policy().locked_kinds == {"thing"}
+    harness.go_on(fine, steps=3)
+    assert harness.reasons() == ["lock"]
+    assert harness.loop.seconds_until_work > 0
+
+
+def test_nobody_waits_again_for_another_lock_that_stays(harness, monkeypatch):
+    """The lock is not that of an aggregate, so it cannot be skipped."""
+    now = [0.0]
+    monkeypatch.setattr(locks, "monotonic", lambda: now[0])
+    harness.settle(1, objecting(LOCKED, 1))
+    for _ in range(8):
+        now[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
+        harness.make_all_due()
+        harness.go_on(objecting(LOCKED, 1))
+    assert harness.waited == [True] + 9 * [False]

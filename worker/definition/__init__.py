@@ -1,0 +1,1 @@
+"""What a project lists, and its checks: aggregates, task handlers, schedules, subscriptions."""

@@ -1,0 +1,126 @@
+"""A subscription: an entry of `SUBSCRIPTIONS`, which turns a foreign event into a command."""
+
+from collections.abc import Callable
+from dataclasses import KW_ONLY, dataclass, field
+from typing import Any, TypeVar
+
+from domain.introspection.definition_error import DefinitionError
+from domain.messages import Command
+from schemas.fields.foreign_objects import ForeignObjectSchema
+from schemas.foreign_events import ForeignEventReader
+from worker.amqp.declarations import MAX_AMQP_NAME_BYTES, exceeds_amqp_name_limit
+from worker.definition.subscription_functions import check_id_function, event_class_of
+
+_EventT = TypeVar("_EventT")
+
+_TOPIC_WILDCARDS = frozenset("*#")
+
+
+@dataclass(frozen=True, init=False)
+class Subscription:
+    """A function that the consumer calls once for each event of a name, from another's exchange.
+
+    List it in `SUBSCRIPTIONS`. The component binds its queue `<component>.subscriptions` to the
+    exchange, which it never declares. An event that arrives twice takes effect once.
+
+    Attributes:
+        exchange: The exchange to which the other system publishes.
+        name: The event's AMQP `type`, or its routing key. It is also the key of the binding.
+        function: Takes the event, and returns one command of this component, or `None`. It must not
+            do input or output. The annotation of its parameter is a dataclass with the fields that
+            it needs; other fields of the event are ignored.
+        version: The value of the header `schema-version` that is read. An absent header means 1.
+        id: Takes the event and returns its id, for a publisher that sets no `message_id`.
+        event_class: The dataclass that `function` takes.
+
+    Raises:
+        DefinitionError: An attribute is invalid, or the dataclass has no JSON form.
+
+    Example:
+        ```python
+        @dataclass(frozen=True, kw_only=True)
+        class Dispatched:
+            order_id: int
+
+
+        def dispatched(event: Dispatched) -> Ship:
+            return Ship(order_id=event.order_id)
+
+
+        SUBSCRIPTIONS = (Subscription("shipping.events", "parcel.Dispatched", dispatched),)
+        ```
+    """
+
+    exchange: str
+    name: str
+    function: Callable[[Any], Command | None]
+    _: KW_ONLY
+    version: int = 1
+    id: Callable[[Any], object] | None = None
+    event_class: type[Any] = field(init=False)
+    _reader: ForeignEventReader[Any] = field(init=False, repr=False, compare=False)
+
+    # The type variable is here and not on the class, so that one tuple can hold all subscriptions.
+    def __init__(
+        self,
+        exchange: str,
+        name: str,
+        function: Callable[[_EventT], Command | None],
+        *,
+        version: int = 1,
+        id: Callable[[_EventT], object] | None = None,
+    ) -> None:
+        _check_amqp_name(exchange, "exchange")
+        _check_amqp_name(name, "name")
+        subject = f"The subscription to {name!r}"
+        if not _TOPIC_WILDCARDS.isdisjoint(name.split(".")):
+            raise DefinitionError(f"{subject} has a wildcard. Subscribe to each event by its name.")
+        if type(version) is not int or version < 0:
+            raise DefinitionError(
+                f"{subject} needs an integer that is not negative as `version`, not {version!r}."
+            )
+        if id is not None:
+            check_id_function(id, subject)
+        event_class = event_class_of(function, subject)
+        try:
+            reader = ForeignEventReader(event_class)
+        except (TypeError, DefinitionError) as error:
+            raise DefinitionError(f"{subject} cannot read its event: {error}") from error
+
+        vars(self).update(  # the instance is frozen
+            exchange=exchange,
+            name=name,
+            function=function,
+            version=version,
+            id=id,
+            event_class=event_class,
+            _reader=reader,
+        )
+
+    @property
+    def schema(self) -> ForeignObjectSchema:
+        """The schema that is derived from `event_class`, which the catalogue describes."""
+        return self._reader.schema
+
+    def read(self, body: bytes) -> Any:
+        """Read the JSON body of an event.
+
+        Args:
+            body: The body as it was published.
+
+        Returns:
+            An instance of `event_class`.
+
+        Raises:
+            Undecodable: The body is not a JSON object, or a field is missing or invalid.
+        """
+        return self._reader.read(body)
+
+
+def _check_amqp_name(value: object, attribute: str) -> None:
+    is_text = isinstance(value, str) and value.isprintable()
+    if not (is_text and value) or exceeds_amqp_name_limit(str(value)):
+        raise DefinitionError(
+            f"The {attribute} of a subscription must be printable text of 1 to"
+            f" {MAX_AMQP_NAME_BYTES} bytes, not {value!r}."
+        )

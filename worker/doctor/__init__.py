@@ -1,8 +1,0 @@
-"""The checks behind `worker doctor`: settings, broker, database, processes and backlog.
-
-Each check yields findings. A finding that reports a problem also names its remedy.
-"""
-
-from worker.doctor.examination import examine
-
-__all__ = ["examine"]

@@ -1,0 +1,105 @@
+"""Checks of the RabbitMQ server: login, version and feature flags."""
+
+from collections.abc import Sequence
+
+from persistence.config.project import cli_program_name
+from worker.amqp.bindings import Binding
+from worker.amqp.broker import Broker
+from worker.amqp.management import ManagementClient
+from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
+from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.permissions import (
+    check_rabbitmq_permissions,
+    rabbitmqctl_set_permissions_command,
+)
+from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
+from worker.settings import Settings
+
+MIN_RABBITMQ_VERSION = (3, 10)  # The first version with at-least-once dead-lettering.
+REQUIRED_RABBITMQ_FEATURE_FLAG = "stream_queue"
+# From this version on, RabbitMQ does not start without the feature flags of earlier versions.
+FEATURE_FLAG_ALWAYS_ON_SINCE_VERSION = (3, 12)
+
+# The keys are fragments of the errors with which RabbitMQ refuses a connection.
+_REMEDY_BY_CONNECTION_ERROR = {
+    "Login was refused": "Correct the user and password in AMQP_URL, or run"
+    " `rabbitmqctl change_password {user}`. The user `guest` can log in only from localhost.",
+    "access to vhost": "Grant the user access to the virtual host: {grant}",
+    "not found": "Correct the virtual host in AMQP_URL (%2F is /), or create it:"
+    " rabbitmqctl add_vhost '{vhost}'",
+}
+
+
+def explain_broker_error(
+    settings: Settings, error: BrokerUnavailable, bindings: Sequence[Binding] = ()
+) -> CheckFinding:
+    """Return the `doctor` check result, with a remedy, for a failed connection to RabbitMQ."""
+    node = parse_first_amqp_url(settings.amqp_url)
+    remedy = _connection_error_advice_template(error).format(
+        user=node.user,
+        vhost=node.vhost,
+        grant=rabbitmqctl_set_permissions_command(settings, bindings),
+    )
+    return BROKER_CHECK_SUBJECT.wrong(
+        "Cannot connect to RabbitMQ. Commands cannot be received, and events cannot be published."
+        f" The connection to {_broker_node_addresses(settings)} failed:"
+        f" {str(error).rstrip('.')}.",
+        remedy,
+    )
+
+
+def _connection_error_advice_template(error: BrokerUnavailable) -> str:
+    """Return the advice for a connection error, as a template for `str.format`."""
+    for fragment, template in _REMEDY_BY_CONNECTION_ERROR.items():
+        if fragment in str(error):
+            return template
+    return "Check the server, AMQP_URL and the firewall."
+
+
+def check_broker_version_and_permissions(
+    broker: Broker, settings: Settings, bindings: Sequence[Binding] = ()
+) -> FindingIterator:
+    """Check the version of RabbitMQ and the permissions of the configured user."""
+    server = f"RabbitMQ {broker.version} at {_broker_node_addresses(settings)}"
+    if _major_and_minor(broker.version) < MIN_RABBITMQ_VERSION:
+        yield BROKER_CHECK_SUBJECT.wrong(
+            f"{server} is too old.", "Upgrade to RabbitMQ 3.10 or later."
+        )
+    else:
+        user = parse_first_amqp_url(settings.amqp_url).user
+        yield BROKER_CHECK_SUBJECT.ok(f"Connected to {server} as {user!r}.")
+    yield from check_rabbitmq_permissions(broker, settings, bindings)
+
+
+def check_rabbitmq_feature_flags(management: ManagementClient, version: str) -> FindingIterator:
+    """Check the feature flag that RabbitMQ 3.10 and 3.11 need for at-least-once dead-lettering."""
+    if _major_and_minor(version) >= FEATURE_FLAG_ALWAYS_ON_SINCE_VERSION:
+        return
+    name = REQUIRED_RABBITMQ_FEATURE_FLAG
+    try:
+        states = {flag["name"]: flag["state"] for flag in management.get("feature-flags")}
+    except ManagementApiError as error:
+        sentence = f"Cannot check the feature flag {name}. The request failed: {error}."
+        yield BROKER_CHECK_SUBJECT.warning(
+            sentence, "Check it with `rabbitmqctl list_feature_flags`."
+        )
+        return
+    if states.get(name) == "enabled":
+        yield BROKER_CHECK_SUBJECT.ok(f"The feature flag {name} is enabled.")
+    else:
+        yield BROKER_CHECK_SUBJECT.wrong(
+            f"The feature flag {name} is disabled. A command that crashes its consumers can be"
+            " lost.",
+            f"Run `rabbitmqctl enable_feature_flag {name}`. Then delete the command queue"
+            f" while it is empty, and run `{cli_program_name()} declare`.",
+        )
+
+
+def _broker_node_addresses(settings: Settings) -> str:
+    """Return the addresses of all broker nodes in `AMQP_URL`, without credentials."""
+    return ", ".join(ParsedAmqpUrl(url).host_and_port for url in split_amqp_urls(settings.amqp_url))
+
+
+def _major_and_minor(version: str) -> tuple[int, ...]:
+    """Parse a version such as `3.12.1` into `(3, 12)`."""
+    return tuple(int(number) for number in version.split(".")[:2] if number.isdecimal())

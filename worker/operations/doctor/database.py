@@ -1,0 +1,186 @@
+"""Checks of the database: connection, durability settings, clock, schema and write access."""
+
+from datetime import UTC, datetime
+from sqlite3 import sqlite_version
+
+from persistence.config.masking import url_for_display
+from persistence.config.project import cli_program_name
+from persistence.engine import errors, server
+from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database_is_supported
+from persistence.schema.history import applied_revisions
+from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.number_check import check_columns_keep_numbers_exact
+from persistence.schema.table_check import (
+    check_tables_and_columns_exist,
+    columns_without_recorded_parts,
+)
+from persistence.write_probe import check_database_writable
+from worker.operations.doctor.failover import check_postgres_failover_setup
+from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.queue_status import QueueStatus
+from worker.runtime.units import format_duration
+
+MAX_CLOCK_SKEW_SECONDS = 5.0
+
+
+def explain_database_error(
+    database: Database, error: errors.PersistenceError, queue: QueueStatus | None
+) -> CheckFinding:
+    """Return the `doctor` check result for an unreachable, slow or misconfigured database."""
+    if isinstance(error, errors.UnsuitableDatabase):
+        remedy = error.remedy or "Set DATABASE_URL to a writable file in a writable directory."
+        problem = error.problem.rstrip(":.")
+        return DATABASE_CHECK_SUBJECT.wrong(
+            f"The database cannot be used. {problem}.", remedy[0].upper() + remedy[1:]
+        )
+    if isinstance(error, errors.StatementTimeout | errors.TransactionConflict):
+        headline = "The database is slow or locked."
+        remedy = "Check the load of the database, and look for sessions that hold locks."
+    elif database.is_postgresql:
+        headline = "Cannot connect to PostgreSQL."
+        remedy = "Check the server, DATABASE_URL and the firewall."
+    else:
+        headline = "Cannot read the SQLite database."
+        remedy = "Check the file, its permissions and DATABASE_URL."
+    backlog = f" {queue.describe_counts()}" if queue else ""
+    failure = f"The request to {url_for_display(database.url)} failed: {str(error).rstrip('.')}."
+    return DATABASE_CHECK_SUBJECT.wrong(f"{headline}{backlog} {failure}", remedy)
+
+
+def check_database_version_and_settings(database: Database) -> FindingIterator:
+    """Connect to the database, and check its version and server settings.
+
+    Raises:
+        PersistenceError: The database is unreachable or cannot be used.
+    """
+    if database.is_postgresql:
+        server_settings = server.read_postgres_server_settings(database)
+        version = server_settings["server_version"]
+        yield DATABASE_CHECK_SUBJECT.ok(
+            f"Connected to PostgreSQL {version} at {url_for_display(database.url)}."
+        )
+        yield from _check_postgres_durability_settings(server_settings)
+        yield _check_clock_skew(database)
+        yield from check_postgres_failover_setup(database)
+        check_database_is_supported(database)
+        yield DATABASE_CHECK_SUBJECT.ok("No connection pooler shares sessions between clients.")
+    else:
+        _require_sqlite_file(database)
+        check_database_is_supported(database)
+        yield DATABASE_CHECK_SUBJECT.ok(
+            f"Opened {database.url.database} with SQLite {sqlite_version}."
+        )
+
+
+def _require_sqlite_file(database: Database) -> None:
+    """Raise `SchemaOutdated` if the SQLite file is missing, because connecting would create it."""
+    path = database.url.database or ""
+    if is_missing_sqlite_file(database) and not path.startswith("file:"):
+        raise errors.SchemaOutdated(
+            f"There is no file {path}.", f"Run `{cli_program_name()} migrate`."
+        )
+
+
+def _check_postgres_durability_settings(server_settings: dict[str, str]) -> FindingIterator:
+    """Check the PostgreSQL settings that decide whether commits survive a crash."""
+    for name in ("fsync", "full_page_writes"):
+        if server_settings[name] == "off":
+            yield DATABASE_CHECK_SUBJECT.wrong(
+                f"{name} is off. An operating system crash can corrupt the database.",
+                f"Set {name} = on in postgresql.conf, and reload the configuration.",
+            )
+    if server_settings["synchronous_commit"] == "off":
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            "synchronous_commit is off. A crash can lose the latest commits of every session that"
+            " does not turn it on, as the worker does.",
+            "Set synchronous_commit = on in postgresql.conf. If a role or the database overrides"
+            " it, run ALTER ROLE or ALTER DATABASE with RESET synchronous_commit.",
+        )
+    else:
+        yield DATABASE_CHECK_SUBJECT.ok(
+            f"synchronous_commit is {server_settings['synchronous_commit']}."
+        )
+
+
+def _check_clock_skew(database: Database) -> CheckFinding:
+    """Check that the clocks of the database server and this machine agree."""
+    skew_seconds = (database.now() - datetime.now(UTC)).total_seconds()
+    if abs(skew_seconds) <= MAX_CLOCK_SKEW_SECONDS:
+        return DATABASE_CHECK_SUBJECT.ok("The clocks of the database and this machine agree.")
+    direction = "ahead of" if skew_seconds > 0 else "behind"
+    return DATABASE_CHECK_SUBJECT.wrong(
+        "The clocks of the database and this machine differ."
+        f" The database's clock is {format_duration(abs(skew_seconds))} {direction}"
+        " this machine's.",
+        "Synchronize both clocks with NTP.",
+    )
+
+
+def check_schema_version(database: Database) -> CheckFinding:
+    """Check that the database schema matches this release, and warn if it is newer.
+
+    Raises:
+        UnsuitableDatabase: The schema is older than this release.
+    """
+    is_current = check_migrations_applied(database)
+    check_columns_keep_numbers_exact(database)
+    if is_current:
+        check_tables_and_columns_exist(database)
+        revision_ids = ", ".join(sorted(applied_revisions(database)))
+        return DATABASE_CHECK_SUBJECT.ok(f"The schema is up to date (at {revision_ids}).")
+    sentence = "The schema is ahead of this program. A newer release has migrated it."
+    return DATABASE_CHECK_SUBJECT.warning(
+        sentence, "This is normal during a rollout. Otherwise, deploy the newer release here too."
+    )
+
+
+def check_parts_are_recorded(database: Database) -> FindingIterator:
+    """Warn about columns of value objects whose parts no migration records."""
+    if columns := columns_without_recorded_parts(database):
+        program = cli_program_name()
+        yield DATABASE_CHECK_SUBJECT.warning(
+            f"No migration records the parts of {', '.join(columns)}. If a part is renamed, its"
+            " stored values can be replaced by its default unnoticed.",
+            f'Before you change these classes, run `{program} new migration "record parts"` and'
+            f" `{program} migrate`.",
+        )
+
+
+def check_database_write_access(database: Database) -> CheckFinding:
+    """Check that the database accepts writes."""
+    try:
+        check_database_writable(database)
+    except errors.TransactionConflict:
+        if database.is_postgresql:
+            return DATABASE_CHECK_SUBJECT.unknown(
+                "Cannot check write access. The test write conflicted with another transaction.",
+                "Run the doctor again. If this persists, look for locks in pg_stat_activity.",
+            )
+        # SQLite has one writer at a time.
+        return DATABASE_CHECK_SUBJECT.ok("Another process is writing to the database.")
+    except errors.PersistenceError as error:
+        remedy = "Check the user's privileges, the free disk space, and that it is not a standby."
+        return DATABASE_CHECK_SUBJECT.wrong(
+            f"The database refuses writes. Error: {str(error).rstrip('.')}.", remedy
+        )
+    return DATABASE_CHECK_SUBJECT.ok("The database accepts writes.")
+
+
+def examine_read_database(database: Database) -> FindingIterator:
+    """Check that the database of `READ_DATABASE_URL` is reachable and migrated."""
+    url = url_for_display(database.url)
+    try:
+        _require_sqlite_file(database)
+        check_migrations_applied(database)
+    except errors.PersistenceError as error:
+        sentence = (
+            "Cannot read from READ_DATABASE_URL."
+            f" The request to {url} failed: {str(error).rstrip('.')}."
+        )
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            sentence, "Check READ_DATABASE_URL, and that the replica is running and up to date."
+        )
+    else:
+        yield DATABASE_CHECK_SUBJECT.ok(f"READ_DATABASE_URL ({url}) is readable.")

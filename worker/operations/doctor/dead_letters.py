@@ -1,0 +1,74 @@
+"""The `worker doctor` checks of dead letters."""
+
+from persistence.config.project import cli_program_name
+from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.operations.status import WorkStatus
+from worker.operations.doctor.error_warnings import build_warning_with_error
+from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.runtime.units import format_count_with_noun, format_duration
+
+
+def check_dead_letters(work: WorkStatus) -> CheckFinding:
+    """Count the dead letters by kind, and warn unless all are on hold or cancelled."""
+    if not work.dead_letters:
+        return BACKLOG_CHECK_SUBJECT.ok("There are no dead letters.")
+    counts = ", ".join(f"{count:,} {kind}" for kind, count in work.dead_letters.items())
+    silenced_count = sum(work.dead_letters.values()) - work.alerting
+    if work.alerting and silenced_count:
+        counts += f"; {silenced_count:,} on hold or cancelled"
+    total = format_count_with_noun(sum(work.dead_letters.values()), "dead letter")
+    newest_age = format_duration(work.newest_dead_letter or 0)
+    sentence = f"{total}. By kind: {counts}. The newest was stored {newest_age} ago."
+    if not work.alerting:
+        return BACKLOG_CHECK_SUBJECT.ok(f"{sentence} All are on hold or cancelled.")
+    remedy = (
+        f"List the causes with `{cli_program_name()} dead groups`."
+        " Fix them, then replay or purge the dead letters."
+    )
+    return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, page="/groups")
+
+
+def warn_if_held_dead_letter_groups_grew(
+    groups: DeadLetterGroups, work: WorkStatus
+) -> FindingIterator:
+    """Warn about each group of dead letters that has grown since it was put on hold."""
+    for group in groups.held():
+        if group.has_grown:
+            yield build_dead_letter_group_warning(group, work)
+
+
+def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) -> CheckFinding:
+    """Create the warning about a group of dead letters that failed for the same reason."""
+    oldest_age = format_duration(work.age(group.first_at))
+    newest_age = format_duration(work.age(group.last_at))
+    counted = format_count_with_noun(group.count, "dead letter")
+    sentences = [
+        f"{counted} with the same cause." if group.count > 1 else f"{counted} needs attention.",
+        f"Kind: {group.kind}. Type: {group.type or 'none'}.",
+        f"First: {oldest_age} ago. Latest: {newest_age} ago.",
+    ]
+    if group.on_hold:
+        sentences.append(f"The cause is {group.hold}. Owner: {group.owner or 'none'}.")
+    hold_command = f"{cli_program_name()} dead group {group.id} --hold 8h"
+    return build_warning_with_error(
+        summary=" ".join(sentences),
+        error_label="Reason",
+        error=group.reason,
+        remedy=f"{_describe_repair(group)} To silence this warning, run `{hold_command}`.",
+        page=f"/groups/{group.id}",
+        affected_commands=work.new_letters.get(group.id, 0),
+    )
+
+
+def _describe_repair(group: DeadLetterGroup) -> str:
+    """Return the advice on how to get the commands of a group applied."""
+    replay = f"{cli_program_name()} dead replay"
+    if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
+        return f"Correct and replay each message, as in `{replay} {group.samples[0]} --edit`."
+    if group.kind == DEAD_LETTER_KIND_REJECTED:
+        return (
+            "These rejections are not reported to any sender. Fix the handler or the aggregate,"
+            f" then run `{replay} --group {group.id}`."
+        )
+    return f"Fix the cause, then run `{replay} --group {group.id}`."

@@ -1,0 +1,86 @@
+"""Checks for PostgreSQL problems that grow over time: sequences, bloat and long transactions."""
+
+from persistence.engine import server
+from persistence.engine.database import Database
+from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.runtime.units import format_duration
+
+# The fraction of a sequence's range that may be used up before it is reported.
+SEQUENCE_USAGE_WARNING_FRACTION = 0.5
+SEQUENCE_USAGE_ERROR_FRACTION = 0.9
+MAX_TOLERATED_DEAD_ROWS = 100_000
+# A table with fewer rows than this is bloated if it takes more space than this.
+SMALL_TABLE_ROWS = 10_000
+SMALL_TABLE_MAX_BYTES = 2**30
+
+
+def check_postgres_maintenance_needs(database: Database) -> FindingIterator:
+    """Check sequences, table bloat and long transactions. For PostgreSQL only."""
+    checks = (
+        (_find_nearly_exhausted_sequences, "No sequence is close to its maximum."),
+        (_find_lagging_sequences, "No sequence is behind its table."),
+        (_find_bloated_tables, "No table is bloated."),
+        (_find_long_transactions, "No long transaction blocks vacuum."),
+    )
+    for find_problems, success_sentence in checks:
+        problems = find_problems(database)
+        yield from problems
+        if not problems:
+            yield DATABASE_CHECK_SUBJECT.ok(success_sentence)
+
+
+def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
+    problems = []
+    for sequence, used_fraction in database.read(server.SELECT_SEQUENCE_USAGE):
+        sentence = (
+            f"A sequence is running out. {sequence} has used {used_fraction:.0%} of its range."
+        )
+        remedy = f"Change its column to bigint, and run ALTER SEQUENCE {sequence} AS bigint."
+        if used_fraction > SEQUENCE_USAGE_ERROR_FRACTION:
+            problems.append(DATABASE_CHECK_SUBJECT.wrong(sentence, remedy))
+        elif used_fraction > SEQUENCE_USAGE_WARNING_FRACTION:
+            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
+    return problems
+
+
+def _find_lagging_sequences(database: Database) -> list[CheckFinding]:
+    """Report each PostgreSQL sequence whose value is below the largest number in its column."""
+    return [
+        DATABASE_CHECK_SUBJECT.wrong(
+            f"A sequence is behind its table. {sequence} is at {last_value:,}, and the table has"
+            f" values up to {largest:,}. Events can be published out of order.",
+            f"Stop the workers, run SELECT setval('{sequence}', {largest}), and start them again.",
+        )
+        for sequence, last_value, largest in server.find_lagging_sequences(database)
+    ]
+
+
+def _find_bloated_tables(database: Database) -> list[CheckFinding]:
+    problems = []
+    for stats in server.estimate_table_sizes(database):
+        is_mostly_dead = stats.dead > max(MAX_TOLERATED_DEAD_ROWS, stats.live)
+        is_oversized = stats.size > SMALL_TABLE_MAX_BYTES and stats.live < SMALL_TABLE_ROWS
+        if is_mostly_dead or is_oversized:
+            sentence = (
+                f"The table {stats.table} is bloated. It has {stats.dead:,} dead rows and"
+                f" {stats.live:,} live rows, and uses {stats.size / 2**20:,.0f} MiB."
+            )
+            remedy = (
+                f"End any long transactions, then run VACUUM {stats.table}."
+                " VACUUM FULL also frees disk space, but locks the table."
+            )
+            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
+    return problems
+
+
+def _find_long_transactions(database: Database) -> list[CheckFinding]:
+    """Report each transaction that has been open long enough to hold back vacuum."""
+    return [
+        DATABASE_CHECK_SUBJECT.warning(
+            "A long transaction blocks vacuum."
+            f" It has been open for {format_duration(seconds)}: {session}.",
+            "End the session with SELECT pg_terminate_backend(PID), or a prepared transaction with"
+            " ROLLBACK PREPARED.",
+        )
+        for session, seconds in server.long_transactions(database)
+    ]

@@ -1,0 +1,133 @@
+"""The report of `worker doctor`: all check results by severity, a summary and an exit code."""
+
+from collections import Counter
+from collections.abc import Iterable
+
+from persistence.engine.errors import PersistenceError
+from persistence.processes.reports import ProcessStatus
+from worker.amqp.bindings import Binding
+from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.operations.doctor.findings import (
+    CHECK_SUBJECTS_IN_REPORT_ORDER,
+    FINDING_OK,
+    FINDING_STATES_WORST_FIRST,
+    FINDING_UNKNOWN,
+    FINDING_WARNING,
+    FINDING_WRONG,
+    CheckFinding,
+    CheckSubject,
+)
+from worker.operations.doctor.queue_status import QueueStatus
+from worker.operations.doctor.subscription_status import SubscriptionStatus
+from worker.runtime.exceptions import BrokerUnavailable
+from worker.runtime.logger import log
+from worker.runtime.units import format_count_with_noun
+
+
+class DoctorReport:
+    """Collects the check results of one run of `worker doctor`.
+
+    Attributes:
+        missing_declarations: The queues and exchanges that do not exist on the broker.
+        queue_status: The status of the command queue, or None if it could not be read.
+        subscription_status: The same for the queue of subscriptions and its exchanges.
+        missing_bindings: The bindings of that queue that are known not to exist.
+        processes: The component's processes; empty if the database could not be read.
+    """
+
+    def __init__(self) -> None:
+        self._findings: list[CheckFinding] = []
+        self._unchecked_subjects: set[str] = set()
+        self.missing_declarations: list[QueueOrExchangeDeclaration] = []
+        self.queue_status: QueueStatus | None = None
+        self.subscription_status: SubscriptionStatus | None = None
+        self.missing_bindings: list[Binding] = []
+        self.processes: list[ProcessStatus] = []
+
+    @property
+    def findings(self) -> list[CheckFinding]:
+        """The check results, worst first: by severity, then affected commands, then subject."""
+        shown = [
+            finding
+            for finding in self._findings
+            if finding.state != FINDING_OK or finding.subject not in self._unchecked_subjects
+        ]
+        return sorted(shown, key=_severity_sort_key)
+
+    @property
+    def passed_subjects(self) -> list[str]:
+        """The subjects all of whose checks have passed."""
+        findings = self.findings
+        with_problems = {finding.subject for finding in findings if finding.state != FINDING_OK}
+        subjects = dict.fromkeys(finding.subject for finding in findings)
+        return [subject for subject in subjects if subject not in with_problems]
+
+    @property
+    def summary(self) -> str:
+        """A sentence that counts the check results by severity, such as `1 wrong, 9 ok`."""
+        counts = Counter(finding.state for finding in self.findings)
+        if set(counts) <= {FINDING_OK}:
+            return (
+                f"No problems found: {format_count_with_noun(counts[FINDING_OK], 'check')} passed."
+            )
+        parts = []
+        for state in FINDING_STATES_WORST_FIRST:
+            if not counts[state]:
+                continue
+            if state == FINDING_WARNING:  # The only state that is a noun, and so has a plural.
+                parts.append(format_count_with_noun(counts[state], state))
+            else:
+                parts.append(f"{counts[state]} {state}")
+        return f"{', '.join(parts)}."
+
+    @property
+    def exit_code(self) -> int:
+        """The process exit code: 1 if a check failed, 2 if one could not be made, otherwise 0."""
+        states = {finding.state for finding in self._findings}
+        if FINDING_WRONG in states:
+            return 1
+        if FINDING_UNKNOWN in states:
+            return 2
+        return 0
+
+    def add_findings(self, subject: CheckSubject, findings: Iterable[CheckFinding]) -> None:
+        """Add a check's results to the report. If the check raises, add an `unknown` result.
+
+        The findings that the check yielded before the exception are kept.
+        """
+        try:
+            for finding in findings:
+                self._findings.append(finding)
+        except Exception as error:  # One broken check must not hide the results of the others.
+            self._findings.append(_explain_aborted_check(subject, error))
+
+    def mark_unchecked(self, subject: CheckSubject, sentence: str, remedy: str) -> None:
+        """Report a subject as `unknown`, and hide those of its checks that passed.
+
+        A few passed checks would suggest that the subject is healthy. Problems stay visible.
+        """
+        self._unchecked_subjects.add(subject)
+        self._findings.append(subject.unknown(sentence, remedy))
+
+
+def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
+    """Return the sort key that puts the most severe `doctor` check result first."""
+    return (
+        FINDING_STATES_WORST_FIRST.index(finding.state),
+        -finding.affected_commands,
+        CHECK_SUBJECTS_IN_REPORT_ORDER.index(finding.subject),
+    )
+
+
+def _explain_aborted_check(subject: CheckSubject, error: Exception) -> CheckFinding:
+    """Return an `unknown` check result for a `doctor` check that raised an exception."""
+    if isinstance(error, BrokerUnavailable | PersistenceError):
+        reason = str(error)
+        remedy = "Run the doctor again. If the error persists, check the server's log."
+    else:
+        log.debug("a check of the doctor failed", exc_info=True)
+        reason = f"{type(error).__name__}: {error}"
+        remedy = "This is a bug. Run the doctor with LOG_LEVEL=debug to get the traceback."
+    return subject.unknown(
+        f"Some {subject} checks did not run. Error: {reason.rstrip('.')}.", remedy
+    )

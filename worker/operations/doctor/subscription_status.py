@@ -1,0 +1,122 @@
+"""Reads from the broker, without changing it, the queue of subscriptions and its bindings."""
+
+import re
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from worker.amqp import topology
+from worker.amqp.bindings import Binding
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.management import ManagementClient
+from worker.amqp.subscription_topology import foreign_exchange
+from worker.amqp.topology import QueueOrExchangeStatus
+from worker.operations.doctor.management import get_queue_or_exchange_json_or_none
+from worker.operations.doctor.topology import read_queue_or_exchange_state
+
+# Each is matched against a routing key in which a dot precedes every word.
+_REGEX_BY_TOPIC_WILDCARD = {"*": r"\.[^.]*", "#": r"(\..*)?"}
+
+
+class ForeignExchangeStatus(NamedTuple):
+    """The state of one subscribed exchange. A field is None if it could not be seen.
+
+    Attributes:
+        name: The name of the exchange.
+        exists: Whether it exists.
+        unbound_keys: The subscribed names that no binding routes to the queue.
+        is_permitted: Whether the user of this process may bind a queue to it.
+    """
+
+    name: str
+    exists: bool | None
+    unbound_keys: list[str] | None = None
+    is_permitted: bool | None = None
+
+
+class SubscriptionStatus(NamedTuple):
+    """The state of the queue of subscriptions and of its exchanges.
+
+    Attributes:
+        queue: Whether the queue exists, with its counts.
+        exchanges: The subscribed exchanges.
+        stale_exchanges: The exchanges that are bound to the queue without a subscription.
+    """
+
+    queue: QueueOrExchangeStatus
+    exchanges: list[ForeignExchangeStatus]
+    stale_exchanges: Sequence[str] = ()
+
+    def find_missing_bindings(self, bindings: Sequence[Binding]) -> list[Binding]:
+        """Return those of the bindings that are known not to exist."""
+        exchanges = {exchange.name: exchange for exchange in self.exchanges}
+        return [
+            binding
+            for binding in bindings
+            if self.queue.exists is False
+            or exchanges[binding.exchange].exists is False
+            or binding.key in (exchanges[binding.exchange].unbound_keys or ())
+        ]
+
+
+def read_subscription_status(
+    broker: Broker,
+    management: ManagementClient | None,
+    queue: QueueOrExchangeDeclaration,
+    bindings: Sequence[Binding],
+) -> SubscriptionStatus:
+    """Inspect the queue and the exchanges. Only the management API shows the bindings."""
+    queue_status = read_queue_or_exchange_state(broker, queue, management)
+    names = sorted({binding.exchange for binding in bindings})
+    if management is None:
+        states = [topology.inspect_declaration(broker, foreign_exchange(name)) for name in names]
+        exchanges = [ForeignExchangeStatus(each.declaration.name, each.exists) for each in states]
+        return SubscriptionStatus(queue_status, exchanges)
+
+    rows = get_queue_or_exchange_json_or_none(management, "queue", queue.name, "bindings") or []
+    # Every queue has a binding to the default exchange, whose name is empty.
+    existing = [Binding(row["source"], row["routing_key"]) for row in rows if row["source"]]
+    exchanges = [_read_exchange(management, name, bindings, existing) for name in names]
+    stale_exchanges = {binding.exchange for binding in existing} - set(names)
+    return SubscriptionStatus(queue_status, exchanges, sorted(stale_exchanges))
+
+
+def add_permissions(
+    broker: Broker, status: SubscriptionStatus, bindings: Sequence[Binding]
+) -> SubscriptionStatus:
+    """Return the status with whether the user of this connection may bind to each exchange."""
+    if not topology.may_write(broker, topology.DEFAULT_EXCHANGE_NAME):
+        return status  # The probe needs this permission, and another check reports its lack.
+    forbidden = {each.exchange for each in bindings if not topology.may_bind_to(broker, each)}
+    exchanges = [
+        each._replace(is_permitted=each.name not in forbidden) for each in status.exchanges
+    ]
+    return status._replace(exchanges=exchanges)
+
+
+def _read_exchange(
+    management: ManagementClient, name: str, wanted: Sequence[Binding], existing: Sequence[Binding]
+) -> ForeignExchangeStatus:
+    details = get_queue_or_exchange_json_or_none(management, "exchange", name)
+    if details is None:
+        return ForeignExchangeStatus(name, exists=False)
+    wanted_keys = [binding.key for binding in wanted if binding.exchange == name]
+    bound_keys = [binding.key for binding in existing if binding.exchange == name]
+    unbound_keys = [
+        key
+        for key in wanted_keys
+        if not any(binding_routes(details["type"], bound_key, key) for bound_key in bound_keys)
+    ]
+    return ForeignExchangeStatus(name, exists=True, unbound_keys=unbound_keys)
+
+
+def binding_routes(exchange_type: str, binding_key: str, routing_key: str) -> bool:
+    """Return whether a binding, perhaps an administrator's, lets a routing key through."""
+    if exchange_type in ("fanout", "headers"):
+        return True  # These ignore keys.
+    if exchange_type != "topic":
+        return binding_key == routing_key
+    parts = [
+        _REGEX_BY_TOPIC_WILDCARD.get(word, re.escape(f".{word}")) for word in binding_key.split(".")
+    ]
+    return re.fullmatch("".join(parts), f".{routing_key}") is not None

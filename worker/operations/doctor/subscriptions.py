@@ -1,0 +1,164 @@
+"""Judges the queue of subscriptions and its bindings, by the broker and the consumers' reports."""
+
+from collections.abc import Sequence
+
+from persistence.config.project import cli_program_name
+from persistence.processes.reports import PROCESS_STATE_ACTIVE, ProcessStatus
+from worker.amqp.bindings import Binding
+from worker.amqp.topology import QueueOrExchangeStatus
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    FINDING_OK,
+    PROCESSES_CHECK_SUBJECT,
+    SUBSCRIPTIONS_PAGE,
+    TOPOLOGY_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+)
+from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
+from worker.operations.doctor.queues import explain_missing_queue_or_exchange
+from worker.operations.doctor.subscription_status import ForeignExchangeStatus, SubscriptionStatus
+from worker.settings import Settings
+
+
+def check_subscriptions(
+    status: SubscriptionStatus,
+    processes: Sequence[ProcessStatus],
+    bindings: Sequence[Binding],
+    settings: Settings,
+) -> FindingIterator:
+    """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
+    for finding in _check_queue_and_exchanges(status, processes, bindings, settings):
+        yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
+
+
+def _check_queue_and_exchanges(
+    status: SubscriptionStatus,
+    processes: Sequence[ProcessStatus],
+    bindings: Sequence[Binding],
+    settings: Settings,
+) -> FindingIterator:
+    yield from _check_queue(status.queue, settings)
+    # A consumer binds only while it is connected to the queue.
+    is_refused_by_exchange = _read_refusals(processes) if status.queue.consumers else {}
+    for exchange in status.exchanges:
+        is_refused = is_refused_by_exchange.get(exchange.name)
+        if exchange.exists is False:
+            yield _explain_missing_exchange(exchange.name, settings)
+        elif is_refused or (is_refused is None and exchange.is_permitted is False):
+            yield _explain_refused_binding(exchange, bindings, settings)
+        elif status.queue.exists is not False:
+            yield _check_bindings(exchange, status.queue, is_refused, settings)
+    for name in status.stale_exchanges:
+        # Another team chose this name, and the console shows backticks in a remedy as code.
+        escaped_name = repr(name).replace("`", r"\x60")
+        yield TOPOLOGY_CHECK_SUBJECT.warning(
+            f"A binding has no subscription. The {status.queue.declaration} is bound to the"
+            f" exchange {name!r}, whose events become dead letters.",
+            f"Remove the bindings to {escaped_name}, unless a newer release needs them.",
+        )
+
+
+def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
+    """Return, for each exchange that an active consumer binds to, whether the broker refuses it."""
+    is_refused_by_exchange: dict[str, bool] = {}
+    for process in processes:
+        report = process.subscriptions
+        if process.state != PROCESS_STATE_ACTIVE or not report or report.refused_bindings is None:
+            continue
+        for arrivals in report.arrivals:
+            is_refused_by_exchange.setdefault(arrivals.exchange, False)
+        for exchange, _ in report.refused_bindings:
+            is_refused_by_exchange[exchange] = True
+    return is_refused_by_exchange
+
+
+def _check_queue(queue: QueueOrExchangeStatus, settings: Settings) -> FindingIterator:
+    name = queue.declaration.name
+    if queue.exists is False:
+        yield explain_missing_queue_or_exchange(queue.declaration, settings)
+    elif queue.exists is None:
+        yield PROCESSES_CHECK_SUBJECT.unknown(
+            f"Cannot check the subscription queue. This user may not inspect {name!r}.",
+            "Grant the configure permission on that queue, or set MANAGEMENT_URL.",
+        )
+    elif queue.consumers:
+        yield BACKLOG_CHECK_SUBJECT.ok(f"Events ready in {name!r}: {queue.messages:,}.")
+    else:
+        yield PROCESSES_CHECK_SUBJECT.wrong(
+            f"The subscription queue has no consumer. Ready in {name!r}: {queue.messages:,}.",
+            "The active consumer reads this queue, so resolve any problem of the consumers first."
+            f" If none is running, start `{cli_program_name()} run`.",
+        )
+
+
+def _explain_missing_exchange(name: str, settings: Settings) -> CheckFinding:
+    if settings.declare:
+        next_step = "The active consumer then binds to it within seconds."
+    else:
+        next_step = f"Then import the bindings of `{cli_program_name()} doctor --definitions`."
+    return TOPOLOGY_CHECK_SUBJECT.wrong(
+        f"The subscribed exchange {name!r} is missing. None of its events arrive."
+        " Events that are published before the queue is bound to it again are lost.",
+        f"Start the system that declares {name!r}. {next_step} Ask the publisher to send the lost"
+        " events again. If the exchange has never existed, check its name in the subscription.",
+    )
+
+
+def _explain_refused_binding(
+    exchange: ForeignExchangeStatus, bindings: Sequence[Binding], settings: Settings
+) -> CheckFinding:
+    """Explain why the broker refuses the consumer, or this process's user, a binding."""
+    subject = f"The subscribed exchange {exchange.name!r}"
+    remedy = f"Grant the consumer's user the read permission on {exchange.name!r}"
+    if exchange.is_permitted is False:
+        remedy += f": {rabbitmqctl_set_permissions_command(settings, bindings)}"
+    else:
+        remedy += f". Run `{cli_program_name()} doctor` as that user to get the command."
+    if exchange.is_permitted and not exchange.unbound_keys:
+        # Either the consumer has another user, or the exchange was created a moment ago.
+        sentence = (
+            f"The consumer's latest attempt to bind failed. {subject} was missing or forbidden."
+        )
+        return TOPOLOGY_CHECK_SUBJECT.warning(sentence, remedy)
+    if exchange.unbound_keys == []:
+        sentence = (
+            f"{subject} is forbidden. Its bindings exist, but the consumer cannot recreate them."
+        )
+        return TOPOLOGY_CHECK_SUBJECT.warning(sentence, remedy)
+    if exchange.is_permitted is False:
+        obstacle = "forbidden"
+    elif exchange.exists:
+        obstacle = "forbidden, unless it was created seconds ago"
+    else:
+        obstacle = "missing or forbidden"
+    sentence = f"The consumer cannot bind its queue. {subject} is {obstacle}."
+    return TOPOLOGY_CHECK_SUBJECT.wrong(sentence, remedy)
+
+
+def _check_bindings(
+    exchange: ForeignExchangeStatus,
+    queue: QueueOrExchangeStatus,
+    is_refused: bool | None,
+    settings: Settings,
+) -> CheckFinding:
+    """Check the bindings to one exchange. `is_refused` is None if no consumer reports on it."""
+    queue_and_exchange = f"{queue.declaration} to the exchange {exchange.name!r}"
+    if exchange.unbound_keys:
+        keys = ", ".join(map(repr, exchange.unbound_keys))
+        if settings.declare:
+            action = f"start the worker, or run `{cli_program_name()} declare`"
+        else:
+            action = f"import the output of `{cli_program_name()} doctor --definitions`"
+        return TOPOLOGY_CHECK_SUBJECT.wrong(
+            "A binding is missing, so events are lost."
+            f" There is no binding of the {queue_and_exchange} for {keys}.",
+            f"To bind the queue to {exchange.name!r}, {action}.",
+        )
+    if exchange.unbound_keys is None and is_refused is None:
+        return TOPOLOGY_CHECK_SUBJECT.warning(
+            "Cannot check the bindings of a subscription."
+            f" Only the management API lists the bindings of the {queue_and_exchange}.",
+            "Set MANAGEMENT_URL, or check with `rabbitmqctl list_bindings`.",
+        )
+    return TOPOLOGY_CHECK_SUBJECT.ok(f"The bindings of the {queue_and_exchange} exist.")

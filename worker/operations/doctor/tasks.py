@@ -1,0 +1,193 @@
+"""Checks that task processes run, that they take the due tasks, and that the tasks succeed."""
+
+import shlex
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from datetime import UTC
+from urllib.parse import urlencode
+
+from persistence.config.project import cli_program_name
+from persistence.operations.status import WorkStatus
+from persistence.processes.reports import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
+from persistence.waiting.reader import group_of_pending_tasks
+from persistence.waiting.task_status import TaskTypeStatus
+from worker.definition.task_handler import TaskHandlerClass
+from worker.operations.doctor.error_warnings import build_warning_with_error
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    PROCESSES_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+)
+from worker.operations.doctor.processes import describe_process_problem
+from worker.runtime.units import format_count_with_noun, format_duration
+
+MAX_TASK_DELAY_SECONDS = 60
+# A short burst may fill all threads. It is reported once a task has waited for this long.
+MAX_WAIT_FOR_THREAD_SECONDS = 5
+TASKS_PAGE = "/waiting#tasks"
+
+
+def check_tasks(
+    work: WorkStatus, handler_by_type: Mapping[str, TaskHandlerClass]
+) -> FindingIterator:
+    """Check the task processes and the stored tasks. A project without tasks gets no finding.
+
+    Args:
+        work: The stored tasks and the processes.
+        handler_by_type: The handler class of each type of task that this release knows.
+    """
+    tasks_by_handler: dict[TaskHandlerClass, list[TaskTypeStatus]] = defaultdict(list)
+    for tasks in work.tasks:
+        if tasks.type in handler_by_type:
+            tasks_by_handler[handler_by_type[tasks.type]].append(tasks)
+        else:
+            yield _explain_unknown_type(tasks)
+        if tasks.failing:
+            yield _explain_failing_tasks(tasks, work, handler_by_type.get(tasks.type))
+    if not handler_by_type:
+        return
+
+    yield BACKLOG_CHECK_SUBJECT.ok(_summarize_tasks(work.tasks))
+    running = [
+        process
+        for process in work.processes
+        if process.role == ROLE_TASKS and process.state != PROCESS_STATE_GONE
+    ]
+    healthy_count = sum(process.trouble is None for process in running)
+    if not healthy_count:
+        known_tasks = [tasks for tasks in work.tasks if tasks.type in handler_by_type]
+        yield _explain_missing_process(known_tasks, running)
+        return
+    yield PROCESSES_CHECK_SUBJECT.ok(f"Running task processes: {healthy_count}.")
+    for handler, tasks_of_handler in tasks_by_handler.items():
+        yield from _check_threads(handler, tasks_of_handler, healthy_count)
+
+
+def _summarize_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
+    """Return a sentence with the number of tasks of each type in each state."""
+    parts = []
+    for tasks in statuses:
+        counts = [f"{count:,} {state}" for state, count in tasks.count_by_state.items() if count]
+        parts.append(f"{tasks.type}: {', '.join(counts)}")
+    return f"Tasks of {'; '.join(parts)}." if parts else "No tasks are waiting or running."
+
+
+def _describe_due_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
+    """Return a phrase such as `3 tasks are due (task.Charge), the oldest for 2 min`."""
+    due_count = sum(tasks.due for tasks in statuses)
+    types = ", ".join(tasks.type for tasks in statuses if tasks.due)
+    delay = format_duration(max(tasks.overdue for tasks in statuses))
+    verb = "is" if due_count == 1 else "are"
+    counted = format_count_with_noun(due_count, "task")
+    return f"{counted} {verb} due ({types}), the oldest for {delay}"
+
+
+def _explain_missing_process(
+    statuses: Sequence[TaskTypeStatus], troubled: Sequence[ProcessStatus]
+) -> CheckFinding:
+    """Report that no task process works: as `wrong` if tasks are due, otherwise as a warning."""
+    problem = "No task process is able to run tasks." if troubled else "No task process is running."
+    if troubled:
+        problem += f" Cause: {describe_process_problem(troubled[0])}."
+    program = cli_program_name()
+    remedy = f"Start `{program} tasks` or `{program} run`."
+    if troubled:
+        remedy = "Check the log of the task process, and restart it if it does not recover."
+    due_count = sum(tasks.due for tasks in statuses)
+    if not due_count:
+        return PROCESSES_CHECK_SUBJECT.warning(f"{problem} No task is due yet.", remedy)
+    return PROCESSES_CHECK_SUBJECT.wrong(
+        f"{problem} {_describe_due_tasks(statuses)}.",
+        remedy,
+        page=TASKS_PAGE,
+        affected_commands=due_count,
+    )
+
+
+def _check_threads(
+    handler: TaskHandlerClass, statuses: Sequence[TaskTypeStatus], process_count: int
+) -> FindingIterator:
+    """Report due tasks of one handler class that wait although task processes work."""
+    delay_seconds = max(tasks.overdue for tasks in statuses)
+    due_count = sum(tasks.due for tasks in statuses)
+    running_count = sum(tasks.running for tasks in statuses)
+    thread_count = handler.concurrency * process_count
+    name = handler.__qualname__
+    is_late = delay_seconds > MAX_TASK_DELAY_SECONDS
+    if running_count >= thread_count and delay_seconds > MAX_WAIT_FOR_THREAD_SECONDS:
+        problem = f"All threads of {name} are busy ({thread_count:,})"
+    elif is_late and running_count:
+        problem = f"{name} is falling behind. Busy threads: {running_count} of {thread_count}"
+    elif is_late:
+        yield BACKLOG_CHECK_SUBJECT.wrong(
+            f"The tasks of {name} are not being started. {_describe_due_tasks(statuses)}.",
+            f"Check that the task processes run a release that has {name}. Check their log for"
+            " attempts that timed out and still occupy a thread.",
+            page=TASKS_PAGE,
+            affected_commands=due_count,
+        )
+        return
+    else:
+        return
+    yield BACKLOG_CHECK_SUBJECT.warning(
+        f"{problem}. {_describe_due_tasks(statuses)}.",
+        f"Check whether the called system is slow. If it can take more load, raise"
+        f" `{name}.concurrency`, or start another `{cli_program_name()} tasks`.",
+        page=_page_of_type(statuses[0].type),
+        affected_commands=due_count,
+    )
+
+
+def _explain_failing_tasks(
+    tasks: TaskTypeStatus, work: WorkStatus, handler: TaskHandlerClass | None
+) -> CheckFinding:
+    """Create the warning about tasks of one type whose latest attempt has failed."""
+    counted = format_count_with_noun(tasks.failing, "task")
+    summary = f"{counted} failed and will be retried. Type: {tasks.type}."
+    if tasks.failing_since:
+        summary += f" First attempt: {format_duration(work.age(tasks.failing_since))} ago."
+        if handler:
+            gives_up_at = (tasks.failing_since + handler.retry_for).astimezone(UTC)
+            summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
+    return build_warning_with_error(
+        summary=summary,
+        error_label="Most frequent error",
+        error=tasks.error,
+        remedy="Find out whether the error affects all tasks of this type or only these. After the"
+        f" repair, run `{_command_for_failed_tasks('now', tasks.type)}` to retry them at once."
+        " A task that still fails when its retries end becomes a dead letter.",
+        page=f"{_page_of_type(tasks.type)}&failed=1",
+        affected_commands=tasks.failing,
+    )
+
+
+def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
+    """Report stored tasks without a handler. During an upgrade, another release may run them."""
+    sentence = (
+        f"This release has no handler for {format_count_with_noun(tasks.total, 'stored task')}."
+        f" Type: {tasks.type}"
+    )
+    remedy = (
+        "Run a task process of a release that has the handler. Or cancel the tasks that have"
+        f" failed, with `{_command_for_failed_tasks('cancel', tasks.type)}`, and those that are"
+        f" due, with `{cli_program_name()} waiting cancel --group"
+        f" {group_of_pending_tasks(tasks.type)}`. Neither cancels a task that is only planned."
+    )
+    page = _page_of_type(tasks.type)
+    if tasks.overdue <= MAX_TASK_DELAY_SECONDS:
+        return BACKLOG_CHECK_SUBJECT.warning(f"{sentence}.", remedy, page=page)
+    return BACKLOG_CHECK_SUBJECT.wrong(
+        f"{sentence}. The oldest has been due for {format_duration(tasks.overdue)}.",
+        remedy,
+        page=page,
+        affected_commands=tasks.due,
+    )
+
+
+def _command_for_failed_tasks(action: str, task_type: str) -> str:
+    return f"{cli_program_name()} waiting {action} --all --failed --type {shlex.quote(task_type)}"
+
+
+def _page_of_type(task_type: str) -> str:
+    return f"/waiting?{urlencode({'type': task_type})}"

@@ -1,0 +1,89 @@
+"""Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
+
+from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR, read_consumer_progress
+from persistence.operations.status import WorkStatus
+from worker.operations.doctor.dead_letters import (
+    build_dead_letter_group_warning,
+    check_dead_letters,
+    warn_if_held_dead_letter_groups_grew,
+)
+from worker.operations.doctor.failing_commands import build_failing_commands_warning
+from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.locks import build_lock_blocked_commands_warning
+from worker.operations.doctor.processes import (
+    check_consumer_processes,
+    check_outbox_relay,
+)
+from worker.operations.doctor.queue_status import QueueStatus
+from worker.operations.doctor.stalls import report_broker_nodes_down, report_stalled_consumer
+from worker.runtime.units import format_duration
+from worker.settings import Settings
+
+MAX_BACKLOG_DELAY_SECONDS = 60
+INBOX_PURGE_GRACE_DAYS = 1
+SECONDS_PER_DAY = 86400
+
+
+def check_processes_and_backlogs(
+    work: WorkStatus, queue: QueueStatus | None, groups: DeadLetterGroups, settings: Settings
+) -> FindingIterator:
+    """Check the processes, the outbox, the waiting commands, the dead letters and the inbox."""
+    progress = read_consumer_progress(groups.database, settings.component_name, work.processes)
+    yield from report_broker_nodes_down(work, queue)
+    yield from report_stalled_consumer(work, progress, queue, settings)
+    yield check_outbox_relay(work)
+    queued_commands = queue.ready if queue else None
+    # The finding about a hanging handler covers the consumers that it has ended.
+    processes = [each for each in work.processes if each.hung_command not in progress.timeouts]
+    yield from check_consumer_processes(processes, queued_commands, settings)
+    if work.locked:
+        yield build_lock_blocked_commands_warning(work)
+    yield _check_backlog_delay(
+        summary=f"Messages in the outbox: {work.outbox:,}",
+        delay_label="The oldest event has waited for",
+        delay_seconds=work.oldest_event,
+        headline="Events are published late.",
+        process_role="relay",
+    )
+    yield _check_backlog_delay(
+        summary=f"Waiting commands in the database: {work.retries:,}",
+        delay_label="The next one is overdue by",
+        delay_seconds=work.overdue,
+        headline="Waiting commands are overdue.",
+        process_role="consumer",
+    )
+    is_caused_by_hang = progress.timeouts and work.failure == INTERRUPTED_COMMAND_ERROR
+    if work.failing and not is_caused_by_hang:
+        yield build_failing_commands_warning(work, settings.max_attempts)
+    for group in work.causes:
+        yield build_dead_letter_group_warning(group, work)
+    yield check_dead_letters(work)
+    yield _check_inbox_retention(work, settings)
+    yield from warn_if_held_dead_letter_groups_grew(groups, work)
+
+
+def _check_backlog_delay(
+    *, headline: str, summary: str, delay_label: str, delay_seconds: float | None, process_role: str
+) -> CheckFinding:
+    """Return a check result for a backlog: an error if its oldest entry is over a minute late."""
+    if not delay_seconds or delay_seconds <= MAX_BACKLOG_DELAY_SECONDS:
+        return BACKLOG_CHECK_SUBJECT.ok(f"{summary}.")
+    return BACKLOG_CHECK_SUBJECT.wrong(
+        f"{headline} {summary}. {delay_label} {format_duration(delay_seconds)}.",
+        f"Check that a {process_role} is active, and read its log.",
+    )
+
+
+def _check_inbox_retention(work: WorkStatus, settings: Settings) -> CheckFinding:
+    """Warn if the inbox has rows that should have been purged by now."""
+    retention_days = settings.inbox_retention_days
+    oldest_age_seconds = work.remembered or 0
+    if oldest_age_seconds > (retention_days + INBOX_PURGE_GRACE_DAYS) * SECONDS_PER_DAY:
+        return BACKLOG_CHECK_SUBJECT.warning(
+            f"The inbox is not being purged. Its oldest entry is"
+            f" {format_duration(oldest_age_seconds)} old;"
+            f" INBOX_RETENTION_DAYS is {retention_days:g}.",
+            "The relay purges the inbox. Check that one is active, and read its log.",
+        )
+    return BACKLOG_CHECK_SUBJECT.ok(f"The inbox keeps commands for {retention_days:g} days.")

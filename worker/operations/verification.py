@@ -1,0 +1,105 @@
+"""Checks stored aggregates against the current classes, either all of them or a sample."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from time import monotonic
+from typing import Any, NamedTuple
+
+from persistence.aggregates.verification import (
+    AggregatePageCheckResult,
+    StoredAggregateProblem,
+    UnknownStoredJsonKeys,
+    verify_stored_aggregates_by_page,
+)
+from persistence.config.masking import mask_secrets
+from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
+from worker.amqp.storable import to_storable_text
+from worker.definition.aggregate import Aggregate
+from worker.runtime.units import format_count_with_noun
+
+SAMPLE_SECONDS = 2.0
+PROBLEM_AGGREGATE_NOT_LOADABLE = "cannot-be-loaded"
+PROBLEM_UNKNOWN_STORED_FIELDS = "unknown-parts"
+
+
+def verify_all_stored_aggregates(
+    aggregate: Aggregate, database: Database
+) -> Iterator[AggregatePageCheckResult]:
+    """Check that all stored aggregates of one type can be loaded; yield the problems by page."""
+    aggregate.mapping.apply()
+    return verify_stored_aggregates_by_page(database, aggregate.mapping.dto, aggregate.aggregate)
+
+
+def aggregate_problem_to_json(
+    aggregate: Aggregate, problem: StoredAggregateProblem
+) -> dict[str, Any]:
+    """Return a problem with a stored aggregate as the JSON object that `verify` prints."""
+    if isinstance(problem, UnknownStoredJsonKeys):
+        kind = PROBLEM_UNKNOWN_STORED_FIELDS
+        reason = f"The class does not know the stored parts {', '.join(problem.parts)}."
+    else:
+        kind = PROBLEM_AGGREGATE_NOT_LOADABLE
+        reason = problem.cause
+    return {
+        "aggregate": aggregate.name,
+        "table": problem.table,
+        "id": problem.aggregate_id,
+        "field": problem.field,
+        "problem": kind,
+        "reason": to_storable_text(mask_secrets(reason)),
+    }
+
+
+class StoredAggregateWarning(NamedTuple):
+    """A warning about a problem found in a sample of stored aggregates, without stored values."""
+
+    sentence: str
+    remedy: str
+
+
+def spot_check_stored_aggregates(
+    aggregates: Sequence[Aggregate], database: Database
+) -> list[StoredAggregateWarning]:
+    """Check stored aggregates for about `SAMPLE_SECONDS`, and at least one page of each kind.
+
+    Raises:
+        PersistenceError: The database cannot be read.
+    """
+    warnings = []
+    for aggregate in aggregates:
+        deadline = monotonic() + SAMPLE_SECONDS / len(aggregates)
+        checked = 0
+        counts = Counter[tuple[type, str]]()
+        examples: dict[tuple[type, str], StoredAggregateProblem] = {}
+        for page in verify_all_stored_aggregates(aggregate, database):
+            checked += page.aggregate_count
+            for problem in page.problems:
+                group = (type(problem), problem.place)
+                counts[group] += 1
+                examples.setdefault(group, problem)
+            if monotonic() > deadline:
+                break
+        warnings += [
+            _build_stored_aggregate_warning(examples[group], counts[group], checked)
+            for group in examples
+        ]
+    return warnings
+
+
+def _build_stored_aggregate_warning(
+    example: StoredAggregateProblem, count: int, checked: int
+) -> StoredAggregateWarning:
+    checked_text = format_count_with_noun(checked, "aggregate")
+    scope = f"in {count:,} of {checked_text} checked, such as {example.aggregate_id}"
+    if isinstance(example, UnknownStoredJsonKeys):
+        parts = ", ".join(example.parts)
+        sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."
+        consequence = "A command that changes such a value loses them."
+    else:
+        sentence = f"{example.place} cannot be loaded {scope}."
+        consequence = "Their commands fail."
+    remedy = (
+        f"{consequence} Run `{cli_program_name()} verify`, and see docs/how-to/change-a-class.md."
+    )
+    return StoredAggregateWarning(sentence, remedy)

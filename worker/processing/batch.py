@@ -1,0 +1,459 @@
+"""Applies, defers or dead-letters a batch of commands in one database transaction."""
+
+import gc
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence, Set
+from contextlib import contextmanager, suppress
+from datetime import datetime
+from functools import partial
+from logging import DEBUG
+from time import monotonic
+from typing import NamedTuple
+from uuid import UUID
+
+from persistence.engine.errors import PersistenceError, SavepointsRequired
+from persistence.inbox.results import RETRYING, CommandResult
+from persistence.inbox.store import InboxEntry
+from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
+from worker.component import Component
+from worker.definition.aggregate import AggregateKindAndId
+from worker.dispatch import CommandDispatcher, HeartbeatCallback, noop_heartbeat
+from worker.processing import decisions
+from worker.processing.attempts import retry_delay_after_attempts
+from worker.processing.decisions import (
+    BatchContext,
+    Decision,
+    FailAttempt,
+    Run,
+    Wait,
+    WaitListState,
+)
+from worker.processing.decoding import (
+    CommandMessageDecoder,
+    DecodedMessage,
+    MessageBatch,
+    NotDecoded,
+)
+from worker.processing.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy
+from worker.processing.log_lines import BatchFailureLogBuffer, command_log_line
+from worker.processing.settlement import CommandDecisionExecutor
+from worker.processing.wait_lists import BatchBlockingTracker, wait_list_key
+from worker.runtime.activity import CommandDetails, MainThreadActivity
+from worker.runtime.logger import log
+
+SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
+BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
+
+CommandDecisionFunction = Callable[
+    [DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision
+]
+
+
+class BatchResult(Counter[str]):
+    """The result of one batch: a counter of its commands by result, and those left unsettled.
+
+    Attributes:
+        settled: The commands that were settled, each with its result.
+        unfinished: The commands for which there was no time.
+        locked_rows: The waiting commands that were skipped because others have locked their rows.
+        blocked_duplicates: Messages that were skipped because they ask for the outcome of a
+            waiting command whose row others have locked.
+        joined_ready_lists: How many commands have joined each wait list that was ready.
+        next_due_at: The earliest time at which a waiting command is due because of this batch.
+        met_long_lock: A command has been waiting for the same lock for long.
+    """
+
+    def __init__(self, settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()) -> None:
+        super().__init__([command_result for _, command_result in settled])
+        self.settled = settled
+        self.unfinished: MessageBatch = ()
+        self.locked_rows: MessageBatch = ()
+        self.blocked_duplicates: MessageBatch = ()
+        self.joined_ready_lists = Counter[UUID]()
+        self.next_due_at: datetime | None = None
+        self.met_long_lock = False
+
+
+class _UncommittedBatch(NamedTuple):
+    """A batch whose changes are written, but not yet committed."""
+
+    result: BatchResult
+    failures: BatchFailureLogBuffer
+    deleted_row_ids: set[int]
+
+
+class BatchProcessor:
+    """Processes each batch of commands in one transaction: all of it is committed, or nothing.
+
+    Each operation returns the results of the commands, or raises a `PersistenceError`. Then nothing
+    was committed, or it is unknown whether the commit succeeded, and the batch can be repeated. The
+    caller acknowledges the messages.
+
+    Args:
+        component: The component whose commands these are.
+        activity: Where other threads see what the process is doing.
+        heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        activity: MainThreadActivity | None = None,
+        heartbeat: HeartbeatCallback = noop_heartbeat,
+    ) -> None:
+        self._component = component
+        self._settings = component.settings
+        self._activity = activity or MainThreadActivity()
+        self._heartbeat = heartbeat
+        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+        self._max_seconds = component.settings.batch_seconds
+        self._bytes_since_collection = 0
+
+    # Operations
+
+    def apply(
+        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
+    ) -> BatchResult:
+        """Run the handlers of a batch of commands and commit. A failing one affects no other."""
+        with (
+            self._decode_under_crash_counts(batch) as decoded,
+            self._run_handlers_and_write_changes(decoded, lock_policy) as (unit, written),
+        ):
+            return self._commit(unit, written)
+
+    def dry_run(self, batch: MessageBatch) -> BatchResult:
+        """Apply commands and roll back, to learn whether the database would take them."""
+        with (
+            self._decode_under_crash_counts(batch) as decoded,
+            self._run_handlers_and_write_changes(decoded, WAIT_FOR_LOCKS_POLICY) as (_, written),
+        ):
+            return written.result
+
+    def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
+        """Store commands in the wait lists of their aggregates, without running any."""
+
+        def decide(
+            item: DecodedMessage,
+            entry: InboxEntry | None,
+            wait_list: WaitListState,
+            context: BatchContext,
+        ) -> Decision:
+            return decisions.decide_action_for_deferred_command(
+                item, entry, wait_list, context, wait
+            )
+
+        return self._record_results_without_handlers(batch, decide)
+
+    def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
+        """Count a failed attempt for commands whose changes the database has refused."""
+
+        def decide(
+            item: DecodedMessage,
+            entry: InboxEntry | None,
+            wait_list: WaitListState,
+            context: BatchContext,
+        ) -> Decision:
+            decision = decisions.decide_command_action(item, entry, wait_list, context)
+            return FailAttempt(error) if isinstance(decision, Run) else decision
+
+        return self._record_results_without_handlers(batch, decide)
+
+    def fail(self, batch: MessageBatch) -> BatchResult:
+        """Make dead letters of commands from the broker's dead-letter queue."""
+
+        def decide(
+            item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
+        ) -> Decision:
+            return decisions.decide_action_for_dead_lettered(
+                item, entry, context, self._settings.command_queue
+            )
+
+        with self._unit_of_work(batch) as unit:
+            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
+            return self._write_results_and_commit(unit, batch, decide)
+
+    def lower_crash_counts(self) -> None:
+        """Undo the precautionary increments of commands' crash counts that are still stored."""
+        self._activity.crash_counts.lower_counts(self._component.database)
+
+    # Transactions
+
+    @contextmanager
+    def _run_handlers_and_write_changes(
+        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+    ) -> Iterator[tuple[UnitOfWork, _UncommittedBatch]]:
+        """Run the handlers and write their changes; the block may commit them.
+
+        A failed command is undone in memory. Where that is not enough, the batch starts again with
+        a savepoint for each command.
+        """
+        headers = (item.message.headers for item in batch)
+        with self._component.tracing.batch_span(self._settings.command_queue, headers):
+            with self._unit_of_work(batch) as unit:
+                try:
+                    written = self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
+                except SavepointsRequired as error:
+                    log.debug("again, with savepoints", commands=len(batch), because=str(error))
+                else:
+                    yield unit, written
+                    return
+            with self._unit_of_work(batch) as unit:
+                unit.use_savepoints()
+                yield unit, self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
+
+    def _lock_aggregates_and_apply_batch(
+        self, unit: UnitOfWork, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+    ) -> _UncommittedBatch:
+        handlers = self._component.handlers(unit, self._heartbeat)
+        locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
+        return self._decide_and_write_command_results(
+            unit, handlers, batch, decisions.decide_command_action, locked_by_others
+        )
+
+    def _record_results_without_handlers(
+        self, batch: MessageBatch, decide: CommandDecisionFunction
+    ) -> BatchResult:
+        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+            return self._write_results_and_commit(unit, decoded, decide)
+
+    def _write_results_and_commit(
+        self, unit: UnitOfWork, batch: MessageBatch, decide: CommandDecisionFunction
+    ) -> BatchResult:
+        handlers = self._component.handlers(unit, self._heartbeat)
+        written = self._decide_and_write_command_results(
+            unit, handlers, batch, decide, locked_by_others=frozenset()
+        )
+        return self._commit(unit, written)
+
+    def _decide_and_write_command_results(
+        self,
+        unit: UnitOfWork,
+        handlers: CommandDispatcher,
+        batch: MessageBatch,
+        decide: CommandDecisionFunction,
+        locked_by_others: Set[AggregateKindAndId],
+    ) -> _UncommittedBatch:
+        """Lock the waiting rows, read the inbox, settle each command and write, without commit."""
+        started_at = monotonic()
+        batch, locked_rows = self._lock_waiting_command_rows(unit, batch)
+        # Read only after all locks, to see what their previous holders have committed.
+        now = unit.now()
+        wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
+        batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
+        settlement = CommandDecisionExecutor(
+            unit, self._component, handlers, wait_lists, now, self._activity
+        )
+        settings = self._settings
+        context = BatchContext(
+            now,
+            settings.max_attempts,
+            settings.keeps_order,
+            self._component.why_not_allowed,
+            self._component.codec.internal_command_types,
+        )
+
+        def decide_and_act(item: DecodedMessage) -> CommandResult:
+            entry = unit.inbox.get(item.command_id)
+            decision = decide(item, entry, wait_lists.state_of(item), context)
+            return settlement.carry_out(item, entry, decision)
+
+        settled = self._process_commands_until_deadline(batch, decide_and_act)
+        settlement.handler_runner.check_follow_up_ids()
+        unit.write()
+
+        result = BatchResult(settled)
+        result.unfinished = batch[len(settled) :]
+        result.locked_rows = locked_rows
+        result.blocked_duplicates = blocked_duplicates
+        result.joined_ready_lists = wait_lists.joined_ready_lists
+        result.next_due_at = unit.retries.next_due_at
+        result.met_long_lock = settlement.met_long_lock
+        if settlement.met_lock:
+            self._activity.note_lock_wait(started_at)
+        row_ids = {item.row.id for item, _ in settled if item.row}
+        return _UncommittedBatch(result, settlement.failures, row_ids - settlement.kept_row_ids)
+
+    # Steps
+
+    def _lock_aggregates(
+        self,
+        unit: UnitOfWork,
+        handlers: CommandDispatcher,
+        batch: MessageBatch,
+        policy: BatchLockWaitPolicy,
+    ) -> set[AggregateKindAndId]:
+        """Lock and load the aggregates in the order of their ids; return the skipped ones."""
+        if not policy.waits:
+            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)
+        max_attempts = self._settings.max_attempts
+        commands = [
+            item.command
+            for item in batch
+            # Loading its aggregate may be what has crashed the processes.
+            if item.command and not decisions.has_crashed_too_often(item, max_attempts)
+        ]
+        return handlers.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
+
+    def _lock_waiting_command_rows(
+        self, unit: UnitOfWork, batch: MessageBatch
+    ) -> tuple[MessageBatch, MessageBatch]:
+        """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
+
+        A command whose row is gone is in neither: it has been cancelled or settled elsewhere.
+        """
+        row_ids = [item.row.id for item in batch if item.row]
+        if not row_ids:
+            return batch, ()
+        locks = unit.retries.lock(row_ids)
+        to_settle = []
+        skipped = []
+        for item in batch:
+            if item.row is None:
+                to_settle.append(item)
+            elif item.row.id in locks.reply_addresses:
+                # We have locked it, and read its reply addresses.
+                item.row.askers[:] = locks.reply_addresses[item.row.id]
+                # One list: a duplicate may extend it.
+                locks.reply_addresses[item.row.id] = item.row.askers
+                to_settle.append(item)
+            elif item.row.id in locks.held_by_others:
+                skipped.append(item)
+        return to_settle, skipped
+
+    def _lock_rows_of_duplicates(
+        self, unit: UnitOfWork, batch: MessageBatch
+    ) -> tuple[MessageBatch, MessageBatch]:
+        """Lock the rows in which duplicates of waiting commands will store their `reply_to`.
+
+        Return the commands to settle, and the duplicates whose rows others have locked.
+        """
+        asking = (item for item in batch if item.message.reply_to and item.row is None)
+        entries = (unit.inbox.get(item.command_id) for item in asking)
+        command_ids = {entry.command_id for entry in entries if entry and entry.status == RETRYING}
+        held_ids = unit.retries.lock_commands(command_ids) if command_ids else None
+        if not held_ids:
+            return batch, ()
+        to_settle = [item for item in batch if item.command_id not in held_ids]
+        return to_settle, [item for item in batch if item.command_id in held_ids]
+
+    def _read_inbox_and_wait_lists(
+        self,
+        unit: UnitOfWork,
+        batch: MessageBatch,
+        locked_by_others: Set[AggregateKindAndId],
+        now: datetime,
+    ) -> BatchBlockingTracker:
+        """Read a batch's inbox entries, and return the wait lists of its aggregates."""
+        command_ids = {item.command_id for item in batch if item.command_id}
+        keys = {key for item in batch if (key := wait_list_key(self._component, item))}
+        rows = [item.row for item in batch if item.row]
+        keys_with_list = {row.list_key for row in rows if row.list_key}
+        keys_with_list |= unit.inbox.read_with_wait_lists(command_ids, keys - keys_with_list, now)
+        row_ids = [row.id for row in rows]
+        heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
+        return BatchBlockingTracker(self._component, heads, locked_by_others, now)
+
+    def _process_commands_until_deadline(
+        self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
+    ) -> list[tuple[DecodedMessage, CommandResult]]:
+        """Process a batch's commands in order until its time limit; return each with its result."""
+        settled: list[tuple[DecodedMessage, CommandResult]] = []
+        deadline = monotonic() + self._max_seconds
+        tracing = self._component.tracing
+        is_logged = log.is_enabled_for(DEBUG)
+        self._activity.describe_command = partial(self._describe_running_command, batch)
+        try:
+            for item in batch:
+                self._heartbeat()
+                self._activity.command = item.command_id
+                if tracing.is_enabled:
+                    queue = self._settings.command_queue
+                    with tracing.command_span(queue, item.message.headers, item.message.message_id):
+                        command_result = settle(item)
+                else:  # Even an empty span takes time.
+                    command_result = settle(item)
+                settled.append((item, command_result))
+                if is_logged:
+                    log.debug(
+                        **command_log_line(
+                            self._component, item, "command settled", ending=command_result
+                        )
+                    )
+                if monotonic() > deadline:
+                    break
+        finally:
+            self._activity.command = None
+            self._activity.describe_command = CommandDetails
+        return settled
+
+    def _describe_running_command(self, batch: MessageBatch) -> CommandDetails:
+        """Return the type and the aggregate of the running command. Another thread calls this."""
+        command_id = self._activity.command
+        item = next((each for each in batch if each.command_id == command_id), None)
+        if item is None:
+            return CommandDetails()
+        owner = self._component.aggregate_for(item.command)
+        aggregate_id = self._component.aggregate_id(item.command)
+        if owner is None or aggregate_id is None:
+            return CommandDetails(item.message.type)
+        return CommandDetails(item.message.type, owner.name, str(aggregate_id))
+
+    def _commit(self, unit: UnitOfWork, written: _UncommittedBatch) -> BatchResult:
+        """Commit a batch's transaction, then log its failures and return its result."""
+        unit.commit()
+        self._activity.crash_counts.forget(written.deleted_row_ids)
+        written.failures.write()
+        for lost in unit.lost_parts():
+            log.warning("a changed value lost parts that its class does not know", **lost._asdict())
+        return written.result
+
+    @contextmanager
+    def _decode_under_crash_counts(self, batch: MessageBatch) -> Iterator[MessageBatch]:
+        """Raise the crash counts of waiting commands, decode them, and lower the counts at the end.
+
+        If the process dies in between, the increment stays and so records the crash.
+        """
+        database = self._component.database
+        rows = [item.row for item in batch if item.row]
+        self.lower_crash_counts()
+        try:
+            for row in rows:
+                if row.starts:  # The delay grows slowly, since a restart takes time, too.
+                    delay = retry_delay_after_attempts(
+                        max(1, row.starts // 2), self._settings.retry_delays
+                    )
+                    postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
+            if rows:
+                self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
+            yield [self._decode_row(item) for item in batch] if rows else batch
+        finally:
+            with suppress(PersistenceError):  # They are lowered before the next batch then.
+                self.lower_crash_counts()
+
+    def _decode_row(self, item: DecodedMessage) -> DecodedMessage:
+        """Decode a waiting command, unless that may be what has ended too many processes."""
+        is_given_up = decisions.has_crashed_too_often(item, self._settings.max_attempts)
+        if is_given_up or not isinstance(item.error, NotDecoded):
+            return item
+        self._heartbeat()
+        # The watchdog names the command if its class hangs.
+        self._activity.describe_command = partial(self._describe_running_command, [item])
+        self._activity.command = item.command_id
+        try:
+            return self._decoder.finish_decoding(item)
+        finally:
+            self._activity.command = None
+            self._activity.describe_command = CommandDetails
+
+    def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
+        """Begin a unit of work, after running the garbage collector if many bytes have passed.
+
+        The collector counts objects, and a large message has as few as a small one. Reference
+        cycles in exceptions and in a project's classes can keep messages in memory until it runs.
+        """
+        self._bytes_since_collection += sum(item.message.size for item in batch)
+        if self._bytes_since_collection >= BYTES_BETWEEN_COLLECTIONS:
+            self._bytes_since_collection = 0
+            gc.collect()
+        return self._component.unit_of_work(self._heartbeat)

@@ -1,0 +1,145 @@
+"""The handlers of the commands that every component has: `CancelCommand` and `SendSnapshot`."""
+
+from contextlib import suppress
+from uuid import UUID
+
+from domain.exceptions import DomainError, NotFound
+from domain.messages import CancelCommand, CommandCancelled, CommandID, SendSnapshot, SnapshotBegun
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
+from persistence.inbox.results import RETRYING
+from persistence.operations import replays
+from persistence.stored_messages import OutgoingMessage
+from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.reader import may_task_have_run
+from persistence.waiting.store import WAITS_FOR_TASK
+from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
+from schemas.errors import Undecodable
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage, message_from_stored_command
+from worker.component import Component
+from worker.processing.dead_letters import build_dead_letter
+from worker.processing.decoding import DecodedMessage
+from worker.processing.inspection import inspect_message
+from worker.processing.origin import was_stored_as_internal
+from worker.processing.recorder import CommandResultRecorder
+
+BuiltinCommand = CancelCommand | SendSnapshot
+
+
+class NotWaiting(DomainError):
+    """The command has ended."""
+
+    code = "not-waiting"
+
+
+class BuiltinCommandHandlers:
+    """Handles the built-in commands in one unit of work."""
+
+    def __init__(
+        self, unit: UnitOfWork, component: Component, recorder: CommandResultRecorder
+    ) -> None:
+        self._unit = unit
+        self._component = component
+        self._recorder = recorder
+
+    def handle(self, command: BuiltinCommand, message: ReceivedMessage) -> OutgoingMessage:
+        """Apply a cancel or snapshot command, add its outcome to the outbox, and return that.
+
+        Raises:
+            DomainError: The command is rejected.
+            Undecodable: It is invalid, or its sender may not do this.
+        """
+        if isinstance(command, CancelCommand):
+            outcome = self._handle_cancel(command, message)
+        else:
+            outcome = self._store_snapshot_request(command, message)
+        self._unit.outbox.add(outcome)
+        return outcome
+
+    def cancel(self, command_id: UUID) -> None:
+        """Cancel a waiting command, making it a dead letter. Raises `NotFound` or `NotWaiting`."""
+        self._fail_as_cancelled(self._find_waiting(command_id))
+
+    def _handle_cancel(self, command: CancelCommand, message: ReceivedMessage) -> OutgoingMessage:
+        target = self._find_waiting(command.cancels)
+        if refusal := self._cancel_permission_denial_reason(target, message.user_id):
+            raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
+        self._fail_as_cancelled(target)
+        event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
+        return self._recorder.outcomes.encode_outcome(event, message)
+
+    def _find_waiting(self, command_id: UUID) -> DecodedMessage:
+        """Return a waiting command, and lock its row. The project's code does not see it.
+
+        If another transaction settles the command first, ours raises a `ConcurrentWrite`.
+        """
+        inbox = self._unit.inbox
+        if inbox.get(command_id) is None:
+            inbox.read([command_id])
+        entry = inbox.get(command_id)
+        if entry is None:
+            raise NotFound("command", command_id)
+        is_waiting = entry.status == RETRYING
+        stored = self._unit.retries.find(command_id, entry.attempt) if is_waiting else None
+        if stored is None:
+            raise NotWaiting(f"The command {command_id} does not wait.")
+        row, command = stored
+        item = inspect_message(self._component, message_from_stored_command(command))
+        return item._replace(command_id=CommandID(command_id), row=row)
+
+    def _fail_as_cancelled(self, target: DecodedMessage) -> None:
+        assert target.row is not None
+        reason = f"Cancelled while it waited for attempt {target.row.attempt}."
+        is_task = target.row.reason == WAITS_FOR_TASK
+        if is_task and may_task_have_run(self._unit.session, target.row.id):
+            reason += f" {UNKNOWN_RESULT_NOTICE}"
+        if target.row.error:
+            reason += f" Before that: {target.row.error}"
+        history = str(target.message.headers.get(RETRY_HISTORY_HEADER) or "").split()
+        dead_letter = build_dead_letter(
+            target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
+        )
+        self._recorder.record_failed(target, dead_letter, "It was cancelled before it was applied.")
+
+    def _cancel_permission_denial_reason(
+        self, target: DecodedMessage, user: str | None
+    ) -> str | None:
+        """Return why this user may not cancel a command; None if they may send it."""
+        if was_stored_as_internal(target.message):
+            return "That command is internal: senders can neither send nor cancel it."
+        for type_ in sorted(self._permissions_needed_to_cancel(target, user)):
+            if refusal := self._component.why_not_allowed(type_, user):
+                return refusal
+        return None
+
+    def _permissions_needed_to_cancel(self, target: DecodedMessage, user: str | None) -> set[str]:
+        """Return the types that a user must be allowed to send in order to cancel a command.
+
+        For another user's `CancelCommand`, that is the type which it cancels, or else every type.
+        """
+        is_own = user is not None and user == target.message.user_id
+        if is_own or not isinstance(target.command, CancelCommand):
+            return {target.message.type or ""}
+        with suppress(DomainError):  # That command does not wait any more.
+            inner_target = self._find_waiting(target.command.cancels)
+            if not isinstance(inner_target.command, CancelCommand):
+                return {inner_target.message.type or ""}
+        return {*self._component.restrictable_command_types} - {SendSnapshot.__name__}
+
+    def _store_snapshot_request(
+        self, command: SendSnapshot, message: ReceivedMessage
+    ) -> OutgoingMessage:
+        """Store a snapshot request for the relay to carry out; return the `SnapshotBegun` reply."""
+        kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
+        outcomes = self._recorder.outcomes
+        if not message.reply_to or outcomes.is_own_queue(message.reply_to):
+            raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
+        event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
+        outcome = outcomes.encode_outcome(event, message)
+        request = replays.SnapshotRequest(message.reply_to, outcome.correlation_id, outcome.headers)
+        component_name = self._component.settings.component_name
+        row = request.to_operation_row(
+            component_name, message.user_id or "unknown", command.command_id, kinds
+        )
+        replays.insert_replay_or_snapshot_row(self._unit.session, self._unit.now(), row)
+        return outcome

@@ -1,0 +1,340 @@
+"""Decides what happens to a command. These functions read nothing and change nothing.
+
+`decide_command_action` goes through the following cases, and the first that fits wins:
+
+1. The message is an event: `Ignore`. Or its sender may not send it, or it has an id of the form
+   that is reserved for follow-ups: `Fail`.
+2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if a sender's content is another.
+3. The message is invalid: `Fail`. Or the command's class has raised a `DomainError`: `Reject`.
+4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
+5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn. (With parallel
+   consumers, a new command passes a list that is not blocked.)
+6. Another transaction has locked an aggregate that it names: `Wait` for the lock.
+7. Too many processes have crashed while they had it: `Fail`.
+8. The project's classes have raised another exception while it was decoded, or it is a stored
+   command with a type, version or field that this release does not know: `FailAttempt`.
+9. It is a task, which an older release has replayed: `Wait` for a task process.
+10. Otherwise: `Run` its handler.
+
+A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
+other aggregates go on. The scheduler puts it into a later batch, where it is decided again.
+
+A lock uses up none of a command's attempts, so it never fails the command. There are four kinds:
+
+- The row of its aggregate is locked. The batch, and so every command, first waits for the lock, for
+  a sixth of the AMQP heartbeat (5 seconds by default). If that times out, the batch is repeated.
+  From then on batches skip locked rows instead of waiting, until they have met no long lock for 30
+  seconds. The command has `is_locked` set (case 6), begins the wait list of its aggregate, and is
+  tried every `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list (case 5).
+- Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
+  scheduler tries its list again a second later. Only its aggregate waits.
+- The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,
+  and the table is tried every two seconds. A command that is stored already, or that names such an
+  aggregate only in `others`, waits as in case 6.
+- A table of the component itself, such as `retries`, is locked. That is an outage: all commands
+  wait (see `recovery.py`).
+"""
+
+from collections.abc import Callable, Set
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from domain.exceptions import DomainError
+from domain.ids import is_derived_command_id
+from domain.messages import Task
+from persistence.inbox.results import FAILED, RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
+from persistence.tables import NEVER_DUE_TIMESTAMP
+from persistence.waiting.store import (
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_LOCK,
+    WAITS_FOR_TASK,
+    WAITS_FOR_TURN,
+)
+from schemas.errors import Undecodable
+from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.processing import older_releases
+from worker.processing.decoding import (
+    FAILURE_KIND_CRASH,
+    DecodedMessage,
+    may_be_known_to_another_release,
+)
+from worker.processing.headers import (
+    future_delivery_time_from_headers,
+    read_expected_aggregate_version,
+)
+from worker.processing.origin import comes_from_subscription, has_origin
+
+LOCK_RETRY_DELAY = timedelta(seconds=2)
+RESERVED_COMMAND_ID_REASON = (
+    "This command_id has the form that is reserved for the component's own commands."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """The decision to call a command's handler, if the aggregate has the expected version."""
+
+    expected_version: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """The decision to store a command until `due_at`. `error` tells why it could not run."""
+
+    reason: str
+    due_at: datetime
+    error: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Duplicate:
+    """The decision not to apply a repeated command; its sender gets the outcome on request."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reject:
+    """The decision to reject a command without a handler: its class has refused its content."""
+
+    rejection: DomainError
+
+
+@dataclass(frozen=True, slots=True)
+class Fail:
+    """The decision to make a command a dead letter. `decoding_error` is set if it is invalid."""
+
+    kind: str
+    reason: str
+    decoding_error: Undecodable | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class FailAttempt:
+    """The decision to count a failed attempt: the command is retried, or fails after the last."""
+
+    error: Exception
+
+
+@dataclass(frozen=True, slots=True)
+class Ignore:
+    """The decision to drop an event that a command's `reply_to` has sent to the command queue."""
+
+
+Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore
+
+
+class WaitListState(NamedTuple):
+    """The obstacles to running a command: earlier commands of its aggregate, or a lock.
+
+    Attributes:
+        has_earlier_commands: Other commands of its aggregate wait, and come before it.
+        is_ready: The first of those could run now.
+        is_locked: Another transaction has locked an aggregate that the command names.
+    """
+
+    has_earlier_commands: bool = False
+    is_ready: bool = False
+    is_locked: bool = False
+
+
+class BatchContext(NamedTuple):
+    """The time, settings and permission check that are used to decide all commands of a batch.
+
+    Attributes:
+        now: The database's time. A batch reads it once, so that equal dates are decided alike.
+        max_attempts: The setting `MAX_ATTEMPTS`.
+        keeps_order: False if consumers work in parallel (`SINGLE_ACTIVE_CONSUMER=false`).
+        why_not_allowed: Takes a type and a user, and returns the reason for a refusal, or None.
+        internal_command_types: The types that no sender may send.
+    """
+
+    now: datetime
+    max_attempts: int
+    keeps_order: bool
+    why_not_allowed: Callable[[str, str | None], str | None]
+    internal_command_types: Set[str] = frozenset()
+
+
+_RUN_HANDLER_DECISION = Run()
+_WAIT_BEHIND_EARLIER_COMMANDS = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
+
+
+def decide_command_action(
+    item: DecodedMessage, entry: InboxEntry | None, wait_list: WaitListState, context: BatchContext
+) -> Decision:
+    """Decide whether a command runs, waits, fails, is rejected, is a duplicate or is ignored."""
+    decision = _decide_if_duplicate_or_forbidden(item, entry, context)
+    # A shortcut for speed: cases 3 and 4 cannot apply to a valid command without headers.
+    if decision is None and (item.command is None or item.message.headers):
+        decision = _decide_if_invalid_or_delayed(item, entry, context)
+    if decision is not None:
+        return decision
+    if wait_list.has_earlier_commands and not _may_overtake_waiting_commands(
+        item, wait_list, context
+    ):
+        return _WAIT_BEHIND_EARLIER_COMMANDS
+    if wait_list.is_locked:
+        return Wait(WAITS_FOR_LOCK, context.now + LOCK_RETRY_DELAY)
+    return _decide_to_run_or_fail(item, context)
+
+
+def decide_action_for_deferred_command(
+    item: DecodedMessage,
+    entry: InboxEntry | None,
+    wait_list: WaitListState,
+    context: BatchContext,
+    wait: Wait,
+) -> Decision:
+    """Decide as `decide_command_action` does, but let a command wait instead of running it."""
+    decision = _decide_if_duplicate_or_forbidden(item, entry, context)
+    if decision is None:
+        decision = _decide_if_invalid_or_delayed(item, entry, context)
+    if decision is not None:
+        return decision
+    return (
+        Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP, wait.error)
+        if wait_list.has_earlier_commands
+        else wait
+    )
+
+
+def decide_action_for_dead_lettered(
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext, command_queue: str
+) -> Decision:
+    """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
+    if decision := _decide_if_duplicate_or_forbidden(item, entry, context):
+        return decision
+    match item.message.headers.get("x-death"):
+        # The broker puts the latest entry first. Senders and other queues can add entries.
+        case [{"queue": queue, "reason": "expired"}, *_] if queue == command_queue:
+            return Fail("expired", "It waited longer than its sender allowed.")
+    return Fail(
+        FAILURE_KIND_CRASH,
+        "The command reached the queue's delivery limit: each consumer that received it exited.",
+    )
+
+
+def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
+    """Return the decision to retry a command shortly, after a database error that it did not cause.
+
+    The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
+    """
+    return Wait(WAITS_FOR_LOCK, now + LOCK_RETRY_DELAY, error)
+
+
+def wait_decision_for_suspected_poison(now: datetime) -> Wait:
+    """Return the decision to store a suspected poison message, to be run from the table at once."""
+    return Wait(WAITS_FOR_ATTEMPT, now, INTERRUPTED_COMMAND_ERROR)
+
+
+def is_attempt_expected_by_inbox(item: DecodedMessage, entry: InboxEntry | None) -> bool:
+    """Tell whether a stored command is the retry that its inbox entry expects, not a stale copy."""
+    if entry is None or entry.status != RETRYING or item.row is None:
+        return False
+    return item.row.attempt == entry.attempt
+
+
+def has_crashed_too_often(item: DecodedMessage, max_attempts: int) -> bool:
+    """Tell whether a command has crashed so many processes that it must fail without running."""
+    # Require two crashes: another command in the batch may have caused the first.
+    return item.row is not None and item.crash_count >= max(2, max_attempts)
+
+
+def _decide_if_duplicate_or_forbidden(
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
+) -> Decision | None:
+    """Return the decision for a stray event, forbidden sender or known command id; else None."""
+    if item.is_event:
+        return Ignore()
+    refusal = _why_sender_is_refused(item, entry, context)
+    if refusal:
+        return Fail(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
+    if entry is None or is_attempt_expected_by_inbox(item, entry):
+        return None
+    return _decide_for_known_id(item, entry)
+
+
+def _decide_for_known_id(item: DecodedMessage, entry: InboxEntry) -> Decision:
+    """Decide whether a command whose id the inbox knows is a duplicate, or fails."""
+    if comes_from_subscription(item.message):
+        return Duplicate()  # whatever its content: the same event may be translated differently
+    is_same_content = older_releases.message_matches_stored_digest(item, entry.digest)
+    if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
+        return dead_letter_decision_for_invalid(item.error)
+    if not is_same_content:
+        return Fail("command-id-reused", "Another command had this command_id before.")
+    return Duplicate()
+
+
+def _why_sender_is_refused(
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
+) -> str | None:
+    """Return why a command's sender may not use its type or its id; None if the sender may."""
+    message = item.message
+    if not message.is_stored and item.command_id and is_derived_command_id(item.command_id):
+        return RESERVED_COMMAND_ID_REASON
+    # Only a message that a sender publishes is checked; a stored one was checked when it came.
+    if message.is_stored and (entry is not None or has_origin(message)):
+        return None
+    # The releases that published retries had no internal commands.
+    is_public = message.type not in context.internal_command_types
+    if entry is not None and is_public and older_releases.is_legacy_retry_message(message):
+        return None
+    return context.why_not_allowed(message.type or "", message.user_id)
+
+
+def _decide_if_invalid_or_delayed(
+    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
+) -> Decision | None:
+    """Return the decision for an invalid, rejected or future-dated command; else None."""
+    if isinstance(item.error, Undecodable) and not _may_be_command_of_newer_release(
+        item, item.error
+    ):
+        return dead_letter_decision_for_invalid(item.error)
+    if isinstance(item.error, DomainError):
+        return Reject(item.error)
+    headers = item.message.headers
+    try:
+        read_expected_aggregate_version(headers)
+        date = future_delivery_time_from_headers(headers, context.now) if entry is None else None
+    except Undecodable as fault:
+        return dead_letter_decision_for_invalid(fault)
+    return Wait(WAITS_FOR_DATE, date) if date else None
+
+
+def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decision:
+    """Decide to run a command, unless it has crashed too many processes or its decoding raised."""
+    if has_crashed_too_often(item, context.max_attempts):
+        reason = f"The consumer exited {item.crash_count} times while running this command."
+        return Fail(FAILURE_KIND_CRASH, reason)
+    if item.error is not None:
+        return FailAttempt(item.error)
+    if isinstance(item.command, Task):
+        return Wait(WAITS_FOR_TASK, context.now)
+    version = read_expected_aggregate_version(item.message.headers)
+    return _RUN_HANDLER_DECISION if version is None else Run(version)
+
+
+def _may_be_command_of_newer_release(item: DecodedMessage, fault: Undecodable) -> bool:
+    """Tell whether a stored command is unreadable here, but perhaps not for a newer release."""
+    is_stored_command = item.row is not None and item.command_id is not None
+    return is_stored_command and may_be_known_to_another_release(fault) and bool(item.message.type)
+
+
+def _may_overtake_waiting_commands(
+    item: DecodedMessage, wait_list: WaitListState, context: BatchContext
+) -> bool:
+    """Tell whether a new command may run before its aggregate's waiting, unblocked commands.
+
+    Parallel consumers promise no order, and together they would fill a list faster than the one
+    consumer that takes waiting commands can empty it.
+    """
+    return not context.keeps_order and wait_list.is_ready and item.row is None
+
+
+def dead_letter_decision_for_invalid(fault: Undecodable) -> Fail:
+    """Return the decision to make a dead letter of a message that cannot be decoded."""
+    return Fail(fault.kind, fault.reason, fault)

@@ -1,0 +1,254 @@
+"""Encodes the follow-ups of a command, and stores them as waiting commands."""
+
+import json
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
+from domain.ids import derive_command_id
+from domain.messages import Command, InternalCommand, RunSchedule, Task
+from domain.plain_errors import plain_error
+from persistence.inbox.results import RETRYING
+from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import StoredCommand
+from persistence.tables import NEVER_DUE_TIMESTAMP
+from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_TASK, datetime_to_microseconds
+from schemas.defaults import constant_defaults, content_without_defaults
+from worker.amqp import wire
+from worker.amqp.correlation import select_correlation_headers
+from worker.component import Component
+from worker.processing.attempts import CommandAttempt
+from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.headers import DELIVER_AT_HEADER
+from worker.processing.origin import cause_origin_headers
+from worker.processing.read_back import find_changed_field
+from worker.processing.trace_headers import valid_trace_headers
+
+FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
+
+
+class InvalidFollowUp(Exception):
+    """A follow-up cannot be stored, so the attempt of the command that caused it fails."""
+
+
+class EncodedFollowUp(NamedTuple):
+    """A follow-up that is ready to be stored as a waiting command.
+
+    Attributes:
+        command: The command as it was read back from its message, with its derived id.
+        command_id: That id.
+        digest: The hash of its content, for the inbox.
+        message: Its body and properties.
+        due_at: The time from which it can be applied.
+    """
+
+    command: Command
+    command_id: UUID
+    digest: str
+    message: StoredCommand
+    due_at: datetime
+
+
+class FollowUpEncoder:
+    """Turns follow-ups into messages, and checks that each can be read back. Stores nothing."""
+
+    def __init__(self, component: Component) -> None:
+        self._component = component
+        self._settings = component.settings
+        self._decoder = CommandMessageDecoder(component.codec, self._settings.max_message_bytes)
+
+    def encode(
+        self,
+        follow_ups: Sequence[FollowUp],
+        cause: Command,
+        message: wire.ReceivedMessage,
+        now: datetime,
+    ) -> list[EncodedFollowUp]:
+        """Encode all follow-ups of one command, in their order.
+
+        Args:
+            follow_ups: The follow-ups that the handler has returned.
+            cause: The command, task or run of a schedule that has caused them.
+            message: The message of that command.
+            now: The time at which that command is applied, by the database's clock.
+
+        Raises:
+            InvalidFollowUp: There are too many, or one cannot be encoded and read back.
+        """
+        if len(follow_ups) > MAX_FOLLOW_UPS_PER_COMMAND:
+            raise InvalidFollowUp(
+                f"The command has {len(follow_ups):,} follow-ups; the limit is"
+                f" {MAX_FOLLOW_UPS_PER_COMMAND:,}. Let a follow-up schedule the rest."
+            )
+        commands = [follow_up.command for follow_up in follow_ups]
+        for command in commands:
+            self._require_handler(command, _describe(command))
+        ids = self._derive_ids(commands, cause)
+        return [
+            self._encode_one(follow_up, command_id, cause.command_id, message, now)
+            for follow_up, command_id in zip(follow_ups, ids, strict=True)
+        ]
+
+    def encode_command(
+        self,
+        command: Command,
+        command_id: UUID,
+        cause: wire.ReceivedMessage,
+        origin: dict[str, Any],
+        correlation_id: str,
+    ) -> DecodedMessage:
+        """Build the message of a command that the component sends itself, and read it back.
+
+        Args:
+            command: The command. Its own `command_id` is not used.
+            command_id: The derived id.
+            cause: The message whose correlation headers and trace the command inherits.
+            origin: The headers that tell where the command comes from.
+            correlation_id: The correlation id of the message.
+
+        Raises:
+            InvalidFollowUp: The command is unknown, or cannot be encoded and read back.
+        """
+        is_translated = wire.EXCHANGE_HEADER in origin
+        subject = (
+            f"The command {type(command).__qualname__}" if is_translated else _describe(command)
+        )
+        self._require_handler(command, subject)
+        try:
+            type_, version, body = self._component.codec.encode_with_id(command, command_id)
+        except Exception as error:  # A project's fields and hooks can raise anything.
+            raise InvalidFollowUp(f"{subject} cannot be encoded: {plain_error(error)}") from error
+        headers = self._inherited_headers(cause, type_, command_id)
+        headers[wire.SCHEMA_VERSION_HEADER] = version
+        headers |= origin
+        if isinstance(command, InternalCommand):
+            headers[wire.INTERNAL_COMMAND_HEADER] = 1
+        defaults = constant_defaults(self._component.codec.newest_schema(command))
+        if defaults:
+            headers[wire.DEFAULTS_HEADER] = json.dumps([*defaults], separators=(",", ":"))
+        headers |= FIRST_ATTEMPT.headers
+        properties = {
+            "type": type_,
+            "message_id": str(command_id),
+            "correlation_id": correlation_id,
+            "headers": headers,
+        }
+        message = wire.message_from_stored_command(StoredCommand(body.encode(), properties))
+
+        decoded = self._decoder.decode(message)
+        if decoded.command is None or decoded.command_id != command_id:
+            problem = decoded.error or "it has another command_id then"
+            raise InvalidFollowUp(f"{subject} cannot be read back: {problem}") from decoded.error
+        changed_field = find_changed_field(command, decoded.command)
+        if changed_field:
+            raise InvalidFollowUp(
+                f"{subject} cannot be read back: its message loses or changes the value of"
+                f" `{changed_field}`. Check the type of that value, and the command's schema."
+            )
+        return decoded
+
+    def _derive_ids(self, commands: Sequence[Command], cause: Command) -> Iterator[UUID]:
+        """Yield the id of each follow-up. The rules must not change: other systems keep the ids."""
+        is_run = isinstance(cause, RunSchedule)
+        scope: list[object] = [cause.command_id]
+        if is_run:  # A run has the same id on every shard.
+            scope.append(self._settings.component_name)
+        # These return what they find, such as a task for each account, so positions can shift.
+        may_shift = is_run or isinstance(cause, Task)
+        count_by_class = Counter(map(type, commands))
+        count_by_content = Counter[tuple[str, str]]()
+        for position, command in enumerate(commands):
+            type_ = self._component.codec.type_of(command)
+            if may_shift and count_by_class[type(command)] > 1:
+                content = self._content_as_text(command)
+                yield derive_command_id(*scope, type_, content, count_by_content[type_, content])
+                count_by_content[type_, content] += 1
+            elif is_run:
+                yield derive_command_id(*scope, type_)
+            else:
+                yield derive_command_id(*scope, type_, position)
+
+    def _content_as_text(self, command: Command) -> str:
+        schema = self._component.codec.newest_schema(command)
+        try:
+            content = content_without_defaults(schema, command)
+        except Exception as error:  # A project's fields and hooks can raise anything.
+            raise InvalidFollowUp(
+                f"{_describe(command)} cannot be encoded: {plain_error(error)}"
+            ) from error
+        return json.dumps(content, sort_keys=True, separators=(",", ":"))
+
+    def _encode_one(
+        self,
+        follow_up: FollowUp,
+        command_id: UUID,
+        cause_id: UUID,
+        cause: wire.ReceivedMessage,
+        now: datetime,
+    ) -> EncodedFollowUp:
+        command = follow_up.command
+        due_at = _storable_due_time(follow_up, now)
+        if due_at is None:
+            raise InvalidFollowUp(
+                f"{_describe(command)} must be due before {NEVER_DUE_TIMESTAMP:%Y}."
+            )
+        origin = cause_origin_headers(cause_id)
+        correlation_id = cause.correlation_id or str(cause_id)
+        decoded = self.encode_command(command, command_id, cause, origin, correlation_id)
+        assert decoded.command is not None
+        message = decoded.message.to_stored_command()
+        return EncodedFollowUp(decoded.command, command_id, decoded.digest, message, due_at)
+
+    def _require_handler(self, command: Command, subject: str) -> None:
+        if isinstance(command, Task):
+            if type(command) not in self._component.handler_by_task:
+                raise InvalidFollowUp(f"{subject} is not a task of any class in TASK_HANDLERS.")
+        elif self._component.aggregate_for(command) is None:
+            raise InvalidFollowUp(f"{subject} is not a command of any aggregate in AGGREGATES.")
+
+    def _inherited_headers(
+        self, cause: wire.ReceivedMessage, type_: str, command_id: UUID
+    ) -> dict[str, Any]:
+        """Return the correlation headers and the trace context that a follow-up inherits."""
+        headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
+        # `CORRELATION_HEADERS` may name these, but they apply to the cause alone.
+        headers.pop(wire.EXPECTED_VERSION_HEADER, None)
+        headers.pop(DELIVER_AT_HEADER, None)
+        headers |= valid_trace_headers(cause.headers)
+        tracing = self._component.tracing
+        if tracing.is_enabled:
+            queue = self._settings.command_queue
+            headers |= tracing.trace_outgoing_message(queue, type_, str(command_id))
+        return headers
+
+
+def _describe(command: Command) -> str:
+    return f"The follow-up {type(command).__qualname__}"
+
+
+def _storable_due_time(follow_up: FollowUp, now: datetime) -> datetime | None:
+    """Return the time at which a follow-up is due; None if it is too far away to be stored."""
+    try:
+        due_at = follow_up.due_at(now)
+    except OverflowError:
+        return None
+    return due_at if due_at < NEVER_DUE_TIMESTAMP else None
+
+
+def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFollowUp) -> None:
+    """Add a follow-up to the inbox, and as a row that waits for its date or for a task process."""
+    attempt = FIRST_ATTEMPT.number
+    unit.inbox.record(InboxEntry(follow_up.command_id, follow_up.digest, RETRYING, attempt))
+    unit.retries.add(
+        follow_up.message,
+        follow_up.due_at,
+        follow_up.command_id,
+        attempt,
+        reason=WAITS_FOR_TASK if isinstance(follow_up.command, Task) else WAITS_FOR_DATE,
+        joins=component.aggregate_uuid(follow_up.command),
+        place=datetime_to_microseconds(follow_up.due_at),
+    )

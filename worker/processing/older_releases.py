@@ -1,0 +1,70 @@
+"""Support for the messages and digests that releases before the previous one have left behind.
+
+Their rows are converted by migrations, but no migration reaches a queue or can compute a digest.
+"""
+
+from datetime import datetime
+from uuid import UUID
+
+from persistence.inbox.store import InboxEntry
+from persistence.unit_of_work import UnitOfWork
+from schemas.digests import command_digest, digests_of_int_and_float_spellings
+from schemas.json_body import parse_json_body
+from worker.amqp.wire import (
+    ATTEMPT_NUMBER_HEADER,
+    FOREIGN_EVENT_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    ROUTING_KEY_HEADER,
+    ReceivedMessage,
+)
+from worker.processing.decoding import DecodedMessage
+from worker.processing.origin import ORIGIN_HEADERS, comes_from_subscription
+
+
+def is_legacy_retry_message(message: ReceivedMessage) -> bool:
+    """Tell whether a message looks like a retry that an older release's relay has republished."""
+    return bool(message.headers.get(ATTEMPT_NUMBER_HEADER)) and (
+        message.is_stored or message.user_id is None
+    )
+
+
+def restore_missing_waiting_command(
+    unit: UnitOfWork, item: DecodedMessage, entry: InboxEntry, list_key: UUID | None, now: datetime
+) -> bool:
+    """Recreate a waiting command's missing row from a duplicate message; tell if it was missing.
+
+    The oldest relays deleted the row of an attempt when they published it.
+    """
+    if comes_from_subscription(item.message):
+        return False  # Those relays knew no events, and this copy may have another content.
+    if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
+        return False
+    # The copy comes from a sender, who must not mark it as a follow-up or an event.
+    origin_names = (
+        *ORIGIN_HEADERS,
+        INTERNAL_COMMAND_HEADER,
+        FOREIGN_EVENT_HEADER,
+        ROUTING_KEY_HEADER,
+    )
+    headers = item.message.headers
+    if not item.message.is_stored:
+        headers = {name: value for name, value in headers.items() if name not in origin_names}
+    command = item.message._replace(is_stored=True, headers=headers).to_stored_command(
+        **{ATTEMPT_NUMBER_HEADER: entry.attempt}
+    )
+    unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)
+    return True
+
+
+def message_matches_stored_digest(item: DecodedMessage, stored_digest: str) -> bool:
+    """Tell whether a digest in the inbox was made of the same content as this message.
+
+    The first release computed it differently, and a sender may write 7.0 for 7 in a repeat.
+    """
+    if stored_digest == item.digest or item.command is None:
+        return stored_digest == item.digest
+    type_ = item.message.type or ""
+    content = parse_json_body(item.message.body)
+    if stored_digest == command_digest(type_, content, skip_normalization=True):
+        return True
+    return stored_digest in digests_of_int_and_float_spellings(type_, content)

@@ -1,0 +1,260 @@
+"""Chooses the waiting commands that go into the next batch.
+
+The scheduler keeps only the first row of each wait list due: if dated rows become
+due in a list that has other rows, it gives them places at its end. It takes the lists in the order
+of their due times, a few rows from each. When a list has had its turn, its next row is due from
+that moment, so the list goes to the back: all lists that are ready take turns.
+
+Lists must empty even while new commands keep joining them. So for each command that joins a ready
+list, the scheduler owes that list two rows, which are applied before more is taken from the queue.
+It never owes a list more rows than that has: follow-ups could otherwise refill the list, and the
+queue would wait for a transaction of each of them.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from datetime import datetime, timedelta
+from itertools import islice
+from math import ceil, inf
+from time import monotonic
+from uuid import UUID
+
+from persistence.engine.database import Database
+from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
+from persistence.inbox.results import RETRYING
+from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
+from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
+from worker.processing.batch import BatchResult
+from worker.processing.decoding import DecodedMessage, undecoded_row
+from worker.runtime.logger import log
+
+ROWS_OWED_PER_JOIN = 2
+# Rows of one aggregate share the cost of locking, loading and saving it.
+MIN_BATCH_ROWS_PER_WAIT_LIST = 16
+DATED_ROWS_PLACED_PER_STEP = 2000
+POLL_INTERVAL_SECONDS = 0.5  # for rows that other processes make due without a notification
+SWEEP_INTERVAL_SECONDS = 2.0
+LOCKED_ROW_RETRY_SECONDS = 1.0
+
+
+class WaitingCommandScheduler:
+    """Selects the stored waiting commands that are due to run. Reads may raise `PersistenceError`.
+
+    It does not decode them: the batch does that, once it has raised their crash counts.
+
+    Args:
+        database: The component's database.
+        component_name: The name under which its rows are stored.
+        is_in_charge: Tells whether this consumer is the one that takes the waiting commands.
+        store_next_runs: Takes the present time, and stores the next runs of schedules.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        component_name: str,
+        is_in_charge: Callable[[], bool],
+        store_next_runs: Callable[[datetime], None] = lambda _now: None,
+    ) -> None:
+        self._database = database
+        self._commands = DueCommands(database, component_name)
+        self._is_in_charge = is_in_charge
+        self._store_next_runs = store_next_runs
+        self._has_begun = False
+        self._is_stopped = False
+        self._look_at = 0.0  # These times are those of `monotonic`.
+        self._sweep_at = 0.0
+        self._rows_owed = Counter[UUID]()
+        # Lists whose next row another transaction has locked: by key, or by row id without a key.
+        self._skipped_until: dict[UUID | int, float] = {}
+
+    @property
+    def seconds_until_work(self) -> float:
+        """The seconds until the table of waiting commands is polled again; 0 if some may be due."""
+        if self._is_stopped:
+            return inf
+        return 0.0 if self._rows_owed else max(0.0, self._look_at - monotonic())
+
+    @property
+    def owes_rows(self) -> bool:
+        """Whether wait lists that have just grown must be served before new commands are taken."""
+        return bool(self._rows_owed) and not self._is_stopped
+
+    def begin(self) -> None:
+        """Initialize the numbering of wait list positions before the first batch. Idempotent."""
+        if not self._has_begun:
+            self._commands.continue_places()
+            self._has_begun = True
+
+    def wake_up(self) -> None:
+        """Make the scheduler poll the table of waiting commands at once: one has become due."""
+        self._look_at = 0.0
+
+    def stop(self) -> None:
+        self._is_stopped = True
+
+    def take_due(self, limit: int) -> list[DecodedMessage]:
+        """Return up to `limit` stored commands that are due, in order for each aggregate."""
+        if not self._is_in_charge():
+            self._look_at = monotonic() + POLL_INTERVAL_SECONDS
+            return []
+        if monotonic() > self._sweep_at:
+            self._commands.restart_stalled_lists()
+            self._sweep_at = monotonic() + SWEEP_INTERVAL_SECONDS
+        now = self._database.now()
+        # Before a due run is taken: if the process ends after that run, its successor is stored.
+        self._store_next_runs(now)
+        due = self._due_rows(now, limit)
+        if not due:
+            self._schedule_next_poll(now)
+            return []
+        shared_keys = {each.row.joins for each in due if each.shares_list and each.row.joins}
+        if shared_keys:
+            placed = self._append_due_delayed_to_wait_lists(shared_keys, now)
+            if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
+                return []  # That was a step's work, and more lists may be hidden behind these rows.
+            now = self._database.now()  # The first row of each of these lists is due from now on.
+            due = [each for each in self._due_rows(now, limit) if not each.shares_list]
+        # Round up: only a full batch lets the batch size grow.
+        rows_per_list = max(MIN_BATCH_ROWS_PER_WAIT_LIST, ceil(limit / max(1, len(due))))
+        keys = dict.fromkeys(each.row.line for each in due if each.row.line)
+        first_keys = list(islice(keys, ceil(limit / rows_per_list)))
+        lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
+        return self._load_messages(choose_waiting_rows_for_batch(due, lines, now), limit)
+
+    def take_owed(self, limit: int) -> list[DecodedMessage]:
+        """Return the next commands of wait lists that have just grown, to keep them draining."""
+        if not self._is_in_charge():
+            self._rows_owed.clear()
+            return []
+        keys = list(islice(self._rows_owed, limit))
+        self._append_due_delayed_to_wait_lists(set(keys), self._database.now())
+        now = self._database.now()  # A first row that was just placed is due from now on.
+        most_owed = max(self._rows_owed[key] for key in keys)
+        rows_per_list = min(most_owed, limit // len(keys))
+        # One more row shows whether the list goes on.
+        lines = self._commands.first_in_lines(keys, rows_per_list + 1, now)
+        chosen = []
+        for key in keys:
+            line = [] if self._is_wait_list_skipped(key) else lines.get(key, [])
+            may_have_unplaced_rows = len(line) >= _dated_rows_placed_per_list(len(keys))
+            if len(line) <= rows_per_list and not may_have_unplaced_rows:
+                self._rows_owed[key] = min(self._rows_owed[key], len(line))
+            owed_rows = line[: min(self._rows_owed[key], rows_per_list)]
+            turn = list(leading_ready_rows_of_wait_list(owed_rows, now))
+            chosen += turn
+            if not turn:
+                del self._rows_owed[key]
+        return self._load_messages(chosen, limit)
+
+    def note_result(self, result: BatchResult) -> None:
+        """Update the schedule with the changes that a committed batch made to wait lists."""
+        if result.next_due_at:
+            seconds = (result.next_due_at - self._database.now()).total_seconds()
+            self._look_at = min(self._look_at, monotonic() + seconds)
+        for item in result.locked_rows:
+            assert item.row is not None
+            log.debug("skipped a waiting command whose row is locked", row=item.row.id)
+            self._skip_locked_list_briefly(item.row.list_key or item.row.id)
+        for item, command_result in result.settled if self._rows_owed else ():
+            key = item.row.list_key if item.row else None
+            if key is not None and key in self._rows_owed:
+                self._rows_owed[key] -= 1
+                is_blocked = command_result == RETRYING  # A blocked list is owed nothing.
+                if is_blocked or not self._rows_owed[key]:
+                    del self._rows_owed[key]
+        for key, joined in result.joined_ready_lists.items():
+            self._rows_owed[key] += ROWS_OWED_PER_JOIN * joined
+
+    def _due_rows(self, now: datetime, limit: int) -> list[BatchCandidateRow]:
+        self._skipped_until = {
+            skipped: until for skipped, until in self._skipped_until.items() if until > monotonic()
+        }
+        keys = [skipped for skipped in self._skipped_until if isinstance(skipped, UUID)]
+        row_ids = [skipped for skipped in self._skipped_until if isinstance(skipped, int)]
+        return self._commands.due_rows(now, limit, keys, row_ids)
+
+    def _schedule_next_poll(self, now: datetime) -> None:
+        next_poll = now + timedelta(seconds=POLL_INTERVAL_SECONDS)
+        wake_at = self._commands.next_due_at(now, next_poll) or next_poll
+        self._look_at = monotonic() + (wake_at - self._database.now()).total_seconds()
+
+    def _append_due_delayed_to_wait_lists(self, keys: set[UUID], now: datetime) -> int:
+        rows_per_list = _dated_rows_placed_per_list(len(keys))
+        placement = self._commands.place_dated_rows(keys, rows_per_list, now)
+        for key in placement.blocked_keys:
+            self._skip_locked_list_briefly(key)
+        return placement.row_count
+
+    def _skip_locked_list_briefly(self, key_or_row_id: UUID | int) -> None:
+        self._skipped_until[key_or_row_id] = monotonic() + LOCKED_ROW_RETRY_SECONDS
+
+    def _is_wait_list_skipped(self, key: UUID) -> bool:
+        return self._skipped_until.get(key, 0.0) > monotonic()
+
+    def _load_messages(
+        self, chosen: Sequence[BatchCandidateRow], limit: int
+    ) -> list[DecodedMessage]:
+        """Load the messages of waiting commands, up to `limit` and a total byte size."""
+        rows: list[WaitingCommandRow] = []
+        total_bytes = 0
+        for candidate in chosen[:limit]:
+            if total_bytes >= MAX_QUERY_PAGE_BYTES:
+                break
+            rows.append(candidate.row)
+            total_bytes += candidate.body_bytes
+        messages = self._commands.messages(row.id for row in rows) if rows else {}
+        return [undecoded_row(row, messages[row.id]) for row in rows if row.id in messages]
+
+
+class SchedulerObserver:
+    """Takes the scheduler's place in a second batch loop, which runs no waiting commands itself.
+
+    The scheduler still learns what that loop's batches have added to the wait lists.
+    """
+
+    seconds_until_work = inf
+    owes_rows = False
+
+    def __init__(self, scheduler: WaitingCommandScheduler) -> None:
+        self.begin = scheduler.begin
+        self.note_result = scheduler.note_result
+        self.stop = scheduler.stop
+
+    def take_due(self, limit: int) -> list[DecodedMessage]:
+        return []
+
+    def take_owed(self, limit: int) -> list[DecodedMessage]:
+        return []
+
+
+def _dated_rows_placed_per_list(list_count: int) -> int:
+    return max(2, DATED_ROWS_PLACED_PER_STEP // list_count)
+
+
+def choose_waiting_rows_for_batch(
+    due: Sequence[BatchCandidateRow],
+    lines: Mapping[UUID, Sequence[BatchCandidateRow]],
+    now: datetime,
+) -> list[BatchCandidateRow]:
+    """Choose a batch's waiting commands: each due one, with the ready ones of its wait list."""
+    chosen: dict[int, BatchCandidateRow] = {}
+    for candidate in due:
+        line = lines.get(candidate.row.line, ()) if candidate.row.line else ()
+        for each in leading_ready_rows_of_wait_list(line, now):
+            chosen.setdefault(each.row.id, each)
+        # If it is not first in its list after all, its batch makes it wait for its turn.
+        chosen.setdefault(candidate.row.id, candidate)
+    return list(chosen.values())
+
+
+def leading_ready_rows_of_wait_list(
+    line: Sequence[BatchCandidateRow], now: datetime
+) -> Iterator[BatchCandidateRow]:
+    """Yield the leading commands of a wait list that are ready to run together in one batch."""
+    for candidate in line:
+        if not candidate.row.is_ready(now):
+            return
+        yield candidate
+        if candidate.row.reason in (WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK):
+            return  # It may well have to wait again, and the rows behind it with it.

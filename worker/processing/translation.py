@@ -1,0 +1,183 @@
+"""Translates a foreign event into a command, or into the error that makes it a dead letter.
+
+The command gets a message of its own, like a follow-up. From then on, it is treated like any other.
+"""
+
+from collections import Counter
+from collections.abc import Callable
+from enum import StrEnum
+from hashlib import sha256
+from uuid import UUID
+
+from domain.ids import derive_command_id
+from domain.messages import Command, CommandID
+from schemas.errors import Undecodable
+from worker.amqp import wire
+from worker.amqp.wire import ReceivedMessage
+from worker.component import Component
+from worker.definition.subscription import Subscription
+from worker.processing.content_types import describe_unsupported_content_type
+from worker.processing.decoding import (
+    FAILURE_KIND_CRASH,
+    FAILURE_KIND_TOO_LARGE,
+    FAILURE_KIND_UNKNOWN_TYPE,
+    DecodedMessage,
+)
+from worker.processing.error_texts import masked_error_class_and_message
+from worker.processing.follow_ups import FollowUpEncoder
+from worker.processing.headers import schema_version_from_headers
+from worker.processing.origin import event_origin_headers
+from worker.runtime.exceptions import as_failure
+
+OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
+
+_ReadEvent = Callable[[ReceivedMessage, Subscription], DecodedMessage]
+
+
+class EventFate(StrEnum):
+    """What the translation has made of an event. The values are labels of a metric."""
+
+    TRANSLATED = "translated"
+    SKIPPED = "skipped"  # The subscription's function has returned None.
+    FAILED = "failed"
+    OTHER_VERSION = "other_version"
+    UNSUBSCRIBED = "unsubscribed"
+
+
+class EventTranslator:
+    """Decodes the messages of the queue of subscriptions. Errors are returned, never raised.
+
+    Attributes:
+        counts: The number of events by exchange, subscribed name and fate.
+    """
+
+    def __init__(self, component: Component) -> None:
+        subscriptions = component.definition.subscriptions
+        self._max_bytes = component.settings.max_message_bytes
+        self._encoder = FollowUpEncoder(component)
+        self._by_key = {(each.exchange, each.name, each.version): each for each in subscriptions}
+        self._names = {(each.exchange, each.name) for each in subscriptions}
+        self._exchanges = {each.exchange for each in subscriptions}
+        self.counts = Counter[tuple[str, str, str]]()
+
+    def decode(
+        self, message: ReceivedMessage, delivery_tag: int = 0, is_suspected_poison: bool = False
+    ) -> DecodedMessage:
+        """Translate an event. The result has neither command nor error if the event is ignored."""
+        item = self._match_and_read(message, self._translate)
+        return item._replace(delivery_tag=delivery_tag, is_suspected_poison=is_suspected_poison)
+
+    def describe_crashing_message(
+        self, message: ReceivedMessage, delivery_tag: int = 0
+    ) -> DecodedMessage:
+        """Mark an event with a crash error, without reading it: that would kill the process."""
+        item = self._match_and_read(message, _describe_crashing_event)
+        return item._replace(delivery_tag=delivery_tag)
+
+    def _match_and_read(self, message: ReceivedMessage, read: _ReadEvent) -> DecodedMessage:
+        """Find the subscription of an event, call `read` if there is one, and count the event."""
+        exchange = message.headers[wire.EXCHANGE_HEADER]
+        if exchange not in self._exchanges:
+            self.counts[OTHER_EVENTS_LABEL, OTHER_EVENTS_LABEL, EventFate.FAILED] += 1
+            reason = f"It came from the exchange {exchange!r}, which no subscription names."
+            return _failed_event(message, None, Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason))
+
+        candidates = (message.type, message.headers[wire.ROUTING_KEY_HEADER])
+        names = [name for name in candidates if name and (exchange, name) in self._names]
+        version = schema_version_from_headers(message.headers)
+        if not names:
+            self.counts[exchange, OTHER_EVENTS_LABEL, EventFate.UNSUBSCRIBED] += 1
+            return _ignored_event(message)
+        # The type comes first: an event whose type is subscribed is never read as another event.
+        subscription = None if version is None else self._by_key.get((exchange, names[0], version))
+        if subscription is None:
+            self.counts[exchange, names[0], EventFate.OTHER_VERSION] += 1
+            return _ignored_event(message)
+
+        item = read(message._replace(type=subscription.name), subscription)
+        self.counts[exchange, subscription.name, _fate_of(item)] += 1
+        return item
+
+    def _translate(self, message: ReceivedMessage, subscription: Subscription) -> DecodedMessage:
+        command_id = _id_without_reading(message, subscription)
+        try:
+            event = self._read(message, subscription)
+            if subscription.id is not None:
+                command_id = _derive_id(subscription, subscription.id(event))
+            if command_id is None:
+                raise Undecodable("invalid", _missing_id_reason(subscription))
+            command = subscription.function(event)
+            if command is None:
+                return _ignored_event(message)
+            return self._encode_command(command, command_id, message)
+        except Undecodable as fault:
+            fault.__cause__ = fault.__context__ = fault.__traceback__ = None  # frees the message
+            return _failed_event(message, command_id, fault)
+        except BaseException as error:  # A project's classes and functions can raise anything.
+            description = masked_error_class_and_message(as_failure(error))
+            reason = f"The event cannot be translated: {description}"
+            return _failed_event(message, command_id, Undecodable("failed", reason, bug=error))
+
+    def _read(self, message: ReceivedMessage, subscription: Subscription) -> object:
+        if len(message.body) > self._max_bytes:
+            reason = f"The body has {len(message.body)} bytes, more than {self._max_bytes}."
+            raise Undecodable(FAILURE_KIND_TOO_LARGE, reason)
+        if problem := describe_unsupported_content_type(message):
+            raise Undecodable("malformed", problem)
+        return subscription.read(message.body)
+
+    def _encode_command(
+        self, command: object, command_id: UUID, event: ReceivedMessage
+    ) -> DecodedMessage:
+        if not isinstance(command, Command):
+            raise TypeError(
+                "The function of a subscription must return one command or None, not a value of"
+                f" the type {type(command).__name__}."
+            )
+        correlation_id = event.correlation_id or event.message_id or str(command_id)
+        origin = event_origin_headers(event)
+        return self._encoder.encode_command(command, command_id, event, origin, correlation_id)
+
+
+def _describe_crashing_event(
+    message: ReceivedMessage, subscription: Subscription
+) -> DecodedMessage:
+    fault = Undecodable(FAILURE_KIND_CRASH, "Decoding this event crashes or hangs the process.")
+    return _failed_event(message, _id_without_reading(message, subscription), fault)
+
+
+def _id_without_reading(message: ReceivedMessage, subscription: Subscription) -> CommandID | None:
+    """Return the id of an event's command, if it is derived from the `message_id`."""
+    return _derive_id(subscription, message.message_id) if subscription.id is None else None
+
+
+def _derive_id(subscription: Subscription, event_id: object) -> CommandID | None:
+    """Return the id of an event's command; None if the event has no id."""
+    if event_id is None or event_id == "":
+        return None
+    return CommandID(derive_command_id("event", subscription.exchange, subscription.name, event_id))
+
+
+def _missing_id_reason(subscription: Subscription) -> str:
+    if subscription.id is not None:
+        return "The subscription's function `id` has returned no id for this event."
+    return (
+        "The event has no message_id, so a repeat could not be recognized. Give the subscription"
+        " a function that returns the id, such as `id=lambda event: event.id`."
+    )
+
+
+def _fate_of(item: DecodedMessage) -> EventFate:
+    if item.error is not None:
+        return EventFate.FAILED
+    return EventFate.SKIPPED if item.command is None else EventFate.TRANSLATED
+
+
+def _ignored_event(message: ReceivedMessage) -> DecodedMessage:
+    return DecodedMessage(message, None, "")
+
+
+def _failed_event(
+    message: ReceivedMessage, command_id: CommandID | None, fault: Undecodable
+) -> DecodedMessage:
+    return DecodedMessage(message, command_id, sha256(message.body).hexdigest(), error=fault)

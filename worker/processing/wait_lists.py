@@ -1,0 +1,106 @@
+"""Tracks, during one batch, which aggregates have earlier waiting commands or are locked."""
+
+from collections import Counter
+from collections.abc import Mapping, Set
+from datetime import datetime
+from uuid import UUID
+
+from domain.ids import aggregate_uuid
+from persistence.waiting.list_heads import WaitListHead
+from schemas.errors import Undecodable
+from worker.component import Component
+from worker.definition.aggregate import AggregateKindAndId
+from worker.processing.decisions import WaitListState
+from worker.processing.decoding import DecodedMessage
+from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
+
+_UNBLOCKED_WAIT_LIST_STATE = WaitListState()
+
+
+def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
+    """Return the id of the wait list to which a command belongs; None if it has no aggregate.
+
+    The key is the `aggregate_uuid` of the aggregate. If the project's classes could not make a
+    command of the message, the id is read from the message, so that the command keeps its place.
+    """
+    if item.row is not None and item.row.list_key:
+        return item.row.list_key
+    if item.command is not None:
+        return component.aggregate_uuid(item.command)
+    if item.is_event or isinstance(item.error, Undecodable):
+        return None
+    aggregate = aggregate_of_message_type(component, item.message)
+    aggregate_id = aggregate_id_in_body(component, item.message)
+    if aggregate is None or aggregate_id is None:
+        return None
+    return aggregate_uuid(aggregate.name, aggregate_id)
+
+
+class BatchBlockingTracker:
+    """Tells for each command of a batch whether earlier commands or locks block it.
+
+    Attributes:
+        joined_ready_lists: How many new commands have joined each list that was ready.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        heads: Mapping[UUID, WaitListHead],
+        locked_by_others: Set[AggregateKindAndId],
+        now: datetime,
+    ) -> None:
+        """Take the first row of each wait list as `heads`, not counting the batch's own rows."""
+        self._component = component
+        self._heads = heads
+        self._locked_by_others = locked_by_others
+        self._now = now
+        self._blocked: set[UUID] = set()  # by a command of this batch that has to wait
+        self._with_dated_rows = {key for key, head in heads.items() if head.has_dated_rows}
+        self.joined_ready_lists = Counter[UUID]()
+
+    def key_of(self, item: DecodedMessage) -> UUID | None:
+        return wait_list_key(self._component, item)
+
+    def state_of(self, item: DecodedMessage) -> WaitListState:
+        if not (self._heads or self._blocked or self._locked_by_others):
+            return _UNBLOCKED_WAIT_LIST_STATE
+        key = self.key_of(item)
+        if key is None:
+            return _UNBLOCKED_WAIT_LIST_STATE
+        is_locked = self._is_any_named_aggregate_locked(item)
+        if key in self._blocked:
+            return WaitListState(has_earlier_commands=True, is_locked=is_locked)
+        head = self._heads.get(key)
+        has_place = item.row is not None and item.row.list_key is not None
+        if head is None or (item.row and has_place and item.row.position < head.first.position):
+            return WaitListState(is_locked=is_locked)
+        is_ready = head.first.is_ready(self._now) and not is_locked
+        return WaitListState(has_earlier_commands=True, is_ready=is_ready, is_locked=is_locked)
+
+    def block(self, key: UUID) -> None:
+        """Mark an aggregate's wait list as blocked, so the batch's later commands for it wait."""
+        self._blocked.add(key)
+
+    def note_dated_row(self, key: UUID) -> None:
+        """Record that a wait list ends with a delayed command that is due but not yet placed."""
+        self._with_dated_rows.add(key)
+
+    def note_join(self, item: DecodedMessage, key: UUID) -> None:
+        """Count a command that is appended to a wait list, if that list is ready to run."""
+        if self.state_of(item).is_ready:
+            self.joined_ready_lists[key] += 1
+
+    def ends_with_dated_rows(self, key: UUID) -> bool:
+        return key in self._with_dated_rows
+
+    def date_for_last_row(self, key: UUID) -> datetime:
+        """Return the date that puts a new row behind all dated rows of a wait list."""
+        head = self._heads.get(key)
+        return head.last_date if head else self._now
+
+    def _is_any_named_aggregate_locked(self, item: DecodedMessage) -> bool:
+        owner = self._component.aggregate_for(item.command) if self._locked_by_others else None
+        if owner is None or item.command is None:
+            return False
+        return not self._locked_by_others.isdisjoint(owner.referenced_aggregates(item.command))

@@ -1,0 +1,1 @@
+"""Tools for developers: the scaffold, `worker dev`, and the published contract."""

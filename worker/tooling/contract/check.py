@@ -1,0 +1,103 @@
+"""Checks whether the current messages are compatible with the released contracts."""
+
+import json
+from collections.abc import Iterable
+from datetime import date
+from pathlib import Path
+from typing import NamedTuple
+
+from persistence.config.text_files import read_text_file
+from worker.runtime.exceptions import InvalidInput
+from worker.tooling.contract.accepted import AcceptedBreakingChange
+from worker.tooling.contract.comparison import ContractChangeFinding, compare_asyncapi_documents
+from worker.tooling.contract.differences import JsonObject
+from worker.tooling.contract.rules import SEVERITY_ERROR, SEVERITY_LEVELS
+
+
+class CompatibilityReport(NamedTuple):
+    """The result of the compatibility check, as lines to print.
+
+    Attributes:
+        errors: The incompatible changes, which fail the check.
+        notes: The warnings, compatible changes and accepted changes, which do not fail it.
+    """
+
+    errors: list[str]
+    notes: list[str]
+
+
+def read_released_contracts(paths: Iterable[Path]) -> dict[str, JsonObject]:
+    """Read the AsyncAPI documents of earlier releases, and return them by file name.
+
+    Raises:
+        InvalidInput: A file cannot be read, or is not an AsyncAPI 3 document.
+    """
+    released = {}
+    for path in paths:
+        try:
+            released[path.name] = json.loads(read_text_file(path))
+            is_asyncapi_3 = released[path.name]["asyncapi"].startswith("3.")
+        except (OSError, ValueError, LookupError, TypeError, AttributeError):
+            is_asyncapi_3 = False
+        if not is_asyncapi_3:
+            raise InvalidInput(
+                f"{path} is no AsyncAPI 3 document that `worker catalog` has written."
+            )
+    return released
+
+
+def check_contract_compatibility(
+    current: JsonObject,
+    released: dict[str, JsonObject],
+    accepted: list[AcceptedBreakingChange],
+    today: date,
+) -> CompatibilityReport:
+    """Compare the current AsyncAPI document with each released one.
+
+    Args:
+        current: The document of the messages as they are now.
+        released: The documents of earlier releases, by file name.
+        accepted: The entries of accepted.toml. Expired and unused ones cause a warning.
+        today: The date against which the entries expire.
+    """
+    releases_by_finding: dict[ContractChangeFinding, list[str]] = {}
+    for release, document in released.items():
+        for finding in compare_asyncapi_documents(document, current):
+            releases_by_finding.setdefault(finding, []).append(release)
+
+    unexpired = {(entry.rule, entry.where): entry for entry in accepted if today <= entry.until}
+    errors: list[str] = []
+    notes: list[str] = []
+    for finding in sorted(releases_by_finding, key=_finding_sort_key):
+        line = f"{finding.sentence()} Since {', '.join(releases_by_finding[finding])}."
+        acceptance = unexpired.get((finding.rule.id, finding.where))
+        if acceptance:
+            notes.append(f"accepted until {acceptance.until} ({acceptance.reason}): {line}")
+        elif finding.rule.level == SEVERITY_ERROR:
+            errors.append(line)
+        else:
+            notes.append(line)
+    notes += _stale_accepted_change_warnings(accepted, releases_by_finding, today)
+    return CompatibilityReport(errors, notes)
+
+
+def _finding_sort_key(finding: ContractChangeFinding) -> tuple[int, str]:
+    return SEVERITY_LEVELS.index(finding.rule.level), finding.where
+
+
+def _stale_accepted_change_warnings(
+    accepted: list[AcceptedBreakingChange], findings: Iterable[ContractChangeFinding], today: date
+) -> list[str]:
+    """Return a warning for each entry of accepted.toml that has expired or matches no change."""
+    found = {(finding.rule.id, finding.where) for finding in findings}
+    warnings = []
+    for entry in accepted:
+        subject = f"warning: the exception for {entry.rule} at {entry.where}"
+        if today > entry.until:
+            warnings.append(
+                f"{subject} ended on {entry.until}: extend it, or remove the releases that nobody"
+                " uses any more from contract/."
+            )
+        elif (entry.rule, entry.where) not in found:
+            warnings.append(f"{subject} matches no change: remove it.")
+    return warnings

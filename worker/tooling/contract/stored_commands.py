@@ -1,0 +1,69 @@
+"""Finds stored commands that the current schemas cannot decode (`catalog check --live`)."""
+
+from collections import Counter
+from collections.abc import Iterator
+from itertools import islice
+
+from persistence.engine.database import Database
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.reader import stored_messages_to_decode
+from schemas.errors import Undecodable
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
+from worker.component import Component
+from worker.dispatch import noop_heartbeat
+from worker.processing.crash_probe import find_crashing_messages
+from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.origin import is_foreign_event
+from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+
+# A class may end the process or hang, so a child process decodes the commands first.
+_COMMANDS_PER_CHILD_PROCESS = 200
+
+# Dead letters of these kinds were unusable when they arrived, so no change of a schema broke them.
+_FAILURE_KINDS_REFUSED_ON_ARRIVAL = {
+    "malformed",
+    "unknown-type",
+    "invalid",
+    "too-large",
+    "command-id-reused",
+}
+
+
+def count_undecodable_commands(component: Component, database: Database) -> Counter[str]:
+    """Count the waiting commands and dead letters that the current schemas cannot decode.
+
+    Returns:
+        The number of commands for each sentence that names their type, version and error.
+    """
+    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    counts: Counter[str] = Counter()
+    stored = _stored_commands(component, database)
+    while page := list(islice(stored, _COMMANDS_PER_CHILD_PROCESS)):
+        messages = [message for _, message in page]
+        crashing = find_crashing_messages(messages, decoder.decode, noop_heartbeat)
+        for index, (place, message) in enumerate(page):
+            decode = decoder.describe_crashing_message if index in crashing else decoder.decode
+            error = decode(message).error
+            if isinstance(error, Undecodable):
+                version = message.headers.get("schema-version", 1)
+                subject = f"{place} of {message.type or 'no type'} version {version}"
+                counts[f"{subject} cannot be read: {error.reason}"] += 1
+    return counts
+
+
+def _stored_commands(
+    component: Component, database: Database
+) -> Iterator[tuple[str, ReceivedMessage]]:
+    """Yield each stored command that was once readable, after the name of its place."""
+    for row in stored_messages_to_decode(database, component.settings.component_name):
+        is_truncated = row.body_bytes is not None and row.body_bytes != len(row.body)
+        if (
+            is_truncated
+            or row.kind in _FAILURE_KINDS_REFUSED_ON_ARRIVAL
+            or DEAD_LETTER_SENT_AS_KEY in row.properties
+        ):
+            continue
+        message = message_from_stored_command(StoredCommand(row.body, row.properties))
+        if is_foreign_event(message):  # It was unusable when it arrived, and is no command.
+            continue
+        yield "retries" if row.kind is None else "dead letters", message

@@ -1,0 +1,88 @@
+"""Checks the name of a new project, and generates its files from the template project `shop`."""
+
+import re
+from importlib.util import find_spec
+from pathlib import Path
+from secrets import token_hex
+
+from worker.runtime.exceptions import InvalidInput
+from worker.tooling.scaffold.layout import INSTALL_FOLDER
+from worker.tooling.scaffold.names import (
+    NameSpellings,
+    check_not_python_keyword_or_builtin,
+    contains_sample_aggregate_name,
+)
+from worker.tooling.scaffold.requirement import DISTRIBUTION_NAME
+
+PROJECT_TEMPLATE_FOLDER = INSTALL_FOLDER / "worker/tooling/scaffold/project"
+# The template stores these files and folders without their leading dot.
+_DOTFILE_NAMES = ("env", "gitignore", "dockerignore", "github")
+_IGNORED_CACHE_FOLDERS = {"__pycache__", ".ruff_cache"}
+# The built-in commands of bash, and some of zsh, except those that are also reserved in Python.
+_SHELL_BUILTINS = (
+    "alias bg bind builtin caller case cd command compgen complete compopt coproc declare dirs"
+    " disable disown do done echo enable end esac eval exit export fc fg fi function functions"
+    " getopts hash help history integer jobs kill let limit local log logout mapfile popd printf"
+    " pushd read readarray readonly set shift shopt source suspend then times trap true typeset"
+    " ulimit umask unalias unset until wait whence where which"
+)
+
+
+def check_project_name(name: NameSpellings, parent_folder: Path) -> None:
+    """Raise `InvalidInput` if a project with this name cannot be created, imported or run."""
+    check_not_python_keyword_or_builtin(name)
+    package = name.package
+    if (parent_folder / package).exists():
+        raise InvalidInput(f"{parent_folder / package} already exists. Choose another name.")
+    existing_use = _describe_project_name_conflict(package)
+    if existing_use:
+        raise InvalidInput(
+            f"{package} is already the name of {existing_use}."
+            f" Choose another name, such as {package}_component."
+        )
+    if contains_sample_aggregate_name(
+        package
+    ):  # `new aggregate` would replace that word in import paths
+        raise InvalidInput(
+            f"{package} contains the name of the sample aggregate, entity. Choose another name."
+        )
+
+
+def _describe_project_name_conflict(package: str) -> str | None:
+    """Return which folder, package or command already has a new project's name, or None."""
+    if package in ("build", "dist"):
+        return "a folder that build tools create"
+    if package == "ddd_component":
+        return "an installed package"
+    if package in _SHELL_BUILTINS.split():
+        return "a shell command"
+    if package in ("examples", "tests") or find_spec(package):
+        return "a Python module"
+    return None
+
+
+def generate_project(name: NameSpellings, requirement: str) -> dict[str, str]:
+    """Return the text of each file of a new project, by a path that begins with its folder.
+
+    Args:
+        name: The name of the project.
+        requirement: The pip requirement by which the project depends on ddd-component.
+    """
+    texts = {}
+    for file in sorted(PROJECT_TEMPLATE_FOLDER.rglob("*")):
+        if not file.is_file() or _IGNORED_CACHE_FOLDERS.intersection(file.parts):
+            continue
+        path = str(file.relative_to(PROJECT_TEMPLATE_FOLDER))
+        if path.startswith(_DOTFILE_NAMES):
+            path = f".{path}"
+        path = path.replace("shop", name.package)
+        texts[f"{name.package}/{path}"] = _render_template(file.read_text(), name, requirement)
+    return texts
+
+
+def _render_template(text: str, name: NameSpellings, requirement: str) -> str:
+    """Fill in the project's name, its requirement of ddd-component, and random passwords."""
+    text = text.replace("make lock", "sh lock.sh")  # in the header of the lock files
+    text = text.replace("shop", name.package).replace("SHOP", name.package.upper())
+    text = text.replace(f'"{DISTRIBUTION_NAME}"', f'"{requirement}"')
+    return re.sub("PASSWORD=random", lambda _: f"PASSWORD={token_hex(16)}", text)
