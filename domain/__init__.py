@@ -9,7 +9,6 @@ from domain.command_handler import Change, CommandHandler, Listener, handles
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
-from domain.introspection.attributes import Meta
 from domain.messages import (
     Command,
     CommandAccepted,
@@ -19,6 +18,7 @@ from domain.messages import (
     InternalCommand,
     Task,
 )
+from domain.meta import Meta
 from domain.query_handler import QueryHandler, Views
 from domain.repository import Repository
 

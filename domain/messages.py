@@ -11,7 +11,7 @@ from random import Random
 from typing import Annotated, NewType
 from uuid import UUID, uuid4
 
-from domain.introspection.attributes import Meta
+from domain.meta import Meta
 
 CommandID = NewType("CommandID", UUID)
 """The id of a command. The sender chooses it, and a repeat of the command has the same one."""

@@ -20,10 +20,12 @@ from worker.definition.aggregate_checks import (
 )
 from worker.definition.derivation import subclass_handler_with_other_events
 from worker.definition.parts import ComponentDefinition, as_definition, read_definition
-from worker.definition.schedule import Schedule
-from worker.definition.schedule_checks import check_schedules
-from worker.definition.subscription import Subscription
-from worker.definition.subscription_checks import check_subscription_queue_name, check_subscriptions
+from worker.definition.schedule import Schedule, check_schedules
+from worker.definition.subscription import (
+    Subscription,
+    check_subscription_queue_name,
+    check_subscriptions,
+)
 from worker.definition.task_checks import (
     check_task_definitions,
     check_task_handler_settings,

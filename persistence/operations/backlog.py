@@ -11,8 +11,14 @@ from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.processes.reports import ProcessStatus, list_processes
 from persistence.tables import UNDATED_COMMAND_SQL, dead_letters, inbox, outbox, retries
-from persistence.waiting import store as waiting
 from persistence.waiting.reader import ATTEMPT_TIMES_SQL_EXPRESSION, start_of_wait
+from persistence.waiting.store import (
+    INBOX_AWAITS_RETRY_CONDITION,
+    RETRY_TO_INBOX_JOIN_CONDITION,
+    WAIT_REASONS,
+    WAITS_FOR_DATE,
+    WAITS_FOR_TASK,
+)
 from persistence.waiting.task_status import TaskTypeStatus, read_task_status
 
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
@@ -78,17 +84,17 @@ _all_rows = (
 )
 _SELECT_DATED_COUNT = sa.select(sa.func.count() - _other_row_count).select_from(_all_rows)
 _earliest_dated_rows = (
-    _waiting_rows(retries.c.reason == waiting.WAITS_FOR_DATE).order_by(retries.c.due_at).subquery()
+    _waiting_rows(retries.c.reason == WAITS_FOR_DATE).order_by(retries.c.due_at).subquery()
 )
 _SELECT_DATED_SAMPLE = sa.select(sa.func.count(), sa.func.sum(_earliest_dated_rows.c.body_size))
 
 _SELECT_FIRST_DUE_TIME = (
     select_filtered_by_component(retries, retries.c.due_at)
-    .where(retries.c.due_at <= sa.bindparam("now"), waiting.INBOX_AWAITS_RETRY_CONDITION)
+    .where(retries.c.due_at <= sa.bindparam("now"), INBOX_AWAITS_RETRY_CONDITION)
     .order_by(retries.c.due_at)
     .limit(1)
 )
-_wait_began_at = sa.select(inbox.c.recorded_at).where(waiting.RETRY_TO_INBOX_JOIN_CONDITION)
+_wait_began_at = sa.select(inbox.c.recorded_at).where(RETRY_TO_INBOX_JOIN_CONDITION)
 _SELECT_EARLIEST_WAIT = select_filtered_by_component(
     retries,
     sa.func.min(_wait_began_at.correlate(retries).scalar_subquery()),
@@ -154,18 +160,18 @@ def read_backlog(database: Database, component: str) -> Backlog:
         process for process in list_processes(database, component) if not process.has_stopped
     ]
 
-    waiting_counts = dict.fromkeys(waiting.WAIT_REASONS, 0)
-    waiting_bytes = dict.fromkeys(waiting.WAIT_REASONS, 0)
+    waiting_counts = dict.fromkeys(WAIT_REASONS, 0)
+    waiting_bytes = dict.fromkeys(WAIT_REASONS, 0)
     for reason, count, total_size in database.read(_SELECT_UNDATED_BY_REASON, parameters):
         waiting_counts[reason] = count
         waiting_bytes[reason] = int(total_size)
     undated_count = sum(waiting_counts.values())
     dated_count, dated_bytes = _measure_dated_commands(database, component)
-    waiting_counts[waiting.WAITS_FOR_DATE] = dated_count
-    waiting_bytes[waiting.WAITS_FOR_DATE] = dated_bytes
+    waiting_counts[WAITS_FOR_DATE] = dated_count
+    waiting_bytes[WAITS_FOR_DATE] = dated_bytes
     tasks = read_task_status(database, component)
-    waiting_counts[waiting.WAITS_FOR_TASK] = sum(status.total for status in tasks)
-    waiting_bytes[waiting.WAITS_FOR_TASK] = sum(status.body_bytes for status in tasks)
+    waiting_counts[WAITS_FOR_TASK] = sum(status.total for status in tasks)
+    waiting_bytes[WAITS_FOR_TASK] = sum(status.body_bytes for status in tasks)
 
     return Backlog(
         outbox_messages=outbox_count,

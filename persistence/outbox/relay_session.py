@@ -6,12 +6,25 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.engine import purge_rules as retention
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Database
 from persistence.engine.locks import LockHoldingConnection
 from persistence.engine.marks import LowWaterMark, TableScanStartPosition
-from persistence.outbox import rows as outbox_rows
+from persistence.engine.purge_rules import (
+    INBOX_PURGE_RULE,
+    MAX_CLOCK_DIFFERENCE,
+    OPERATION_ABANDONED_AFTER,
+    SELECT_INBOX_TIME_SPAN,
+    PurgeRule,
+    WrongClockSuspicion,
+)
+from persistence.outbox.rows import (
+    DELETE_OUTBOX_ROWS_BY_ID,
+    SELECT_LOWEST_OUTBOX_ID,
+    SELECT_OLDEST_OUTBOX_ROWS_BY_KIND,
+    SELECT_OPEN_OUTBOX_TRANSACTIONS,
+    OutboxRow,
+)
 from persistence.outbox.store import MESSAGE_KIND_EVENT, relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
@@ -25,13 +38,11 @@ class RelayDatabaseSession(LockHoldingConnection):
         self._component = component
         self._outbox_marks = {
             kind: LowWaterMark(self._find_uncommitted_outbox_writers)
-            for kind in outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
+            for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
         }
         # The position of the oldest row that is left in each table.
-        self._purge_marks: dict[retention.PurgeRule, TableScanStartPosition[Any]] = {
-            retention.INBOX_PURGE_RULE: TableScanStartPosition(
-                retention.INBOX_PURGE_RULE.initial_mark
-            )
+        self._purge_marks: dict[PurgeRule, TableScanStartPosition[Any]] = {
+            INBOX_PURGE_RULE: TableScanStartPosition(INBOX_PURGE_RULE.initial_mark)
         }
 
     def _configure_session(self) -> None:
@@ -45,18 +56,13 @@ class RelayDatabaseSession(LockHoldingConnection):
         """Return the outbox message kinds (event, reply) sent by NOTIFY since the last call."""
         return {kind for payload in self.notifications() for kind in payload.split()}
 
-    def read_oldest(
-        self, limit: int, kind: str = MESSAGE_KIND_EVENT
-    ) -> Sequence[outbox_rows.OutboxRow]:
+    def read_oldest(self, limit: int, kind: str = MESSAGE_KIND_EVENT) -> Sequence[OutboxRow]:
         """Read the outbox's oldest events or replies: up to `limit`, and about `MAX_PAGE_BYTES`."""
-        query = outbox_rows.SELECT_OLDEST_OUTBOX_ROWS_BY_KIND[kind]
+        query = SELECT_OLDEST_OUTBOX_ROWS_BY_KIND[kind]
         rows = self._outbox_marks[kind].read_and_advance(
             lambda mark: self._query(query, limit=limit, mark=mark)
         )
-        return [
-            outbox_rows.OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:]))
-            for row in rows
-        ]
+        return [OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:])) for row in rows]
 
     def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         with self._translating_errors():
@@ -67,11 +73,11 @@ class RelayDatabaseSession(LockHoldingConnection):
         if not self._database.is_postgresql:
             return set()  # SQLite has one writer at a time, so ids are committed in order.
         # A writer locks the table before it draws an id, and holds the lock until it ends.
-        return {writer for (writer,) in self._query(outbox_rows.SELECT_OPEN_OUTBOX_TRANSACTIONS)}
+        return {writer for (writer,) in self._query(SELECT_OPEN_OUTBOX_TRANSACTIONS)}
 
     def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""
-        lowest: int | None = self._query(outbox_rows.SELECT_LOWEST_OUTBOX_ID)[0][0]
+        lowest: int | None = self._query(SELECT_LOWEST_OUTBOX_ID)[0][0]
         return lowest
 
     def delete_outbox(self, ids: Iterable[int]) -> None:
@@ -82,10 +88,10 @@ class RelayDatabaseSession(LockHoldingConnection):
         """
         ids = list(ids)
         with self._translating_errors():
-            result = self._connection.execute(outbox_rows.DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
+            result = self._connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
             check_affected_row_count(outbox, len(ids), result.rowcount)
 
-    def check_clock_before_purge(self, days: float) -> retention.WrongClockSuspicion | None:
+    def check_clock_before_purge(self, days: float) -> WrongClockSuspicion | None:
         """Return a reason to distrust the clock before purging the inbox, or None.
 
         With a wrong clock, a purge could delete the whole inbox, and duplicates would no longer be
@@ -96,27 +102,25 @@ class RelayDatabaseSession(LockHoldingConnection):
         with self._translating_errors():
             now = self._database.fetch_server_time(self._connection)
         clock_difference = max(abs(now - expected), abs(now - datetime.now(UTC)))
-        if clock_difference > retention.MAX_CLOCK_DIFFERENCE:
-            return retention.WrongClockSuspicion(
+        if clock_difference > MAX_CLOCK_DIFFERENCE:
+            return WrongClockSuspicion(
                 f"two clocks, ours and the database's, are {clock_difference} apart",
                 is_temporary=False,
             )
         since = self._purge_marks[
-            retention.INBOX_PURGE_RULE
+            INBOX_PURGE_RULE
         ].value  # when the oldest command in the inbox ended
-        ((oldest, newest),) = self._query(
-            retention.SELECT_INBOX_TIME_SPAN, own=self._component, since=since
-        )
+        ((oldest, newest),) = self._query(SELECT_INBOX_TIME_SPAN, own=self._component, since=since)
         middle = None
         if oldest:
             middle = oldest + (newest - oldest) / 2
         if days >= 1 and middle and now - timedelta(days=days) > middle:
-            return retention.WrongClockSuspicion(
+            return WrongClockSuspicion(
                 f"it is {now} now, and most is older than {days:g} days", is_temporary=True
             )
         return None
 
-    def purge(self, rule: retention.PurgeRule, days: float) -> int:
+    def purge(self, rule: PurgeRule, days: float) -> int:
         """Delete a batch of rows older than `days` from a purge rule's table; return the count."""
         mark = self._purge_marks.setdefault(rule, TableScanStartPosition(rule.initial_mark))
         statements = rule.statements
@@ -125,7 +129,7 @@ class RelayDatabaseSession(LockHoldingConnection):
         now = self._database.now()
         times = {
             "border": now - timedelta(days=days),
-            "lately": now - retention.OPERATION_ABANDONED_AFTER,
+            "lately": now - OPERATION_ABANDONED_AFTER,
         }
         parameters = {"own": self._component, "limit": rule.limit, **times}
 

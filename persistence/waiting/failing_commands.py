@@ -9,10 +9,10 @@ from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.operations.backlog import IS_UNDATED_COMMAND_CONDITION, MAX_COUNTED_ROWS
 from persistence.tables import retries
-from persistence.waiting import store as waiting
+from persistence.waiting.store import WAITS_FOR_ATTEMPT, datetime_to_microseconds
 from persistence.waiting.task_status import ERROR_SAMPLE_SIZE, most_frequent_error
 
-_HAS_FAILED = sa.and_(retries.c.reason == waiting.WAITS_FOR_ATTEMPT, retries.c.error.is_not(None))
+_HAS_FAILED = sa.and_(retries.c.reason == WAITS_FOR_ATTEMPT, retries.c.error.is_not(None))
 _MAX_ROWS = sa.bindparam("max_rows", type_=sa.Integer)
 # A smaller `place` is not a time, but the id of a row that a migration has converted.
 _MIN_PLACE_MICROSECONDS = 10**15
@@ -91,7 +91,7 @@ class FailingCommands(NamedTuple):
 
 def read_failing_commands(database: Database, component: str) -> FailingCommands:
     """Summarize the failing commands of a component. May raise `PersistenceError`."""
-    minute_ago = waiting.datetime_to_microseconds(database.now() - timedelta(minutes=1))
+    minute_ago = datetime_to_microseconds(database.now() - timedelta(minutes=1))
     parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS, "minute": minute_ago}
     types = database.read(_SELECT_FAILED_BY_TYPE, parameters)
     if not types:

@@ -26,8 +26,17 @@ from persistence.engine.text_search import ColumnTextSearch
 from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.stored_messages import StoredCommand
 from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
-from persistence.waiting import store as waiting
 from persistence.waiting import wait_lists
+from persistence.waiting.store import (
+    INBOX_AWAITS_RETRY_CONDITION,
+    RETRY_TO_INBOX_JOIN_CONDITION,
+    WAITS_FOR_ATTEMPT,
+    WAITS_FOR_DATE,
+    WAITS_FOR_TASK,
+    datetime_to_microseconds,
+    notify_consumer_of_due_command,
+    notify_task_processes,
+)
 
 COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
@@ -75,7 +84,7 @@ _MOVE_COMMAND = (
         due_at=bindparam("time", type_=Timestamp),
         place=case(
             (
-                retries.c.reason == waiting.WAITS_FOR_DATE,
+                retries.c.reason == WAITS_FOR_DATE,
                 bindparam("new_place", type_=retries.c.place.type),
             ),
             else_=retries.c.place,
@@ -146,7 +155,7 @@ class WaitingCommand(NamedTuple):
     @property
     def is_task(self) -> bool:
         """Whether the command is a task, which the process `worker tasks` runs."""
-        return self.reason == waiting.WAITS_FOR_TASK
+        return self.reason == WAITS_FOR_TASK
 
 
 class WaitingCommandGroup(NamedTuple):
@@ -349,7 +358,7 @@ class WaitingCommands:
         if to is None:
             is_movable |= _HAS_DUE_TIME_CONDITION
         else:
-            is_movable |= retries.c.reason.in_((waiting.WAITS_FOR_ATTEMPT, waiting.WAITS_FOR_DATE))
+            is_movable |= retries.c.reason.in_((WAITS_FOR_ATTEMPT, WAITS_FOR_DATE))
         moves = _plan_moves(self._read_by_ids(command_ids, is_movable), new_time)
         if new_time == now:  # A command that is due already keeps its time.
             moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
@@ -375,14 +384,14 @@ class WaitingCommands:
                 if row.task_type:
                     task_moves.append(parameters)
                 else:
-                    place = waiting.datetime_to_microseconds(time)
+                    place = datetime_to_microseconds(time)
                     command_moves.append(parameters | {"new_place": place})
             if command_moves:
                 connection.execute(_MOVE_COMMAND, command_moves)
-                waiting.notify_consumer_of_due_command(connection, self.component)
+                notify_consumer_of_due_command(connection, self.component)
             if task_moves:
                 connection.execute(_MOVE_TASK, task_moves)
-                waiting.notify_task_processes(connection, self.component)
+                notify_task_processes(connection, self.component)
         return {row.command_id for row in rows}
 
     def _read_by_ids(
@@ -400,7 +409,7 @@ class WaitingCommands:
         columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
         return select(*columns).where(
             retries.c.component == self.component,
-            waiting.INBOX_AWAITS_RETRY_CONDITION,
+            INBOX_AWAITS_RETRY_CONDITION,
             ColumnInListCondition(retries.c.command_id),
             condition,
         )
@@ -430,7 +439,7 @@ class WaitingCommands:
 
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
-        query = select(*columns).join_from(retries, inbox, waiting.RETRY_TO_INBOX_JOIN_CONDITION)
+        query = select(*columns).join_from(retries, inbox, RETRY_TO_INBOX_JOIN_CONDITION)
         component: ColumnElement[str] = retries.c.component
         if self.aggregates is not None:
             # The indexes of the wait lists find few rows; that of the due times would read all.
@@ -525,12 +534,12 @@ def _state_at(now: datetime) -> ColumnElement[str]:
     # These headers remain when a lock or an earlier command blocks the next attempt.
     has_earlier_attempts = ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None) | _IS_REPLAYED_CONDITION
     has_failed = or_(
-        retries.c.reason == waiting.WAITS_FOR_ATTEMPT,
-        has_earlier_attempts & (retries.c.reason != waiting.WAITS_FOR_DATE),
+        retries.c.reason == WAITS_FOR_ATTEMPT,
+        has_earlier_attempts & (retries.c.reason != WAITS_FOR_DATE),
         _IS_POISON_MESSAGE_CONDITION,
         IS_TASK_CONDITION & (retries.c.error.is_not(None) | has_lost_attempt),
     )
-    has_date = retries.c.reason.in_((waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK))
+    has_date = retries.c.reason.in_((WAITS_FOR_DATE, WAITS_FOR_TASK))
     is_planned = has_date & (now < _NEXT_TIME_SQL_EXPRESSION) & ~_is_running_task(now)
     return case(
         (has_failed, _State.FAILED.value),
@@ -620,7 +629,7 @@ def _hash_waiting_cause(
     message_type: str | None, reason: str, error: str | None, state: str
 ) -> str:
     """Return the hash that waiting commands with the same cause share."""
-    has_date = reason in (waiting.WAITS_FOR_DATE, waiting.WAITS_FOR_TASK)
+    has_date = reason in (WAITS_FOR_DATE, WAITS_FOR_TASK)
     if has_date and not error and state != _State.PLANNED:
         error = state  # Nothing else tells these commands from those that are only planned.
     return hash_dead_letter_cause(reason, message_type, error or "", None)
@@ -628,7 +637,7 @@ def _hash_waiting_cause(
 
 def group_of_pending_tasks(task_type: str) -> str:
     """Return the id of the group of those tasks of a type whose first attempt is due or running."""
-    return _hash_waiting_cause(task_type, waiting.WAITS_FOR_TASK, None, _State.PENDING.value)
+    return _hash_waiting_cause(task_type, WAITS_FOR_TASK, None, _State.PENDING.value)
 
 
 def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:

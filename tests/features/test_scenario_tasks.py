@@ -24,7 +24,7 @@ from tests.sample.checked_bookings import (
     SendReceipt,
 )
 from worker import Aggregate, TeamSettings
-from worker.definition.schedule_runs import run_command
+from worker.definition.schedule import run_command
 from worker.processing.follow_ups import InvalidFollowUp
 from worker.runtime.exceptions import SettingsError
 from worker.testing import Wire, World, steps

@@ -10,13 +10,11 @@ import pytest
 from sqlalchemy import insert, make_url, text
 
 from persistence.dead_letters.grouping import DeadLetterGroups
-from persistence.dead_letters.store import dead_letters
 from persistence.engine import server
 from persistence.engine.database import Database
 from persistence.engine.locks import create_inter_process_lock
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox, relay_lock_and_channel_name
-from persistence.waiting.store import retries
+from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.postgresql import connect

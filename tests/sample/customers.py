@@ -13,8 +13,8 @@ from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from sqlalchemy import MetaData, Table
 
 from domain.exceptions import DomainError
-from domain.introspection.attributes import Meta
 from domain.messages import Command
+from domain.meta import Meta
 from persistence.mapping import Mapping
 from worker.component import Aggregate
 

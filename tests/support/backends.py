@@ -1,9 +1,8 @@
 """Re-export the repository backends of `worker.testing`, and open a database read-only."""
 
 from persistence.engine.database import Database
-from worker.testing.backends import TEST_COMPONENT_NAME
-from worker.testing.fixtures import Backend, Facade, MemoryBackend, SQLBackend
-from worker.testing.scenarios import aggregate_named
+from worker.testing.backends import TEST_COMPONENT_NAME, Backend, MemoryBackend, SQLBackend
+from worker.testing.scenarios import Facade, aggregate_named
 
 __all__ = [
     "TEST_COMPONENT_NAME",

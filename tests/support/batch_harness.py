@@ -12,8 +12,7 @@ from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
+from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from domain.messages import Command, Event
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import AGGREGATES
 from tests.sample.order_table import lines, metadata, orders

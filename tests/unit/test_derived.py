@@ -14,8 +14,8 @@ from schemas.message import CommandSchema, EventSchema
 from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, Text, Uuid
 from sqlalchemy.orm import registry
 
-from domain.introspection.attributes import Meta
 from domain.messages import Command
+from domain.meta import Meta
 from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
 from persistence.engine.errors import MappingError
 from persistence.mapping import Mapping, table

@@ -9,7 +9,7 @@ from uuid import UUID, uuid4
 import pytest
 import sqlalchemy as sa
 
-from domain.introspection.attributes import Meta
+from domain.meta import Meta
 from persistence.columns import LiteralText
 from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings

@@ -16,7 +16,7 @@ import pytest
 import sqlalchemy as sa
 from jsonschema import Draft7Validator
 
-from domain.introspection.attributes import Meta
+from domain.meta import Meta
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from tests.support.records import PUT, Records, record_aggregate
 from worker.tooling.contract.document import build_asyncapi_document

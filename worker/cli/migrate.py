@@ -14,8 +14,7 @@ from worker.cli.actor import user_name_for_audit_log
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.verifying import warn_about_invalid_stored_aggregates
 from worker.composition import check_aggregate_classes, compose
-from worker.processing.log_lines import IS_STARTED_BY_DEV
-from worker.runtime.logger import log
+from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 
 def migrate_database() -> None:

@@ -12,9 +12,8 @@ from typing import NamedTuple
 from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import ConsoleAccessToken, read_tokens_file
-from worker.processing.log_lines import IS_STARTED_BY_DEV
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.logger import log
+from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 SESSION_LIFETIME_SECONDS = 12 * 3600.0
 MAX_SESSIONS = 1000  # Beyond this number, a login ends the oldest session.

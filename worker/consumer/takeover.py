@@ -21,7 +21,7 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.processes import reports as processes
+from persistence.processes import reports
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import QueueOrExchangeDeclaration, consumer_lock_queue_names
 from worker.amqp.token import ConsumerLockQueueClaim, claim_token
@@ -219,13 +219,13 @@ class QueueTakeover:
         activity = self._health.activity
         recent_seconds = self._drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
         try:
-            known = processes.list_processes(
+            known = reports.list_processes(
                 self._database, self._settings.component_name, recent_seconds
             )
         except PersistenceError as error:
             self._log_database_error(error)
             return PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
-        consumers = [each for each in known if each.role == processes.ROLE_CONSUMER]
+        consumers = [each for each in known if each.role == reports.ROLE_CONSUMER]
         others = [each for each in consumers if each.id != activity.process_id]
         if not others and not self._has_subscribed:
             return PreviousConsumersTokenUse.NONE
@@ -236,7 +236,7 @@ class QueueTakeover:
     def _last_recorded_token_queue_name(self) -> str:
         names = self._token_names
         try:
-            recorded = processes.read_last_taken_queue_token(
+            recorded = reports.read_last_taken_queue_token(
                 self._database, self._settings.component_name, names
             )
         except PersistenceError as error:
@@ -249,7 +249,7 @@ class QueueTakeover:
         """Store the name of this consumer's exclusive lock queue; tell if successors can see it."""
         process_id = self._health.activity.process_id
         try:
-            processes.record_taken_queue_token(
+            reports.record_taken_queue_token(
                 self._database, process_id, token_name, self._token_names
             )
         except PersistenceError as error:
@@ -265,7 +265,7 @@ class QueueTakeover:
             log.warning("the table of processes cannot be used", error=str(error))
 
     def _report_wait_reason(self, verdict: QueueOccupancy) -> None:
-        self._health.not_ready_reason = f"{processes.WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
+        self._health.not_ready_reason = f"{reports.WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue
-            log.warning(processes.WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)
+            log.warning(reports.WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)

@@ -1,15 +1,18 @@
-"""A schedule: an entry of `SCHEDULES`, which creates commands and tasks at planned times."""
+"""A schedule: an entry of `SCHEDULES`, its checks, and the commands that are its runs."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, tzinfo
 from inspect import isasyncgenfunction, iscoroutinefunction
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.ids import derive_command_id
 from domain.introspection.annotations import signature
 from domain.introspection.definition_error import DefinitionError
+from domain.messages import CommandID, RunSchedule
 from worker.definition.cron import CronTimes, why_cron_misleads
+from worker.runtime.exceptions import SettingsError
 
 MAX_SCHEDULE_NAME_LENGTH = 100
 _MACHINE_ZONE_NAME = "localtime"  # Some systems have this link, but their zones may differ.
@@ -179,3 +182,44 @@ def _check_function(function: object, subject: str) -> None:
         raise DefinitionError(
             f"{subject} needs a function that takes one argument, the planned time."
         ) from None
+
+
+def check_schedules(entries: Iterable[object]) -> None:
+    """Raise `SettingsError` unless each entry is a `Schedule` with a name of its own."""
+    names: set[str] = set()
+    for entry in entries:
+        if not isinstance(entry, Schedule):
+            raise SettingsError(
+                f"SCHEDULES lists {entry!r}, which is not a `Schedule`. Write"
+                " `Schedule(name, cron, function)`."
+            )
+        if entry.name in names:
+            raise SettingsError(
+                f"SCHEDULES has two schedules with the name {entry.name!r}. Rename one of them."
+            )
+        names.add(entry.name)
+
+
+def run_command(schedule_name: str, planned_at: datetime) -> RunSchedule:
+    """Create the command for one run. Every process and every release gives it the same id."""
+    planned_at = planned_at.astimezone(UTC)
+    command_id = derive_command_id("schedule", schedule_name, planned_at.isoformat())
+    return RunSchedule(
+        command_id=CommandID(command_id),
+        timestamp=planned_at,
+        schedule=schedule_name,
+        planned_at=planned_at,
+    )
+
+
+def next_runs(schedules: Iterable[Schedule], now: datetime) -> list[tuple[Schedule, RunSchedule]]:
+    """List each schedule with its first run after `now`, whether or not that is stored yet."""
+    return [(each, run_command(each.name, each.next_time(now))) for each in schedules]
+
+
+def find_schedule_of_run(schedules: Iterable[Schedule], run: RunSchedule) -> Schedule | None:
+    """Return the schedule that has a run's name and plans its time; None if there is none."""
+    for schedule in schedules:
+        if schedule.name == run.schedule and schedule.is_planned_at(run.planned_at):
+            return schedule
+    return None

@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
-from persistence.processes import conditions as conditions
+from persistence.processes import conditions
 from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,

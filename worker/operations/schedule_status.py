@@ -9,8 +9,7 @@ from uuid import UUID
 from persistence.engine.database import Database
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
-from worker.definition.schedule import Schedule
-from worker.definition.schedule_runs import next_runs
+from worker.definition.schedule import Schedule, next_runs
 
 
 class RunState(StrEnum):

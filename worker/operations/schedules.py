@@ -6,7 +6,7 @@ from persistence.engine.database import Database
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
-from worker.definition.schedule_runs import next_runs
+from worker.definition.schedule import next_runs
 
 RUN_STATE_NOT_STORED = "not stored"
 

@@ -7,7 +7,7 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
-from persistence.processes import reports as processes
+from persistence.processes import reports
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
 from worker.operations.foreign_events import stored_foreign_event
@@ -55,10 +55,10 @@ def count_cancelled_tasks_that_may_have_run(
 
 def is_task_process_running(database: Database, component_name: str) -> bool:
     """Return whether a task process has reported recently, and has not stopped since."""
-    ended_states = (processes.PROCESS_STATE_STOPPED, processes.PROCESS_STATE_GONE)
+    ended_states = (reports.PROCESS_STATE_STOPPED, reports.PROCESS_STATE_GONE)
     return any(
-        process.role == processes.ROLE_TASKS and process.state not in ended_states
-        for process in processes.list_processes(database, component_name)
+        process.role == reports.ROLE_TASKS and process.state not in ended_states
+        for process in reports.list_processes(database, component_name)
     )
 
 

@@ -13,7 +13,7 @@ from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
-from worker.definition.schedule_runs import find_schedule_of_run
+from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import CommandDispatcher, ProjectCodeGuard
 from worker.processing.follow_ups import (
     EncodedFollowUp,

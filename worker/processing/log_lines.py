@@ -1,6 +1,5 @@
 """Builds the log lines about a command or an outgoing message."""
 
-import os
 from collections.abc import Mapping
 from logging import DEBUG, WARNING
 from typing import Any
@@ -17,9 +16,7 @@ from worker.processing.error_texts import (
     traceback_without_messages,
 )
 from worker.processing.trace_headers import valid_trace_headers
-from worker.runtime.logger import log
-
-IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
+from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 LogLineFields = dict[str, Any]  # the fields of one structured log line
 

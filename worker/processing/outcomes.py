@@ -67,9 +67,9 @@ class OutcomeOutboxWriter:
     ) -> OutgoingMessage:
         """Build the outgoing message of an encoded event, with its ids, timestamp and headers.
 
-        A new header must also be named in the catalogue (worker/tooling/contract), among the reserved
-        headers (worker/amqp), in docs/reference/wire-format.md, and in the console if everybody may
-        see it.
+        A new header must also be named in the catalogue (worker/tooling/contract), among the
+        reserved headers (worker/amqp), in docs/reference/wire-format.md, and in the console if
+        everybody may see it.
         """
         type_, schema_version, body = encoded
         # The AMQP property cannot hold a time before 1970. The body has the exact one.

@@ -10,7 +10,7 @@ from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import SCHEMA_VERSION_HEADER
 from worker.component import Component
-from worker.definition.schedule_runs import next_runs
+from worker.definition.schedule import next_runs
 from worker.processing.follow_ups import FIRST_ATTEMPT, EncodedFollowUp, store_follow_up
 from worker.processing.origin import schedule_origin_headers
 from worker.runtime.logger import log

@@ -9,9 +9,9 @@ from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from worker.component import Component
-from worker.processing.log_lines import IS_STARTED_BY_DEV
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.relay.unsendable import give_up_message
+from worker.runtime.logger import IS_STARTED_BY_DEV
 from worker.runtime.metrics import Metrics
 
 # Returns the ids of the rows to delete, and the counts of the batch.

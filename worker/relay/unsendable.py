@@ -3,9 +3,9 @@
 import json
 from typing import Any
 
-from persistence import stored_messages as models
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.outbox.rows import OutboxRow
+from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.storable import to_storable_text
@@ -21,10 +21,10 @@ DEAD_LETTER_SENT_AS_KEY = "sent-as"
 def give_up_message(component: Component, row: OutboxRow, kind: str, reason: str) -> bool:
     """Replace an event or a reply by a dead letter; return False if the row was already gone."""
     body = row.message.body.encode(errors="surrogatepass")
-    dead_letter = models.DeadLetter(
+    dead_letter = DeadLetter(
         kind=DEAD_LETTER_KIND_UNSENDABLE,
         reason=to_storable_text(reason),
-        command=models.StoredCommand(body, _dead_letter_properties_of_row(row, kind)),
+        command=StoredCommand(body, _dead_letter_properties_of_row(row, kind)),
         command_id=uuid_or_none(row.headers.get(CAUSATION_HEADER)),
         type=row.message.type,
     )
@@ -43,9 +43,7 @@ def return_dead_letter_to_outbox(
     unit: UnitOfWork, type: str, body: bytes, properties: dict[str, Any]
 ) -> None:
     """Put an event or reply that became an unsendable dead letter back into the outbox."""
-    message = models.OutgoingMessage.from_stored(
-        {**properties, "type": type, "body": body.decode()}
-    )
+    message = OutgoingMessage.from_stored({**properties, "type": type, "body": body.decode()})
     aggregate_id = uuid_or_none(properties["aggregate_id"])
     unit.outbox.add(message, reply_to=properties["reply_to"], aggregate_id=aggregate_id)
 

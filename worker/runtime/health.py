@@ -8,7 +8,7 @@ from typing import Protocol
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
-from persistence.processes import conditions as conditions
+from persistence.processes import conditions
 from persistence.processes.reports import PROCESS_STATE_ACTIVE
 from persistence.schema.migrating import check_migrations_applied
 from persistence.write_probe import check_database_writable

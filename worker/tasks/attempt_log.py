@@ -10,8 +10,8 @@ from persistence.inbox.results import CommandResult
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
-from worker.processing.log_lines import IS_STARTED_BY_DEV, LogLineFields, command_log_line
-from worker.runtime.logger import log
+from worker.processing.log_lines import LogLineFields, command_log_line
+from worker.runtime.logger import IS_STARTED_BY_DEV, log
 from worker.tasks.results import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 
 REPEATED_FAILURE_WARNING_INTERVAL_SECONDS = 60.0

@@ -5,8 +5,7 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.messages import RunSchedule
-from worker.definition.schedule import Schedule
-from worker.definition.schedule_runs import run_command
+from worker.definition.schedule import Schedule, run_command
 
 
 def schedule_named(schedules: Sequence[Schedule], name: str) -> Schedule:

@@ -11,7 +11,7 @@ from sqlalchemy import event, exc
 
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, dead_letters
+from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
 from persistence.engine.errors import (
@@ -21,13 +21,12 @@ from persistence.engine.errors import (
     TransactionConflict,
 )
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
-from persistence.inbox.store import InboxEntry, inbox
+from persistence.inbox.store import InboxEntry
 from persistence.outbox.relay_session import RelayDatabaseSession
-from persistence.outbox.store import outbox
 from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
+from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.store import retries
 from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
 from tests.support.retrying import LONG_AGO

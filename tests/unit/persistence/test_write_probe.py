@@ -9,10 +9,9 @@ from sqlalchemy.event import listen
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
-from persistence.inbox.store import inbox
 from persistence.outbox.rows import check_outbox_deletable
-from persistence.outbox.store import outbox
 from persistence.stored_messages import OutgoingMessage
+from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from persistence.write_probe import check_database_writable
 from tests.support.component import rows

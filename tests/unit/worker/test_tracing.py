@@ -12,7 +12,7 @@ from opentelemetry.trace import SpanKind
 
 from persistence.engine.database import Database
 from persistence.outbox.relay_session import RelayDatabaseSession
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus

@@ -4,7 +4,7 @@ from uuid import UUID
 
 from persistence.operations.hangs import ConsumerProgress
 from persistence.operations.status import WorkStatus
-from persistence.processes import conditions as conditions
+from persistence.processes import conditions
 from persistence.processes.reports import ROLE_CONSUMER, STATUS_OVERDUE_SECONDS, ProcessStatus
 from worker.operations.doctor.findings import (
     BROKER_CHECK_SUBJECT,

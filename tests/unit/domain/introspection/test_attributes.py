@@ -10,7 +10,6 @@ import pytest
 from typing_extensions import TypeAliasType
 
 from domain.introspection.attributes import (
-    Meta,
     ParsedAnnotation,
     parse_annotation,
     parse_field_annotations,
@@ -18,6 +17,7 @@ from domain.introspection.attributes import (
     resolve_field_annotation,
 )
 from domain.introspection.definition_error import DefinitionError
+from domain.meta import Meta
 
 if TYPE_CHECKING:
     from fractions import Fraction

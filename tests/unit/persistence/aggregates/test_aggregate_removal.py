@@ -12,10 +12,10 @@ from sqlalchemy.orm import registry
 
 from domain.exceptions import NotFound
 from domain.messages import Event
-from persistence.aggregates.identity_map import removed
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, StatementRefused
+from persistence.tables import removed
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import ORDER
 from tests.sample.order import LineDTO, Order, OrderDTO

@@ -8,7 +8,7 @@ from uuid import UUID
 
 import pytest
 
-from domain.introspection.attributes import Meta
+from domain.meta import Meta
 from persistence.columns.json_types import json_converter_for_type
 
 Money = Annotated[Decimal, Meta(digits=6, places=2)]

@@ -21,15 +21,12 @@ from persistence.dead_letters.importer import import_dead_letters
 from persistence.dead_letters.purge import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.dead_letters.store import (
-    DeadLetterView,
-    backfill_dead_letter_cause_hashes,
-    dead_letters,
-)
+from persistence.dead_letters.store import DeadLetterView, backfill_dead_letter_cause_hashes
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.stored_messages import DeadLetter, StoredCommand
+from persistence.tables import dead_letters
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 

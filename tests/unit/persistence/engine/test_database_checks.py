@@ -22,9 +22,9 @@ from persistence.engine.errors import (
     UnsuitableDatabase,
 )
 from persistence.engine.locks import LockHoldingConnection
-from persistence.inbox.store import inbox
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.schema.table_check import check_tables_and_columns_exist
+from persistence.tables import inbox
 from tests.support.component import component, ping
 from tests.support.postgresql import connect
 from tools.pgbouncer import pgbouncer

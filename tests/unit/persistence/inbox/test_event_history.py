@@ -8,7 +8,7 @@ from sqlalchemy import delete
 from persistence.engine.database import Database
 from persistence.inbox import reader as commands
 from persistence.inbox.reader import CommandReader, EventWithTime
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.processing.batch import BatchProcessor

@@ -6,19 +6,18 @@ from typing import Any
 from sqlalchemy import Table
 
 from persistence.dead_letters.grouping import DeadLetterGroups
-from persistence.dead_letters.store import DEAD_LETTER_KINDS, dead_letters
+from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from persistence.engine.database import Database
 from persistence.operations import backlog as module
 from persistence.operations.backlog import read_backlog
 from persistence.operations.status import read_work_status
-from persistence.outbox.store import outbox
+from persistence.tables import dead_letters, outbox, retries
 from persistence.waiting.store import (
     WAITS_FOR_ATTEMPT,
     WAITS_FOR_DATE,
     WAITS_FOR_LOCK,
     WAITS_FOR_TASK,
     WAITS_FOR_TURN,
-    retries,
 )
 
 NOW = datetime.now(UTC)

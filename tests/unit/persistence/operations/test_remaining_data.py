@@ -8,12 +8,10 @@ import pytest
 from alembic.script import ScriptDirectory
 from sqlalchemy import Table, insert
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.operations.remaining_data import describe_remaining_aggregate_data
-from persistence.outbox.store import outbox
 from persistence.schema.history import applied_revisions
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.project import ROOT
 

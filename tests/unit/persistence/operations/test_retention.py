@@ -8,18 +8,16 @@ import pytest
 from sqlalchemy import Table, text, update
 from structlog.testing import capture_logs
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE, audit
-from persistence.operations.replays import operation_commands, operations
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
 from persistence.operations.states import RUNNING
 from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
-from persistence.tables import processes, senders
+from persistence.tables import dead_letters, operation_commands, operations, processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse

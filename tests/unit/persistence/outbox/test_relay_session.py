@@ -16,11 +16,12 @@ from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.engine.purge_rules import INBOX_PURGE_RULE
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import APPLIED, RETRYING
-from persistence.inbox.store import InboxEntry, inbox
+from persistence.inbox.store import InboxEntry
 from persistence.outbox import rows as outbox_rows
 from persistence.outbox.relay_session import RelayDatabaseSession
-from persistence.outbox.store import outbox, relay_lock_and_channel_name
+from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage, StoredCommand
+from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO

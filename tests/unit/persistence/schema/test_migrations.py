@@ -36,7 +36,7 @@ from persistence.columns import (
     metadata,
 )
 from persistence.dead_letters.fingerprint import hash_dead_letter_cause
-from persistence.dead_letters.store import backfill_dead_letter_cause_hashes, dead_letters
+from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.engine.locks import create_inter_process_lock
@@ -44,6 +44,7 @@ from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.schema.revision_names import is_builtin_migration
+from persistence.tables import dead_letters
 from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read

@@ -20,10 +20,9 @@ from rich.console import Console
 
 from domain.messages import Command
 from persistence.dead_letters.fingerprint import hash_dead_letter_cause
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.operations.audit import AuditLogReader
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import PYTHON, ROOT, environment

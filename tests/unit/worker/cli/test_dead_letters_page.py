@@ -11,9 +11,8 @@ from uuid import uuid4
 import pytest
 import structlog
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
+from persistence.tables import dead_letters, inbox
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update

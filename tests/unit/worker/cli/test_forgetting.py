@@ -11,12 +11,10 @@ from click.testing import Result
 from sqlalchemy import Column, Table, Text, Uuid, delete, inspect
 
 from domain.messages import Command
-from persistence.aggregates.identity_map import removed
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
-from persistence.inbox.store import inbox
 from persistence.operations.audit import (
     AUDIT_ENTRIES_PER_PAGE,
     AuditEntry,
@@ -24,10 +22,17 @@ from persistence.operations.audit import (
     add_audit_entry,
     audit,
 )
-from persistence.operations.replays import OperationStore, operations
-from persistence.outbox.store import outbox
-from persistence.tables import dead_letter_groups, dead_letters, senders
-from persistence.waiting.store import retries
+from persistence.operations.replays import OperationStore
+from persistence.tables import (
+    dead_letter_groups,
+    dead_letters,
+    inbox,
+    operations,
+    outbox,
+    removed,
+    retries,
+    senders,
+)
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -12,10 +12,9 @@ import pytest
 from rich.console import Console
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
 from persistence.operations.audit import AuditLogReader
+from persistence.tables import dead_letters, inbox
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.deferring import defer

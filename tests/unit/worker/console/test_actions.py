@@ -12,11 +12,8 @@ import pytest
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
 from persistence.operations.audit import audit
-from persistence.operations.replays import operations
-from persistence.tables import dead_letter_groups, dead_letters
-from persistence.waiting.store import retries
+from persistence.tables import dead_letter_groups, dead_letters, inbox, operations, retries
 from tests.support.component import component, rows
 from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command

@@ -8,9 +8,7 @@ from sqlalchemy import select
 
 from persistence.engine.database import Database
 from persistence.operations.audit import audit
-from persistence.operations.replays import operations
-from persistence.tables import dead_letter_groups, dead_letters
-from persistence.waiting.store import retries
+from persistence.tables import dead_letter_groups, dead_letters, operations, retries
 from tests.support.component import rows
 from tests.support.console import HOST, ORIGIN, PORT, TestClient, console, store_dead_letter, wrong
 from tests.support.waiting import wait_for

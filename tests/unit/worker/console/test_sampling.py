@@ -9,8 +9,7 @@ import pytest
 from sqlalchemy import update
 
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.tables import dead_letters
+from persistence.tables import dead_letters, inbox
 from tests.support.component import component, settings
 from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read

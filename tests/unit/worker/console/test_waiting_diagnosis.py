@@ -4,10 +4,9 @@ from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 
-from persistence.inbox.store import inbox
 from persistence.operations.backlog import read_longest_wait_seconds
 from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
-from persistence.tables import retries
+from persistence.tables import inbox, retries
 from persistence.waiting.reader import POISON_MESSAGE_ERROR, WaitingCommands
 from tests.support.component import component
 from tests.support.console import console

@@ -18,7 +18,7 @@ from persistence.engine.errors import (
     TransactionConflict,
     UnsuitableDatabase,
 )
-from persistence.inbox.store import inbox
+from persistence.tables import inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import database_outage as module

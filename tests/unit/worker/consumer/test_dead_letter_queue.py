@@ -7,10 +7,9 @@ import pytest
 from sqlalchemy import event
 from structlog.testing import capture_logs
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, StatementTimeout
-from persistence.tables import retries
+from persistence.tables import dead_letters, retries
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows

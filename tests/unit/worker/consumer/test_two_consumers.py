@@ -8,12 +8,10 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite
-from persistence.outbox.store import outbox
+from persistence.tables import dead_letters, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -11,19 +11,17 @@ import pytest
 from sqlalchemy import delete
 
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import (
     ConcurrentWrite,
     DatabaseUnavailable,
     PersistenceError,
 )
-from persistence.inbox.store import inbox
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
 from persistence.operations.retention import OPERATION_PURGE_RULE
 from persistence.outbox.relay_session import RelayDatabaseSession
-from persistence.outbox.store import outbox
+from persistence.tables import dead_letters, inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
 from tests.support.messages import UPDATE, create, read, update

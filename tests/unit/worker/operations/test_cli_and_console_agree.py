@@ -22,11 +22,9 @@ from click.testing import CliRunner
 
 from domain.messages import Command
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
 from persistence.operations.audit import AuditLogReader
-from persistence.operations.replays import OperationStore, operations
-from persistence.tables import dead_letter_groups, dead_letters
-from persistence.waiting.store import retries
+from persistence.operations.replays import OperationStore
+from persistence.tables import dead_letter_groups, dead_letters, inbox, operations, retries
 from tests.support.component import component, rows
 from tests.support.console import console
 from tests.support.fixtures import make_system, system

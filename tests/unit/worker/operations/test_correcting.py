@@ -6,10 +6,8 @@ from uuid import UUID, uuid4
 
 import pytest
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, inbox, retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from persistence.processes import conditions as conditions
+from persistence.processes import conditions
 from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from tests.support.processes import SIGN
 from worker.operations.process_incidents import list_process_incidents

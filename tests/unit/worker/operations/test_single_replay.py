@@ -8,11 +8,10 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
-from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, dead_letters
+from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
+from persistence.tables import dead_letters, inbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import retries
 from tests.support import messages, retrying
 from tests.support.component import component, rows
 from tests.support.deferring import defer

@@ -14,15 +14,13 @@ from sqlalchemy import text
 
 from domain.messages import Command
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.dead_letters.store import dead_letters
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
-from persistence.inbox.store import Inbox, inbox
-from persistence.outbox.store import outbox
+from persistence.inbox.store import Inbox
+from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.reader import COMMANDS_PER_RESCHEDULE_TRANSACTION, WaitingCommands
-from persistence.waiting.store import retries
 from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update

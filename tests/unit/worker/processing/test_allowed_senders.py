@@ -9,12 +9,9 @@ import pytest
 from domain.messages import Command
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -7,7 +7,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, read, update

@@ -9,10 +9,9 @@ import pytest
 
 from domain.exceptions import DomainError
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.tables import NEVER_DUE_TIMESTAMP, dead_letters, retries
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.thing_table import things
 from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting

@@ -6,8 +6,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.waiting.store import retries
+from persistence.tables import inbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due

@@ -8,10 +8,8 @@ from pika import BasicProperties
 from structlog.testing import capture_logs
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, outbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due

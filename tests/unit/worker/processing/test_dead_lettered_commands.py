@@ -5,9 +5,8 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
+from persistence.tables import dead_letters, outbox
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -6,9 +6,8 @@ from typing import Any
 
 import pytest
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.processing.batch import BatchProcessor

@@ -7,8 +7,7 @@ import pytest
 from sqlalchemy import event
 
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
+from persistence.tables import inbox, outbox
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import read
 from tests.support.mistakes import MISTAKES, REPLY_TO, Mistake

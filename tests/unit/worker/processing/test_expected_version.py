@@ -5,7 +5,7 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.outbox.store import outbox
+from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.processing.batch import BatchProcessor

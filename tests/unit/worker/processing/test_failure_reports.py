@@ -9,8 +9,7 @@ from structlog.testing import capture_logs
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
-from persistence.outbox.store import outbox
-from persistence.tables import retries
+from persistence.tables import outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from tests.support.batch_harness import BatchHarness, Bug, failing, unwritable
 from tests.support.component import rows

@@ -6,11 +6,9 @@ from uuid import uuid4
 import pytest
 from pika import BasicProperties
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
 from persistence.stored_messages import OutgoingMessage
+from persistence.tables import dead_letters, inbox, outbox
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update

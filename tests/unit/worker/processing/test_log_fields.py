@@ -8,12 +8,11 @@ import pytest
 from structlog.testing import capture_logs
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
 from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
 from persistence.stored_messages import OutgoingMessage
+from persistence.tables import dead_letters, inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due

@@ -6,10 +6,8 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
-from persistence.tables import retries
+from persistence.tables import dead_letters, outbox, retries
 from tests.sample.thing_table import things
 from tests.sample.versions import LATER, UpdateValue1
 from tests.support.component import component, rows, settings

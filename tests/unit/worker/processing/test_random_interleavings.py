@@ -23,12 +23,9 @@ from sqlalchemy import Table, event
 
 from domain.messages import Command
 from persistence.columns import metadata
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
-from persistence.tables import retries
+from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.store import WAITS_FOR_ATTEMPT
 from tests.sample.thing import Create

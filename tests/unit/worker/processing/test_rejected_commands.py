@@ -5,8 +5,8 @@ from uuid import uuid4
 import pytest
 
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
+from persistence.tables import dead_letters
 from tests.support.batch_harness import BatchHarness, NotToday
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -19,7 +19,7 @@ from tests.support.component import settings
 from tests.support.notes import Notes, NotNow
 from tests.unit.worker.processing.test_internal_commands import WAYS, arrive, assert_only_refused
 from worker import Schedule, compose
-from worker.definition.schedule_runs import run_command
+from worker.definition.schedule import run_command
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.waiting import cancel_waiting_command
 

@@ -8,8 +8,7 @@ import pytest
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
+from persistence.tables import inbox, outbox
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update

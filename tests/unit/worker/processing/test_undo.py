@@ -10,10 +10,9 @@ from sqlalchemy.orm import Session, registry
 
 from domain.exceptions import DomainError
 from domain.messages import Command
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.waiting.store import retries
+from persistence.tables import dead_letters, retries
 from tests.sample.sales import sales
 from tests.sample.thing_table import things
 from tests.support.component import rows

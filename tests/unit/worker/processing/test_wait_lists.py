@@ -15,11 +15,8 @@ import pytest
 
 from domain.messages import Command, CommandID
 from persistence.columns import metadata
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
-from persistence.inbox.store import inbox
-from persistence.outbox.store import outbox
-from persistence.tables import retries
+from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.due_commands import DueCommands

@@ -7,8 +7,7 @@ import pytest
 from sqlalchemy import event
 
 from persistence.engine.database import Database
-from persistence.outbox.store import outbox
-from persistence.tables import retries
+from persistence.tables import outbox, retries
 from tests.support.batch_harness import BatchHarness, copy, failing, waiting
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update

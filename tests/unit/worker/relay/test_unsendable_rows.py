@@ -7,12 +7,11 @@ from uuid import UUID, uuid4
 import pytest
 from structlog.testing import capture_logs
 
-from persistence.dead_letters.store import dead_letters
 from persistence.engine.database import Database
 from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
-from persistence.outbox.store import outbox
 from persistence.stored_messages import OutgoingMessage
+from persistence.tables import dead_letters, outbox
 from tests.support.component import component, rows
 from worker.component import Component
 from worker.operations.replaying import replay_dead_letter
