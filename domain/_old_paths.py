@@ -86,6 +86,7 @@ def _sample_queries() -> dict[str, object]:
 
 
 OLD_PATHS: dict[str, OldModule] = {
+    "domain.attributes": moved_to("domain.meta"),
     "domain.entity.commands": _sample_commands,
     "domain.entity.entity": moved_to("domain.entity"),
     "domain.entity.events": _sample_events,

@@ -29,6 +29,13 @@ OLD_PATHS: dict[str, OldModule] = {
     ),
     "persistence.entity": dict,
     "persistence.entity.table": _sample_table,
+    "persistence.messages": dict,
+    "persistence.messages.dead_letters": moved_to("persistence.dead_letters.store"),
+    "persistence.operations.groups": moved_to("persistence.dead_letters.grouping"),
+    "persistence.operations.importing": moved_to("persistence.dead_letters.importer"),
+    "persistence.operations.letters": moved_to("persistence.dead_letters.reader"),
+    "persistence.operations.purging": moved_to("persistence.dead_letters.purge"),
+    "persistence.operations.selection": moved_to("persistence.dead_letters.selection"),
     "persistence.settling": moved_to(
         settle_all="persistence.operations.replays:update_replay_counts"
     ),

@@ -18,6 +18,8 @@ def _find_old_module(name: str) -> ModuleSpec | None:
     from domain._old_paths import HOOK, moved_to, register_old_paths  # noqa: PLC0415 - see above
 
     old_paths = {
+        "worker.aggregate_entry": moved_to("worker.definition.aggregate"),
+        "worker.consumer.follow_ups": moved_to("worker.processing.follow_ups"),
         "worker.dead": moved_to(
             correcting="worker.dead.correcting:",
             letters="worker.dead.letters:",
@@ -38,6 +40,10 @@ def _find_old_module(name: str) -> ModuleSpec | None:
         "worker.dead.operation": moved_to(
             Replaying="worker.api:Replay", replay_one="worker.api:replay_dead_letter"
         ),
+        "worker.doctor": moved_to("worker.operations.doctor"),
+        "worker.schedule": moved_to("worker.definition.schedule"),
+        "worker.subscription": moved_to("worker.definition.subscription"),
+        "worker.task_handler": moved_to("worker.definition.task_handler"),
     }
     register_old_paths(old_paths)
     return HOOK.find_spec(name, None)

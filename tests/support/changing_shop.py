@@ -14,7 +14,7 @@ from enum import Enum
 from secrets import token_hex
 from typing import Annotated, Literal
 
-from domain.introspection.attributes import Meta
+from domain import Meta
 
 
 def Number(digits, places):

@@ -43,7 +43,7 @@ NAMES = {
     "schemas.fields.text": "Text Uuid",
     "persistence.columns": "metadata ExactDecimal Choice ValueObject Timestamp SerialKey",
     "persistence.mapping": "Mapping",
-    "persistence.unit_of_work": "UnitOfWork.session",
+    "persistence.unit_of_work": "UnitOfWork.session UnitOfWork.list_heads",
     "worker.component": "Aggregate.repository",
     "worker.aggregates": "AGGREGATES",
     "worker.team": "TeamSettings read_team_settings",
@@ -70,6 +70,20 @@ NAMES = {
     "worker.dead.letters": "preview",
     "worker.dead.correcting": "corrected",
     "worker.dead.lines": "to_line from_line",
+    # Where exported names were defined, and so where an editor has imported them from.
+    "persistence.messages.dead_letters": "DeadLetterView",
+    "persistence.operations.groups": "DeadLetterGroup DeadLetterGroups",
+    "persistence.operations.importing": "import_dead_letters",
+    "persistence.operations.letters": "DeadLetterReader",
+    "persistence.operations.purging": "purge_in_batches",
+    "persistence.operations.replays": "Operation OperationStore update_replay_counts",
+    "persistence.operations.selection": "DeadLetterSelection",
+    "worker.aggregate_entry": "Aggregate",
+    "worker.consumer.follow_ups": "InvalidFollowUp",
+    "worker.doctor": "examine",
+    "worker.schedule": "Schedule",
+    "worker.subscription": "Subscription",
+    "worker.task_handler": "TaskHandler",
 }
 
 
@@ -78,6 +92,21 @@ def test_a_public_name_is_where_the_docs_say(module):
     there = import_module(module)
     for name in NAMES[module].split():
         attrgetter(name)(there)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("module", "name"),
+    [
+        ("domain.entity.commands", "Create"),
+        ("schemas.message", "CommandSchema"),
+        ("persistence.dead_letters", "groups.Groups"),
+        ("worker.dead", "lines.to_line"),
+    ],
+)
+def test_an_old_path_can_be_the_first_import_of_a_program(module, name, tmp_path):
+    program = f"from {module} import *; {name}"
+    subprocess.run([sys.executable, "-c", program], env=environment(), cwd=tmp_path, check=True)
 
 
 def test_an_aggregate_takes_what_the_docs_say():

@@ -22,7 +22,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Annotated, NewType
 from uuid import UUID, uuid4
 
-from domain.introspection.attributes import Meta
+from domain import Meta
 from domain.handling import AggregateRoot, CommandHandler, handles
 from domain.messages import Command, Event
 from schemas import fields

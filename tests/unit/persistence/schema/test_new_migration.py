@@ -44,7 +44,7 @@ from decimal import Decimal
 from enum import Enum
 from typing import Annotated
 
-from domain.introspection.attributes import Meta
+from domain import Meta
 
 Money = Annotated[Decimal, Meta(digits=9, places=2)]
 
