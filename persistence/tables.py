@@ -4,7 +4,6 @@ Several components can share these tables: the column `component` tells whose a 
 `persistence.messages` and `persistence.operations` read and write the rows.
 """
 
-from datetime import UTC, datetime
 from typing import Any
 
 import sqlalchemy as sa
@@ -94,9 +93,6 @@ outbox = _table_with_serial_id(
     },
 )
 
-NEVER_DUE_TIMESTAMP = datetime(
-    9000, 1, 1, tzinfo=UTC
-)  # The `due_at` of a command that waits behind others.
 
 # Waiting commands: stored and acknowledged, to be applied later.
 retries = _table_with_serial_id(

@@ -35,9 +35,9 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.inbox.store import Inbox
 from persistence.outbox.store import Outbox, relay_lock_and_channel_name
-from persistence.waiting.list_heads import WaitListHead, read_wait_list_heads
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.task_claims import TaskRows
+from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
@@ -61,7 +61,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         uses_savepoints: Whether each command runs in a savepoint.
         inbox: The record of the commands that were processed.
         outbox: The messages to publish after the commit.
-        retries: The commands that wait to be applied later.
+        waiting: The commands that wait to be applied later.
         tasks: The rows of tasks, for recording their attempts.
         dead_letters: The messages that could not be processed.
 
@@ -93,7 +93,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.follow_ups: list[FollowUp] = []
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
-        self.retries = WaitingCommandStore(self._transaction, component)
+        self.waiting = WaitingCommandStore(self._transaction, component)
         self.tasks = TaskRows(self._transaction, component)
         self.dead_letters = DeadLetterStore(self._transaction, component)
 
@@ -125,6 +125,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session is None:
             self._session = UnitOfWorkSession(self._transaction)
         return self._session
+
+    @property
+    def retries(self) -> WaitingCommandStore:
+        """Another name of `waiting`."""
+        return self.waiting
 
     def use_savepoints(self) -> None:
         """Undo failed commands with savepoints: slower than in memory, but always possible."""
@@ -292,13 +297,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             yield identity_map.write
         if self._session:
             yield self._session.flush
-        buffers = (self.inbox, self.outbox, self.retries, self.dead_letters)
+        buffers = (self.inbox, self.outbox, self.waiting, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
         channel = relay_lock_and_channel_name(self._component)
         payload = " ".join(self.outbox.kinds)
         writes: list[WriteStatementWithCallback | TableRowsToWrite] = [
             self.inbox.pending_updates,
-            *self.retries.changes,
+            *self.waiting.changes,
             *inserts,
         ]
         if update := self._combined_update:
@@ -308,8 +313,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 yield partial(self._run_write_step_or_repeat_batch, step, update.table)
         else:
             yield from plan_combined_database_writes(self._transaction, writes, channel, payload)
-        yield self.retries.write_postponements
-        yield self.retries.advance_wait_lists
+        yield self.waiting.write_postponements
+        yield self.waiting.advance_wait_lists
 
     def _combine_update_with_inbox_write(self) -> None:
         """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.

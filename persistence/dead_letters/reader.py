@@ -19,8 +19,8 @@ from persistence.dead_letters.store import (
 )
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.tables import dead_letters
+from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 
 _dead_letter_columns = dead_letters.c
 _truncated_body_sql_expression = sa.func.substr(

@@ -16,6 +16,7 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.stored_messages import DeadLetter
 from persistence.tables import dead_letters
+from persistence.waiting.encoding import SCHEDULE_HEADER
 
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
@@ -119,7 +120,7 @@ class DeadLetterStore(InsertBuffer):
         """Return those of these command ids under which a run of a schedule is a dead letter."""
         column = _dead_letter_columns.command_id
         # A sender's refused message can have such an id too, but not this header.
-        schedule = _dead_letter_columns.properties[("headers", "retry-schedule")].as_string()
+        schedule = _dead_letter_columns.properties[("headers", SCHEDULE_HEADER)].as_string()
         query = select_filtered_by_component(dead_letters, column).where(
             ColumnInListCondition(column), schedule.is_not(None)
         )

@@ -11,11 +11,8 @@ from persistence.engine.database import Database
 from persistence.engine.paging import prevent_index_use_on_sqlite
 from persistence.inbox.results import RETRYING
 from persistence.tables import dead_letters, inbox, retries
-from persistence.waiting.store import (
-    RETRY_TO_INBOX_JOIN_CONDITION,
-    WAITS_FOR_DATE,
-    WAITS_FOR_TASK,
-)
+from persistence.waiting.command import Reason
+from persistence.waiting.store import RETRY_TO_INBOX_JOIN_CONDITION
 
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 
@@ -24,7 +21,7 @@ SCHEDULED = "scheduled"  # replaces the status `retrying` of a task, or of a dea
 # The offset makes PostgreSQL look up each key, instead of reading all waiting commands.
 _IS_DEADLINE_OR_TASK_CONDITION = sa.exists(
     sa.select(retries.c.id)
-    .where(RETRY_TO_INBOX_JOIN_CONDITION, retries.c.reason.in_((WAITS_FOR_DATE, WAITS_FOR_TASK)))
+    .where(RETRY_TO_INBOX_JOIN_CONDITION, retries.c.reason.in_((Reason.DATE, Reason.TASK)))
     .correlate(inbox)
     .offset(0)
 )

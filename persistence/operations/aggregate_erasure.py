@@ -20,11 +20,8 @@ from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
 from persistence.operations.erasure import PersonalDataEraser, labeled_primary_key_columns
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.reader import (
-    IS_TASK_CONDITION,
-    ROWS_WITH_BODY_PER_QUERY,
-    is_command_of,
-)
+from persistence.waiting.encoding import IS_TASK
+from persistence.waiting.reader import ROWS_WITH_BODY_PER_QUERY, is_command_of
 
 
 class AggregateDataEraser(PersonalDataEraser):
@@ -98,7 +95,7 @@ class AggregateDataEraser(PersonalDataEraser):
             return []
         retries = tables.retries
         query = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(
-            *self._sql_conditions_for_search(retries), IS_TASK_CONDITION
+            *self._sql_conditions_for_search(retries), IS_TASK
         )
         pages = read_query_in_pages(
             self._read_database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id

@@ -10,22 +10,16 @@ from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.processes.reports import ProcessStatus, list_processes
-from persistence.tables import UNDATED_COMMAND_SQL, dead_letters, inbox, outbox, retries
-from persistence.waiting.reader import ATTEMPT_TIMES_SQL_EXPRESSION, start_of_wait
-from persistence.waiting.store import (
-    INBOX_AWAITS_RETRY_CONDITION,
-    RETRY_TO_INBOX_JOIN_CONDITION,
-    WAIT_REASONS,
-    WAITS_FOR_DATE,
-    WAITS_FOR_TASK,
-)
+from persistence.tables import dead_letters, inbox, outbox, retries
+from persistence.waiting.command import Reason
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_UNDATED
+from persistence.waiting.reader import start_of_wait
+from persistence.waiting.store import INBOX_AWAITS_RETRY_CONDITION, RETRY_TO_INBOX_JOIN_CONDITION
 from persistence.waiting.task_status import TaskTypeStatus, read_task_status
 
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
 MAX_MEASURED_DEADLINES = 10_000  # the size of the bodies of further ones is extrapolated
 
-# A command that waits for a lock, its turn or another attempt. A partial index finds these rows.
-IS_UNDATED_COMMAND_CONDITION: sa.ColumnElement[bool] = sa.literal_column(f"({UNDATED_COMMAND_SQL})")
 
 _max_rows_bind_parameter = sa.bindparam("max_rows", type_=sa.Integer)
 
@@ -67,16 +61,14 @@ def _select_count(condition: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
     return query.correlate(None).scalar_subquery()
 
 
-_undated_rows = _waiting_rows(IS_UNDATED_COMMAND_CONDITION).subquery()
+_undated_rows = _waiting_rows(IS_UNDATED).subquery()
 _SELECT_UNDATED_BY_REASON = sa.select(
     _undated_rows.c.reason, sa.func.count(), sa.func.sum(_undated_rows.c.body_size)
 ).group_by(_undated_rows.c.reason)
 
 # There may be millions of deadlines, and no index has their reason. Reading their rows takes
 # seconds, so they are counted as the difference of three counts that indexes answer.
-_other_row_count = _select_count(IS_UNDATED_COMMAND_CONDITION) + _select_count(
-    retries.c.task_type.is_not(None)
-)
+_other_row_count = _select_count(IS_UNDATED) + _select_count(retries.c.task_type.is_not(None))
 _all_rows = (
     select_filtered_by_component(retries, retries.c.component)
     .limit(_other_row_count + _max_rows_bind_parameter)
@@ -84,7 +76,7 @@ _all_rows = (
 )
 _SELECT_DATED_COUNT = sa.select(sa.func.count() - _other_row_count).select_from(_all_rows)
 _earliest_dated_rows = (
-    _waiting_rows(retries.c.reason == WAITS_FOR_DATE).order_by(retries.c.due_at).subquery()
+    _waiting_rows(retries.c.reason == Reason.DATE).order_by(retries.c.due_at).subquery()
 )
 _SELECT_DATED_SAMPLE = sa.select(sa.func.count(), sa.func.sum(_earliest_dated_rows.c.body_size))
 
@@ -98,8 +90,8 @@ _wait_began_at = sa.select(inbox.c.recorded_at).where(RETRY_TO_INBOX_JOIN_CONDIT
 _SELECT_EARLIEST_WAIT = select_filtered_by_component(
     retries,
     sa.func.min(_wait_began_at.correlate(retries).scalar_subquery()),
-    sa.func.min(ATTEMPT_TIMES_SQL_EXPRESSION),
-).where(IS_UNDATED_COMMAND_CONDITION)
+    sa.func.min(ATTEMPT_TIMES),
+).where(IS_UNDATED)
 
 _dead_letter_triggers_alert = sa.case(
     (dead_letter_not_on_hold_condition(sa.bindparam("component")), 1), else_=0
@@ -160,18 +152,18 @@ def read_backlog(database: Database, component: str) -> Backlog:
         process for process in list_processes(database, component) if not process.has_stopped
     ]
 
-    waiting_counts = dict.fromkeys(WAIT_REASONS, 0)
-    waiting_bytes = dict.fromkeys(WAIT_REASONS, 0)
+    waiting_counts = dict.fromkeys(map(str, Reason), 0)
+    waiting_bytes = dict.fromkeys(map(str, Reason), 0)
     for reason, count, total_size in database.read(_SELECT_UNDATED_BY_REASON, parameters):
         waiting_counts[reason] = count
         waiting_bytes[reason] = int(total_size)
     undated_count = sum(waiting_counts.values())
     dated_count, dated_bytes = _measure_dated_commands(database, component)
-    waiting_counts[WAITS_FOR_DATE] = dated_count
-    waiting_bytes[WAITS_FOR_DATE] = dated_bytes
+    waiting_counts[Reason.DATE] = dated_count
+    waiting_bytes[Reason.DATE] = dated_bytes
     tasks = read_task_status(database, component)
-    waiting_counts[WAITS_FOR_TASK] = sum(status.total for status in tasks)
-    waiting_bytes[WAITS_FOR_TASK] = sum(status.body_bytes for status in tasks)
+    waiting_counts[Reason.TASK] = sum(status.total for status in tasks)
+    waiting_bytes[Reason.TASK] = sum(status.body_bytes for status in tasks)
 
     return Backlog(
         outbox_messages=outbox_count,

@@ -15,7 +15,7 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.paging import read_query_in_pages
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.tables import PERSONAL_DATA_COLUMN_MARKER, WORKER_TABLES, audit, inbox
-from persistence.waiting.reader import IS_FOLLOW_UP_CONDITION
+from persistence.waiting.encoding import IS_FOLLOW_UP
 
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 
@@ -85,7 +85,7 @@ class PersonalDataEraser:
     def waiting_follow_ups(self) -> Counter[str]:
         """Count the follow-ups among the waiting commands that mention the person, by type."""
         retries = tables.retries
-        query = sa.select(retries.c.properties["type"].as_string()).where(IS_FOLLOW_UP_CONDITION)
+        query = sa.select(retries.c.properties["type"].as_string()).where(IS_FOLLOW_UP)
         counts = Counter[str]()
         for rows in self._matching_pages(retries):
             is_match = retries.c.id.in_([row.key_id for row in rows])

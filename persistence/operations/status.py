@@ -21,6 +21,7 @@ from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.processes.releases import RunningRelease, read_running_releases
 from persistence.processes.reports import ProcessStatus
 from persistence.tables import dead_letters, inbox, retries
+from persistence.waiting.command import Reason
 from persistence.waiting.failing_commands import FailingCommands, read_failing_commands
 from persistence.waiting.lock_waits import (
     LockBlockedWaitList,
@@ -28,7 +29,6 @@ from persistence.waiting.lock_waits import (
     find_blocked_wait_lists,
     find_lock_holders,
 )
-from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK
 from persistence.waiting.task_status import TaskTypeStatus
 
 MAX_REPORTED_DEAD_LETTER_CAUSES = 3  # groups of dead letters that the status names
@@ -120,12 +120,12 @@ def read_work_status(
     (row,) = database.read(_SELECT_TIMES, {"component": component})
     next_due_at, last_letter_at, first_command_at, last_command_at = row
     failing = FailingCommands({})
-    if counts.waiting[WAITS_FOR_ATTEMPT]:
+    if counts.waiting[Reason.ATTEMPT]:
         failing = read_failing_commands(database, component)
     releases = read_running_releases(database, component, counts.processes) if failing.total else []
     causes, new_letters = _dead_letter_groups_to_report(DeadLetterGroups(database, component), now)
     wait_lists = []
-    if counts.waiting[WAITS_FOR_LOCK]:
+    if counts.waiting[Reason.LOCK]:
         wait_lists = find_blocked_wait_lists(database, component, find_aggregate)
     with translate_driver_errors(), database.autocommit_connection() as connection:
         relay_works = create_inter_process_lock(

@@ -6,8 +6,6 @@ from persistence.engine.bulk import InsertBuffer
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 
-# Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
-REPLAY_ORIGIN_HEADER = "retry-origin"
 # The kinds of messages that the relay publishes.
 MESSAGE_KIND_EVENT = "event"
 MESSAGE_KIND_REPLY = "reply"

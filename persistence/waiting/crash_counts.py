@@ -15,7 +15,8 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import retries
-from persistence.waiting.store import WAITS_FOR_ATTEMPT
+from persistence.waiting.command import Reason
+from persistence.waiting.encoding import LIST_KEY
 from persistence.waiting.wait_lists import row_id_in_subquery
 
 
@@ -91,8 +92,8 @@ def _build_crash_delay_update(is_postgresql: bool) -> sa.Executable:
     last_place = sa.bindparam("last_place", type_=sa.BigInteger)
     return _build_update_of_unlocked_rows(is_postgresql).values(
         due_at=sa.bindparam("due", type_=Timestamp),
-        line=sa.func.coalesce(retries.c.line, retries.c.joins),
+        line=LIST_KEY,
         place=sa.case((is_dated, last_place), else_=retries.c.place),
-        reason=sa.case((is_dated, WAITS_FOR_ATTEMPT), else_=retries.c.reason),
+        reason=sa.case((is_dated, Reason.ATTEMPT.value), else_=retries.c.reason),
         joins=None,
     )

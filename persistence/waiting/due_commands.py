@@ -16,13 +16,14 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME, TableScanStartPosition
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.store import (
+from persistence.waiting.command import Reason, WaitingCommand
+from persistence.waiting.encoding import (
+    LIST_KEY,
+    NEVER_DUE_TIMESTAMP,
     WAITING_COMMAND_COLUMNS,
-    WAITS_FOR_TURN,
-    WaitingCommandRow,
-    waiting_row_from_result,
+    decode_row,
 )
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
@@ -43,7 +44,7 @@ class BatchCandidateRow(NamedTuple):
     `shares_list` is true if it was scheduled for a date, and its wait list has other commands.
     """
 
-    row: WaitingCommandRow
+    row: WaitingCommand
     body_bytes: int
     shares_list: bool = False
 
@@ -88,7 +89,7 @@ class DueCommands:
             earliest = results[0].due_at if results else now
             self._earliest_due_at.value = earliest - MAX_EXPECTED_COMMIT_DELAY
         return [
-            BatchCandidateRow(waiting_row_from_result(result), result[-2], bool(result[-1]))
+            BatchCandidateRow(decode_row(result), result[-2], bool(result[-1]))
             for result in results
         ]
 
@@ -181,7 +182,7 @@ class DueCommands:
 def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:
     lists: dict[Any, list[BatchCandidateRow]] = defaultdict(list)
     for result in results:
-        row = waiting_row_from_result(result)
+        row = decode_row(result)
         lists[row.list_key].append(BatchCandidateRow(row, result[-1]))
     for candidates in lists.values():
         candidates.sort(key=lambda candidate: candidate.row.position)
@@ -217,14 +218,13 @@ _wait_list_has_other_rows = sa.case(
         _first_id_in_wait_list_subquery, _second_due_scheduled_id_subquery
     ).is_not(None),
 )
-_wait_list_key = sa.func.coalesce(retries.c.line, retries.c.joins)
 _SELECT_DUE_COMMANDS = (
     select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _wait_list_has_other_rows)
     .where(
         retries.c.due_at >= sa.bindparam("since", type_=Timestamp),
         retries.c.due_at <= NOW_BIND_PARAMETER,
     )
-    .where(sa.or_(_wait_list_key.is_(None), ~ColumnInListCondition(_wait_list_key, "skipped_keys")))
+    .where(sa.or_(LIST_KEY.is_(None), ~ColumnInListCondition(LIST_KEY, "skipped_keys")))
     .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
     .order_by(retries.c.due_at, retries.c.id)
     .limit(wait_lists.limit_hidden_from_planner("limit"))
@@ -261,7 +261,7 @@ _APPEND_DUE_ROWS_TO_WAIT_LISTS = (
         line=retries.c.joins,
         joins=None,
         place=sa.bindparam("last_place", type_=sa.BigInteger) + _ids_ranked_by_due_time.c.rank,
-        reason=WAITS_FOR_TURN,
+        reason=Reason.TURN,
         due_at=NEVER_DUE_TIMESTAMP,
     )
 )

@@ -7,12 +7,13 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.operations.backlog import IS_UNDATED_COMMAND_CONDITION, MAX_COUNTED_ROWS
+from persistence.operations.backlog import MAX_COUNTED_ROWS
 from persistence.tables import retries
-from persistence.waiting.store import WAITS_FOR_ATTEMPT, datetime_to_microseconds
+from persistence.waiting.command import Reason, place_at
+from persistence.waiting.encoding import IS_UNDATED, LIST_KEY, MESSAGE_TYPE
 from persistence.waiting.task_status import ERROR_SAMPLE_SIZE, most_frequent_error
 
-_HAS_FAILED = sa.and_(retries.c.reason == WAITS_FOR_ATTEMPT, retries.c.error.is_not(None))
+_HAS_FAILED = sa.and_(retries.c.reason == Reason.ATTEMPT, retries.c.error.is_not(None))
 _MAX_ROWS = sa.bindparam("max_rows", type_=sa.Integer)
 # A smaller `place` is not a time, but the id of a row that a migration has converted.
 _MIN_PLACE_MICROSECONDS = 10**15
@@ -20,10 +21,10 @@ _MIN_PLACE_MICROSECONDS = 10**15
 _failed_rows = (
     select_filtered_by_component(
         retries,
-        retries.c.properties["type"].as_string().label("type"),
+        MESSAGE_TYPE.label("type"),
         retries.c.place,
     )
-    .where(IS_UNDATED_COMMAND_CONDITION, _HAS_FAILED)
+    .where(IS_UNDATED, _HAS_FAILED)
     .limit(_MAX_ROWS)
     .subquery()
 )
@@ -41,10 +42,10 @@ _SELECT_FAILED_BY_TYPE = (
 _undated_rows = (
     select_filtered_by_component(
         retries,
-        sa.func.coalesce(retries.c.line, retries.c.joins).label("wait_list"),
+        LIST_KEY.label("wait_list"),
         sa.case((_HAS_FAILED, 1), else_=0).label("has_failed"),
     )
-    .where(IS_UNDATED_COMMAND_CONDITION)
+    .where(IS_UNDATED)
     .limit(_MAX_ROWS)
     .subquery()
 )
@@ -60,7 +61,7 @@ _SELECT_BLOCKED_COUNT = sa.select(sa.func.sum(_blocked_wait_lists.c.blocked))
 
 _SELECT_LATEST_ERRORS = (
     select_filtered_by_component(retries, retries.c.error)
-    .where(IS_UNDATED_COMMAND_CONDITION, _HAS_FAILED)
+    .where(IS_UNDATED, _HAS_FAILED)
     .order_by(retries.c.id.desc())
     .limit(ERROR_SAMPLE_SIZE)
 )
@@ -91,7 +92,7 @@ class FailingCommands(NamedTuple):
 
 def read_failing_commands(database: Database, component: str) -> FailingCommands:
     """Summarize the failing commands of a component. May raise `PersistenceError`."""
-    minute_ago = datetime_to_microseconds(database.now() - timedelta(minutes=1))
+    minute_ago = place_at(database.now() - timedelta(minutes=1))
     parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS, "minute": minute_ago}
     types = database.read(_SELECT_FAILED_BY_TYPE, parameters)
     if not types:

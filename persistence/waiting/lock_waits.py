@@ -20,8 +20,8 @@ from persistence.engine.queries import select_filtered_by_component
 from persistence.engine.sessions import APPLICATION_NAME
 from persistence.stored_messages import StoredCommand
 from persistence.tables import WORKER_TABLES, retries
+from persistence.waiting.command import Reason
 from persistence.waiting.reader import MAX_LISTED_BODY_BYTES
-from persistence.waiting.store import WAITS_FOR_LOCK
 
 MAX_LISTED_WAIT_LISTS = 1000
 
@@ -44,7 +44,7 @@ _SELECT_LOCK_HOLDERS = sa.text("""
 
 _SELECT_KEYS_WAITING_FOR_LOCK = (
     select_filtered_by_component(retries, retries.c.line)
-    .where(retries.c.reason == WAITS_FOR_LOCK)
+    .where(retries.c.reason == Reason.LOCK)
     .correlate(None)
 )
 _ID_IF_BODY_IS_SMALL = sa.case(

@@ -23,17 +23,25 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.text_search import ColumnTextSearch
-from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
+from persistence.tables import inbox, retries
 from persistence.waiting import wait_lists
+from persistence.waiting.command import Reason, WaitingCommand, place_at
+from persistence.waiting.encoding import (
+    ATTEMPT_TIMES,
+    HAS_DUE_TIME,
+    IS_FOLLOW_UP,
+    IS_REPLAYED,
+    IS_TASK,
+    LIST_KEY,
+    MESSAGE_TYPE,
+    NEXT_TIME,
+    WAITING_COMMAND_COLUMNS,
+    decode_row,
+)
 from persistence.waiting.store import (
     INBOX_AWAITS_RETRY_CONDITION,
     RETRY_TO_INBOX_JOIN_CONDITION,
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_TASK,
-    datetime_to_microseconds,
     notify_consumer_of_due_command,
     notify_task_processes,
 )
@@ -47,32 +55,16 @@ ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
 MIN_STARTS_OF_POISON_MESSAGE = 2
 POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
 
-_HAS_DUE_TIME_CONDITION = retries.c.due_at != NEVER_DUE_TIMESTAMP
-IS_TASK_CONDITION = retries.c.task_type.is_not(None)
-_NEXT_TIME_SQL_EXPRESSION = func.coalesce(retries.c.task_due_at, retries.c.due_at)
-_IS_REPLAYED_CONDITION = (
-    retries.c.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().is_not(None)
-)
 # A replay stores a new row, which does not know the earlier claims. So it counts as one.
-MAY_HAVE_RUN_CONDITION = IS_TASK_CONDITION & or_(
+MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
     retries.c.task_began_at.is_not(None),
     retries.c.attempt > 1,
-    _IS_REPLAYED_CONDITION,
-)
-_MESSAGE_TYPE_SQL_EXPRESSION = retries.c.properties["type"].as_string()
-# The header names the command that has caused a follow-up. Senders cannot set it.
-IS_FOLLOW_UP_CONDITION = retries.c.properties[("headers", "retry-cause")].as_string().is_not(None)
-# The times of the failed attempts, in UTC and in ISO 8601, the first one first. NULL before any.
-# The inbox has only the time of the latest attempt.
-ATTEMPT_TIMES_SQL_EXPRESSION = func.nullif(
-    retries.c.properties[("headers", "retry-history")].as_string(), ""
+    IS_REPLAYED,
 )
 _BODY_IF_SMALL_SQL_EXPRESSION = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
-_IS_POISON_MESSAGE_CONDITION = ~IS_TASK_CONDITION & (
-    retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE
-)
+_IS_POISON_MESSAGE_CONDITION = ~IS_TASK & (retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE)
 # The stored error is the same for a poison message and for the commands that were queued behind it.
 _ERROR_SQL_EXPRESSION = case(
     (_IS_POISON_MESSAGE_CONDITION, POISON_MESSAGE_ERROR), else_=retries.c.error
@@ -84,7 +76,7 @@ _MOVE_COMMAND = (
         due_at=bindparam("time", type_=Timestamp),
         place=case(
             (
-                retries.c.reason == WAITS_FOR_DATE,
+                retries.c.reason == Reason.DATE,
                 bindparam("new_place", type_=retries.c.place.type),
             ),
             else_=retries.c.place,
@@ -115,7 +107,7 @@ class _Move(NamedTuple):
     new_time: datetime
 
 
-class WaitingCommand(NamedTuple):
+class WaitingCommandView(NamedTuple):
     """A command that is stored to be applied later.
 
     Attributes:
@@ -155,7 +147,7 @@ class WaitingCommand(NamedTuple):
     @property
     def is_task(self) -> bool:
         """Whether the command is a task, which the process `worker tasks` runs."""
-        return self.reason == WAITS_FOR_TASK
+        return self.reason == Reason.TASK
 
 
 class WaitingCommandGroup(NamedTuple):
@@ -210,7 +202,7 @@ class WaitingCommands:
 
     def due_next(
         self, limit: int, *, skip: int = 0, containing: str | None = None
-    ) -> list[WaitingCommand]:
+    ) -> list[WaitingCommandView]:
         """Return the waiting commands that are due next, in order. Large bodies are left empty.
 
         Args:
@@ -219,7 +211,7 @@ class WaitingCommands:
             containing: Only commands that have this text in the body, or as their correlation id.
         """
         # Only `due_at` has an index for this order, and it suffices while no task waits.
-        due_at = _NEXT_TIME_SQL_EXPRESSION if self._has_tasks() else retries.c.due_at
+        due_at = NEXT_TIME if self._has_tasks() else retries.c.due_at
         query = self._select_commands(_BODY_IF_SMALL_SQL_EXPRESSION).order_by(due_at, retries.c.id)
         if containing is None:
             return self._fetch_waiting_commands(query.offset(skip).limit(limit))
@@ -234,13 +226,13 @@ class WaitingCommands:
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause: problems first, and then by their number."""
         now = self.database.now()
-        is_due = now >= _NEXT_TIME_SQL_EXPRESSION
+        is_due = now >= NEXT_TIME
         commands = self._select_joined_with_inbox(
             retries.c.command_id,
-            case((IS_FOLLOW_UP_CONDITION, retries.c.command_id)).label("follow_up_id"),
+            case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
             case((is_due, retries.c.command_id)).label("due_id"),
             inbox.c.recorded_at,
-            ATTEMPT_TIMES_SQL_EXPRESSION.label("attempt_times"),
+            ATTEMPT_TIMES.label("attempt_times"),
             *_cause_columns(now),
         )
         columns = commands.subquery().c
@@ -287,16 +279,16 @@ class WaitingCommands:
                 )
         return sorted(causes.values(), key=_display_order)
 
-    def find(self, command_id: UUID) -> WaitingCommand | None:
+    def find(self, command_id: UUID) -> WaitingCommandView | None:
         """Return a waiting command with its whole body, or None if it is not waiting."""
         query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
         return next(iter(self._fetch_waiting_commands(query.limit(1))), None)
 
-    def tasks_containing(self, text: str) -> Iterator[WaitingCommand]:
+    def tasks_containing(self, text: str) -> Iterator[WaitingCommandView]:
         """Yield the tasks that have a text in their bodies, with these bodies, the newest first."""
         search = ColumnTextSearch(text, [retries.c.body])
         candidates = self._select_joined_with_inbox(retries.c.id).where(
-            IS_TASK_CONDITION, search.prefilter(self.database.engine.dialect)
+            IS_TASK, search.prefilter(self.database.engine.dialect)
         )
         for page in paging.read_query_in_pages(
             self.database, candidates, paging.IDS_PER_PAGE, retries.c.id, descending=True
@@ -354,11 +346,11 @@ class WaitingCommands:
         """
         now = self.database.now()
         new_time = max(to or now, now)
-        is_movable = IS_TASK_CONDITION & ~_is_running_task(now)
+        is_movable = IS_TASK & ~_is_running_task(now)
         if to is None:
-            is_movable |= _HAS_DUE_TIME_CONDITION
+            is_movable |= HAS_DUE_TIME
         else:
-            is_movable |= retries.c.reason.in_((WAITS_FOR_ATTEMPT, WAITS_FOR_DATE))
+            is_movable |= retries.c.reason.in_((Reason.ATTEMPT, Reason.DATE))
         moves = _plan_moves(self._read_by_ids(command_ids, is_movable), new_time)
         if new_time == now:  # A command that is due already keeps its time.
             moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
@@ -384,7 +376,7 @@ class WaitingCommands:
                 if row.task_type:
                     task_moves.append(parameters)
                 else:
-                    place = datetime_to_microseconds(time)
+                    place = place_at(time)
                     command_moves.append(parameters | {"new_place": place})
             if command_moves:
                 connection.execute(_MOVE_COMMAND, command_moves)
@@ -405,7 +397,7 @@ class WaitingCommands:
 
     def _select_by_ids(self, condition: ColumnElement[bool]) -> Select[Any]:
         """Select the waiting commands in the parameter `ids` that meet a condition."""
-        time = _NEXT_TIME_SQL_EXPRESSION.label("time")
+        time = NEXT_TIME.label("time")
         columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
         return select(*columns).where(
             retries.c.component == self.component,
@@ -415,7 +407,7 @@ class WaitingCommands:
         )
 
     def _has_tasks(self) -> bool:
-        query = select(retries.c.id).where(retries.c.component == self.component, IS_TASK_CONDITION)
+        query = select(retries.c.id).where(retries.c.component == self.component, IS_TASK)
         return bool(self.database.read(query.order_by(retries.c.task_type).limit(1)))
 
     def _row_ids_mentioning(self, text: str) -> Iterator[int]:
@@ -424,8 +416,7 @@ class WaitingCommands:
         # These rows match without a look at their bodies, which may be large.
         is_known_match = retries.c.properties["correlation_id"].as_string() == text
         with suppress(ValueError):
-            wait_list_key = func.coalesce(retries.c.line, retries.c.joins)
-            is_known_match |= wait_list_key == UUID(text)
+            is_known_match |= UUID(text) == LIST_KEY
         query = self._select_joined_with_inbox(
             retries.c.id, retries.c.due_at, is_known_match.label("is_known_match")
         )
@@ -446,11 +437,11 @@ class WaitingCommands:
             component = component.concat("")
         query = query.where(component == self.component)
         if self.type is not None:
-            query = query.where(self.type == _MESSAGE_TYPE_SQL_EXPRESSION)
+            query = query.where(self.type == MESSAGE_TYPE)
         if self.within is not None:
             start = (self.database.now() - self.within).astimezone(UTC)
             start_text = start.isoformat(timespec="milliseconds")
-            attempt_times = func.coalesce(ATTEMPT_TIMES_SQL_EXPRESSION, start_text)
+            attempt_times = func.coalesce(ATTEMPT_TIMES, start_text)
             query = query.where(inbox.c.recorded_at >= start, attempt_times >= start_text)
         if self.only_failed:
             query = query.where(_state_at(self.database.now()) == _State.FAILED.value)
@@ -461,7 +452,7 @@ class WaitingCommands:
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
         """Build the SELECT for `_fetch_waiting_commands`, with the given body expression."""
         now = self.database.now()
-        due_at = case((_HAS_DUE_TIME_CONDITION, retries.c.due_at), else_=retries.c.task_due_at)
+        due_at = case((HAS_DUE_TIME, retries.c.due_at), else_=retries.c.task_due_at)
         # A dated row belongs to the wait list only from its date on.
         list_key = func.coalesce(retries.c.line, case((retries.c.due_at <= now, retries.c.joins)))
         return self._select_joined_with_inbox(
@@ -470,7 +461,7 @@ class WaitingCommands:
             retries.c.reason,
             due_at.label("next_at"),
             inbox.c.recorded_at,
-            ATTEMPT_TIMES_SQL_EXPRESSION.label("attempt_times"),
+            ATTEMPT_TIMES.label("attempt_times"),
             _ERROR_SQL_EXPRESSION,
             case((_IS_POISON_MESSAGE_CONDITION, retries.c.starts), else_=0).label("starts"),
             body.label("listed_body"),
@@ -481,13 +472,13 @@ class WaitingCommands:
             _state_at(now).label("state"),
         )
 
-    def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommand]:
+    def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommandView]:
         rows = self.database.read(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
         commands = []
         for row in rows:
             first_id = first_id_by_key.get(row.list_key)
-            command = WaitingCommand(
+            command = WaitingCommandView(
                 id=row.command_id,
                 attempt=row.attempt,
                 reason=row.reason,
@@ -532,15 +523,15 @@ def _state_at(now: datetime) -> ColumnElement[str]:
     # running attempt shows that a process has died, or that a lease has run out.
     has_lost_attempt = retries.c.starts > case((_is_running_task(now), 1), else_=0)
     # These headers remain when a lock or an earlier command blocks the next attempt.
-    has_earlier_attempts = ATTEMPT_TIMES_SQL_EXPRESSION.is_not(None) | _IS_REPLAYED_CONDITION
+    has_earlier_attempts = ATTEMPT_TIMES.is_not(None) | IS_REPLAYED
     has_failed = or_(
-        retries.c.reason == WAITS_FOR_ATTEMPT,
-        has_earlier_attempts & (retries.c.reason != WAITS_FOR_DATE),
+        retries.c.reason == Reason.ATTEMPT,
+        has_earlier_attempts & (retries.c.reason != Reason.DATE),
         _IS_POISON_MESSAGE_CONDITION,
-        IS_TASK_CONDITION & (retries.c.error.is_not(None) | has_lost_attempt),
+        IS_TASK & (retries.c.error.is_not(None) | has_lost_attempt),
     )
-    has_date = retries.c.reason.in_((WAITS_FOR_DATE, WAITS_FOR_TASK))
-    is_planned = has_date & (now < _NEXT_TIME_SQL_EXPRESSION) & ~_is_running_task(now)
+    has_date = retries.c.reason.in_((Reason.DATE, Reason.TASK))
+    is_planned = has_date & (now < NEXT_TIME) & ~_is_running_task(now)
     return case(
         (has_failed, _State.FAILED.value),
         (is_planned, _State.PLANNED.value),
@@ -550,7 +541,7 @@ def _state_at(now: datetime) -> ColumnElement[str]:
 
 def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
     """Return the columns whose values are the arguments of `_hash_waiting_cause`."""
-    message_type = _MESSAGE_TYPE_SQL_EXPRESSION.label("type")
+    message_type = MESSAGE_TYPE.label("type")
     return message_type, retries.c.reason, _ERROR_SQL_EXPRESSION, _state_at(now).label("state")
 
 
@@ -588,7 +579,7 @@ def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
 
 def _is_running_task(now: datetime) -> ColumnElement[bool]:
     """Build the condition that a row is a task whose lease has not ended."""
-    return IS_TASK_CONDITION & retries.c.task_lease.is_not(None) & (retries.c.task_due_at > now)
+    return IS_TASK & retries.c.task_lease.is_not(None) & (retries.c.task_due_at > now)
 
 
 def may_task_have_run(session: Session, row_id: int) -> bool:
@@ -608,9 +599,9 @@ def is_command_of(
         condition = _is_in_wait_lists(component, [aggregate.key])
         # The key of any other id than a UUID includes the kind.
         if aggregate.owns_type and isinstance(aggregate.id, UUID):
-            rows = database.read(select(_MESSAGE_TYPE_SQL_EXPRESSION).where(condition).distinct())
+            rows = database.read(select(MESSAGE_TYPE).where(condition).distinct())
             own_types = [type_ for (type_,) in rows if aggregate.owns_type(type_)]
-            condition &= _MESSAGE_TYPE_SQL_EXPRESSION.in_(own_types)
+            condition &= MESSAGE_TYPE.in_(own_types)
         conditions.append(condition)
     # The first condition lets the database use the indexes in spite of the OR.
     return is_listed & or_(false(), *conditions)
@@ -629,7 +620,7 @@ def _hash_waiting_cause(
     message_type: str | None, reason: str, error: str | None, state: str
 ) -> str:
     """Return the hash that waiting commands with the same cause share."""
-    has_date = reason in (WAITS_FOR_DATE, WAITS_FOR_TASK)
+    has_date = reason in (Reason.DATE, Reason.TASK)
     if has_date and not error and state != _State.PLANNED:
         error = state  # Nothing else tells these commands from those that are only planned.
     return hash_dead_letter_cause(reason, message_type, error or "", None)
@@ -637,7 +628,7 @@ def _hash_waiting_cause(
 
 def group_of_pending_tasks(task_type: str) -> str:
     """Return the id of the group of those tasks of a type whose first attempt is due or running."""
-    return _hash_waiting_cause(task_type, WAITS_FOR_TASK, None, _State.PENDING.value)
+    return _hash_waiting_cause(task_type, Reason.TASK, None, _State.PENDING.value)
 
 
 def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:
@@ -656,3 +647,10 @@ def stored_messages_to_decode(database: Database, component: str) -> Iterator[An
     for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
         yield from page
     yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)
+
+
+def read_all_waiting(database: Database) -> list[tuple[WaitingCommand, StoredCommand]]:
+    """Return every waiting command with its message. Only for the database of a test."""
+    query = select(*WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties)
+    rows = database.read(query.order_by(retries.c.due_at, retries.c.place, retries.c.id))
+    return [(decode_row(row), StoredCommand(row.body, row.properties)) for row in rows]

@@ -1,4 +1,4 @@
-"""Stores commands that wait for a retry, a lock, a date or an earlier command (`retries`)."""
+"""The changes that one transaction makes to waiting commands: store, lock, postpone, delete."""
 
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
@@ -16,19 +16,28 @@ from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.inbox.results import RETRYING
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, retries
+from persistence.tables import inbox, retries
+from persistence.waiting.command import (
+    Dated,
+    InList,
+    NewWaitingCommand,
+    Reason,
+    ReplyAddress,
+    TaskWait,
+    WaitingCommand,
+    WaitKind,
+    place_at,
+)
+from persistence.waiting.encoding import (
+    NEVER_DUE_TIMESTAMP,
+    WAITING_COMMAND_COLUMNS,
+    decode_reply_addresses,
+    decode_row,
+    encode_reply_addresses,
+    encode_row,
+)
 from persistence.waiting.wait_lists import make_wait_list_heads_due
 
-# Why a command waits: for a lock, for another attempt, for its date, or behind others of its
-# aggregate. worker/processing/decisions.py chooses the reason. A new one also belongs in the
-# texts of worker/operations/waiting.py, in docs/reference/waiting-commands.md and in
-# docs/explanation/architecture.md.
-WAITS_FOR_LOCK = "lock"
-WAITS_FOR_ATTEMPT = "attempt"
-WAITS_FOR_DATE = "date"
-WAITS_FOR_TURN = "turn"
-WAITS_FOR_TASK = "task"  # It is a task, and waits for the process `worker tasks`.
-WAIT_REASONS = (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN, WAITS_FOR_TASK)
 NOTIFY_IF_DUE_WITHIN = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
 # Whether the command of a row waits for the attempt that the row has.
@@ -44,63 +53,6 @@ INBOX_AWAITS_RETRY_CONDITION = sa.exists(
 )
 MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 
-# The `reply_to` and `correlation_id` with which a sender asks for the outcome.
-ReplyAddress = list[str | None]
-
-
-class WaitingCommandRow(NamedTuple):
-    """The row of a waiting command, without its message.
-
-    The wait list of an aggregate consists of the rows with its key in `line`, ordered by `place`,
-    followed by the due rows with its key in `joins`, ordered by `due_at`. The latter are called
-    dated rows. One that waits for its turn, or was replayed, stays in the list if the clock steps
-    back. A row with neither key is a wait list of its own. `starts` is the crash count.
-    """
-
-    id: int
-    command_id: UUID | None
-    attempt: int | None
-    line: UUID | None
-    joins: UUID | None
-    place: int
-    reason: str | None
-    error: str | None
-    starts: int
-    due_at: datetime
-    askers: list[ReplyAddress]
-
-    @property
-    def list_key(self) -> UUID | None:
-        return self.line or self.joins
-
-    @property
-    def position(self) -> tuple[int, Any, int]:
-        """The sort key that orders the commands within one wait list."""
-        return (0, self.place, self.id) if self.line else (1, self.due_at, self.id)
-
-    def is_ready(self, now: datetime) -> bool:
-        """Tell whether this waiting command may run as soon as it is first in its wait list."""
-        if self.due_at <= now or self.due_at == NEVER_DUE_TIMESTAMP:
-            return True
-        return self.reason == WAITS_FOR_LOCK and self.error is None and not self.starts
-
-
-WAITING_COMMAND_COLUMNS = [retries.c[name] for name in WaitingCommandRow._fields]
-
-
-def waiting_row_from_result(values: Sequence[Any]) -> WaitingCommandRow:
-    """Build a `WaitingCommandRow` from a query result that begins with its columns."""
-    row_id, command_id, attempt, line, joins, place, reason, error, starts, due_at = values[:10]
-    askers = values[10] or []
-    return WaitingCommandRow(
-        row_id, command_id, attempt, line, joins, place or 0, reason, error, starts, due_at, askers
-    )
-
-
-def datetime_to_microseconds(moment: datetime) -> int:
-    """Convert a time to Unix microseconds, which serve as a position in a wait list."""
-    return int(moment.timestamp() * 1_000_000)
-
 
 def due_command_notify_channel(component: str) -> str:
     """Return the name of the NOTIFY channel that tells the consumer that a command is due."""
@@ -113,9 +65,9 @@ def due_task_notify_channel(component: str) -> str:
 
 
 class RowLockResult(NamedTuple):
-    """The result of locking waiting commands: their reply addresses, and rows held by others."""
+    """The ids of the rows that were locked, and of those that other transactions hold."""
 
-    reply_addresses: dict[int, list[ReplyAddress]]
+    locked: set[int]
     held_by_others: set[int]
 
 
@@ -131,7 +83,8 @@ class WaitingCommandStore(InsertBuffer):
         self._earliest_task_due_at = NEVER_DUE_TIMESTAMP
         self._added_command_ids: set[UUID | None] = set()
         self._shortened_lines: set[UUID] = set()
-        self._reply_addresses: dict[int, list[ReplyAddress]] = {}  # by row
+        # By row id. A duplicate may have added an address since the row was read.
+        self._reply_addresses: dict[int, tuple[ReplyAddress, ...]] = {}
 
     @property
     def next_due_at(self) -> datetime | None:
@@ -143,42 +96,50 @@ class WaitingCommandStore(InsertBuffer):
         ]
         return min(times, default=None)
 
-    def add(
-        self,
-        command: StoredCommand,
-        due_at: datetime,
-        command_id: UUID | None = None,
-        attempt: int | None = None,
-        error: str | None = None,
-        *,
-        reason: str = WAITS_FOR_ATTEMPT,
-        line: UUID | None = None,
-        place: int | None = None,
-        joins: UUID | None = None,
-        starts: int = 0,
-        askers: list[ReplyAddress] | None = None,
-    ) -> None:
-        """Store a waiting command. `WaitingCommandRow` explains the columns.
+    def schedule(self, command: NewWaitingCommand, key: UUID | None, due_at: datetime) -> None:
+        """Store a command that waits for its date, and then joins the wait list `key`."""
+        self._add(command, Dated(key, due_at), Reason.DATE, place_at(due_at))
 
-        Without a `place`, a row with a `line` becomes its last one. `error` tells why the previous
-        attempt failed. With the reason `WAITS_FOR_TASK`, `due_at` is the task's own time.
+    def schedule_task(self, task: NewWaitingCommand, due_at: datetime) -> None:
+        """Store a task, which a task process can claim from `due_at` on."""
+        self._add(task, TaskWait(due_at), Reason.TASK, place_at(due_at))
+        self._earliest_task_due_at = min(self._earliest_task_due_at, due_at)
+
+    def append(self, command: NewWaitingCommand, key: UUID) -> None:
+        """Store a command that waits for its turn, behind all that have a place in its list."""
+        place = self._next_place()
+        self._add(command, InList(key, place, due_at=None), Reason.TURN, place)
+
+    def append_at(
+        self, command: NewWaitingCommand, key: UUID | None, due_at: datetime, reason: Reason
+    ) -> None:
+        """Store a command that joins the end of its list at `due_at`, behind dated commands too."""
+        self._add(command, Dated(key, due_at), reason, self._next_place())
+
+    def put_first(
+        self,
+        command: NewWaitingCommand,
+        key: UUID,
+        due_at: datetime,
+        reason: Reason,
+        place: int | None = None,
+    ) -> None:
+        """Store a command whose turn has come, so that its whole list waits until `due_at`.
+
+        If it was in the list before, it must keep its `place`.
         """
         if place is None:
-            place = self._transaction.database.increasing_microseconds()
-        self._added_command_ids.add(command_id)
-        row: RowValuesByColumn = {
-            "component": self._component,
-            "command_id": command_id,
-            "attempt": attempt,
-        }
-        row |= {"body": command.body, "properties": command.properties, "askers": askers or None}
-        row |= {"due_at": due_at, "reason": reason, "error": error and mask_secrets(error)}
-        row |= {"task_type": None, "task_due_at": None}
-        if reason == WAITS_FOR_TASK:
-            task_type = command.properties["type"]
-            row |= {"task_type": task_type, "task_due_at": due_at, "due_at": NEVER_DUE_TIMESTAMP}
-            self._earliest_task_due_at = min(self._earliest_task_due_at, due_at)
-        self._rows.append(row | {"line": line, "place": place, "joins": joins, "starts": starts})
+            place = self._next_place()
+        self._add(command, InList(key, place, due_at), reason, place)
+
+    def _next_place(self) -> int:
+        return self._transaction.database.increasing_microseconds()
+
+    def _add(self, command: NewWaitingCommand, wait: WaitKind, reason: Reason, place: int) -> None:
+        row = encode_row(command, wait, reason, place)
+        row["component"] = self._component
+        self._rows.append(row)
+        self._added_command_ids.add(command.command_id)
 
     def delete_rows_of_command(self, command_id: UUID) -> None:
         """Mark a command's waiting rows for deletion. Call this before adding its next attempt."""
@@ -192,31 +153,37 @@ class WaitingCommandStore(InsertBuffer):
 
     def find(
         self, command_id: UUID, attempt: int, *, lock: bool = True
-    ) -> tuple[WaitingCommandRow, StoredCommand] | None:
+    ) -> tuple[WaitingCommand, StoredCommand] | None:
         """Find the waiting command for this id and attempt. A row not yet written has no row id."""
-        for new in self._rows:
-            if (new["command_id"], new["attempt"]) == (command_id, attempt):
-                new["askers"] = new["askers"] or []
-                values: list[Any] = [new.get(name) for name in WaitingCommandRow._fields]
-                return WaitingCommandRow(*values), StoredCommand(new["body"], new["properties"])
+        if new := self._unwritten_row(command_id, attempt):
+            values = [new.get(column.name) for column in WAITING_COMMAND_COLUMNS]
+            return decode_row(values), StoredCommand(new["body"], new["properties"])
         parameters = {"component": self._component, "command": command_id, "attempt": attempt}
         for row in self._transaction.read(
             _SELECT_WAITING_ATTEMPT_FOR_UPDATE if lock else _SELECT_WAITING_ATTEMPT, parameters
         ):
-            return waiting_row_from_result(row), StoredCommand(row.body, row.properties)
+            return decode_row(row), StoredCommand(row.body, row.properties)
+        return None
+
+    def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValuesByColumn | None:
+        for row in self._rows:
+            if (row["command_id"], row["attempt"]) == (command_id, attempt):
+                return row
         return None
 
     def lock(self, row_ids: Collection[int]) -> RowLockResult:
         """Lock waiting commands by row id without blocking, and report those that others hold."""
-        rows = self._transaction.read(_LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)})
-        for row_id, askers in rows:
-            # The batch may share an earlier list.
-            self._reply_addresses.setdefault(row_id, askers or [])
-        missing = [row_id for row_id in row_ids if row_id not in self._reply_addresses]
-        existing = (
-            self._transaction.read(_SELECT_EXISTING_ROW_IDS, {"ids": missing}) if missing else []
-        )
-        return RowLockResult(self._reply_addresses, {row.id for row in existing})
+        locked = set()
+        for row_id, askers in self._transaction.read(
+            _LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)}
+        ):
+            locked.add(row_id)
+            self._reply_addresses[row_id] = decode_reply_addresses(askers)
+        missing = [row_id for row_id in row_ids if row_id not in locked]
+        if not missing:
+            return RowLockResult(locked, set())
+        existing = self._transaction.read(_SELECT_EXISTING_ROW_IDS, {"ids": missing})
+        return RowLockResult(locked, {row.id for row in existing})
 
     def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
         """Lock waiting commands by command id without blocking; return those that others hold."""
@@ -225,35 +192,43 @@ class WaitingCommandStore(InsertBuffer):
         held_by_others = self.lock([row.id for row in rows]).held_by_others
         return {row.command_id for row in rows if row.id in held_by_others}
 
-    def add_reply_address(self, command_id: UUID, attempt: int, asker: ReplyAddress) -> None:
+    def reply_addresses(self, command: WaitingCommand) -> tuple[ReplyAddress, ...]:
+        """Return the addresses of all duplicates that ask for the outcome of a locked command."""
+        return self._reply_addresses.get(command.id, command.reply_addresses)
+
+    def add_reply_address(self, command_id: UUID, attempt: int, address: ReplyAddress) -> None:
         """Have the outcome of a waiting command sent to one more address."""
-        waiting = self.find(command_id, attempt)
-        if waiting is None:
+        found = self.find(command_id, attempt)
+        if found is None:
             return
-        row, command = waiting
-        # The list is shared with the batch, which replies to it if the command ends there.
-        askers = self._reply_addresses.get(row.id, row.askers)
-        first = [command.properties.get(name) for name in ("reply_to", "correlation_id")]
-        if asker == first or asker in askers or len(askers) >= MAX_REPLY_ADDRESSES:
+        command, message = found
+        first = ReplyAddress._make(map(message.properties.get, ReplyAddress._fields))
+        known = command.reply_addresses
+        if address == first or address in known or len(known) >= MAX_REPLY_ADDRESSES:
             return
-        askers.append(asker)
-        if row.id is not None:
-            with translate_driver_errors():
-                self._transaction.execute(
-                    _UPDATE_REPLY_ADDRESSES_STATEMENT, {"row": row.id, "addresses": askers}
-                )
+        addresses = (*known, address)
+        if new := self._unwritten_row(command_id, attempt):
+            new["askers"] = encode_reply_addresses(addresses)
+            return
+        self._reply_addresses[command.id] = addresses
+        parameters = {"row": command.id, "addresses": encode_reply_addresses(addresses)}
+        with translate_driver_errors():
+            self._transaction.execute(_UPDATE_REPLY_ADDRESSES_STATEMENT, parameters)
 
     def postpone(
-        self, row_id: int, due_at: datetime, reason: str | None = None, error: str | None = None
+        self, command: WaitingCommand, due_at: datetime | None, reason: Reason, error: str | None
     ) -> None:
-        """Move a waiting command's due time to `due_at`, keeping its attempt and its position.
+        """Give a command in a list a new time and reason. It keeps its attempt and its place.
 
-        A `reason` or `error` of None leaves that column unchanged.
+        Without `due_at`, it waits for its turn. Without `error`, it keeps its earlier one.
         """
-        error = error and mask_secrets(error)
-        self._postponements.append(
-            {"row": row_id, "due": due_at, "why": reason, "new_error": error}
-        )
+        change = {
+            "row": command.id,
+            "due": due_at or NEVER_DUE_TIMESTAMP,
+            "why": reason.value,
+            "new_error": error and mask_secrets(error),
+        }
+        self._postponements.append(change)
 
     @property
     def changes(self) -> list[WriteStatementWithCallback]:
@@ -324,7 +299,7 @@ _SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).wher
 _UPDATE_WAITING_COMMAND_BY_ID = retries.update().where(retries.c.id == sa.bindparam("row"))
 _POSTPONE_WAITING_COMMAND = _UPDATE_WAITING_COMMAND_BY_ID.values(
     due_at=sa.bindparam("due", type_=Timestamp),
-    reason=sa.func.coalesce(sa.bindparam("why", type_=sa.Text), retries.c.reason),
+    reason=sa.bindparam("why", type_=sa.Text),
     error=sa.func.coalesce(sa.bindparam("new_error", type_=sa.Text), retries.c.error),
 )
 _UPDATE_REPLY_ADDRESSES_STATEMENT = _UPDATE_WAITING_COMMAND_BY_ID.values(

@@ -1,7 +1,7 @@
 """The statements by which task processes claim tasks and record their attempts.
 
-A task is a row of `retries` with a `task_type`. There is no state "running": a claim moves the
-task's due time to the end of its lease, so a task whose process has died becomes due again.
+No column says that a task runs: a claim moves the task's due time to the end of its lease, so a
+task whose process has died becomes due again.
 A claim also raises the crash count, and any recorded result resets it.
 """
 
@@ -9,7 +9,7 @@ from collections.abc import Collection, Sequence
 from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import sqlalchemy as sa
 
@@ -20,11 +20,8 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.store import (
-    WAITING_COMMAND_COLUMNS,
-    WaitingCommandRow,
-    waiting_row_from_result,
-)
+from persistence.waiting.command import WaitingCommand
+from persistence.waiting.encoding import IS_TASK, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     limit_hidden_from_planner,
@@ -68,14 +65,6 @@ class ClaimedTask(NamedTuple):
         return self.crash_count >= SUSPECT_CRASH_COUNT
 
 
-class LockedTask(NamedTuple):
-    """The present state of a task's row, which this transaction has locked."""
-
-    row: WaitingCommandRow
-    lease_id: UUID | None
-    began_at: datetime | None
-
-
 class TaskClaimer:
     """Finds and claims the due tasks of a component. Methods may raise `PersistenceError`."""
 
@@ -117,6 +106,19 @@ class TaskClaimer:
             for row in rows
         ]
 
+    def claim_by_id(self, command_id: UUID) -> ClaimedTask:
+        """Claim one task for a test. Its lease has already ended, so it stays due until it ends."""
+        lease_id = uuid4()
+        statement = (
+            retries.update()
+            .where(_IS_OWN_ROW, retries.c.command_id == command_id)
+            .values(task_lease=lease_id)
+            .returning(retries.c.task_type, retries.c.body, retries.c.properties)
+        )
+        (row,) = self._execute(statement, {})
+        message = StoredCommand(row.body, row.properties)
+        return ClaimedTask(command_id, row.task_type, message, lease_id, crash_count=0)
+
     def release(self, lease_ids: Collection[UUID]) -> None:
         """Undo claims: their unfinished tasks are due at once, and no crash is counted."""
         statement = _build_release_statement(self._database.is_postgresql)
@@ -134,7 +136,7 @@ class TaskRows:
         self._transaction = transaction
         self._component = component
 
-    def lock(self, command_ids: Collection[UUID]) -> tuple[dict[UUID, LockedTask], set[UUID]]:
+    def lock(self, command_ids: Collection[UUID]) -> tuple[dict[UUID, WaitingCommand], set[UUID]]:
         """Lock the rows of tasks without blocking.
 
         Returns:
@@ -142,12 +144,8 @@ class TaskRows:
             task whose row is gone is in neither.
         """
         parameters = {"own": self._component, "ids": list(command_ids)}
-        locked = {
-            row.command_id: LockedTask(
-                waiting_row_from_result(row), row.task_lease, row.task_began_at
-            )
-            for row in self._transaction.read(_LOCK_TASKS, parameters)
-        }
+        rows = self._transaction.read(_LOCK_TASKS, parameters)
+        locked = {row.command_id: decode_row(row) for row in rows}
         missing = [command_id for command_id in command_ids if command_id not in locked]
         if not missing:
             return locked, set()
@@ -226,7 +224,7 @@ def _build_release_statement(is_postgresql: bool) -> sa.Executable:
     # One locked row must not keep the others from being released before the process exits.
     leased_ids = (
         sa.select(retries.c.id)
-        .where(_IS_OWN_ROW, retries.c.task_type.is_not(None))
+        .where(_IS_OWN_ROW, IS_TASK)
         .where(ColumnInListCondition(retries.c.task_lease))
         .with_for_update(skip_locked=True)
     )
@@ -242,7 +240,7 @@ _SELECT_TASK_IDS = sa.select(retries.c.command_id).where(
     _IS_OWN_ROW, ColumnInListCondition(retries.c.command_id)
 )
 _LOCK_TASKS = (
-    sa.select(*WAITING_COMMAND_COLUMNS, retries.c.task_lease, retries.c.task_began_at)
+    sa.select(*WAITING_COMMAND_COLUMNS)
     .where(_IS_OWN_ROW, ColumnInListCondition(retries.c.command_id))
     .with_for_update(skip_locked=True)
 )

@@ -12,6 +12,7 @@ from persistence.dead_letters.fingerprint import mask_variable_parts_of_reason
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.tables import retries
+from persistence.waiting.encoding import IS_TASK
 
 TASK_STATE_DUE = "due"  # It waits for a free thread.
 TASK_STATE_RUNNING = "running"  # A process has claimed it, and the lease has not ended.
@@ -32,7 +33,7 @@ _SELECT_TOTALS_BY_TYPE = (
         sa.func.count().filter(_IS_DUE).label("due"),
         sa.func.min(retries.c.task_due_at).label("first_due_at"),
     )
-    .where(retries.c.task_type.is_not(None))
+    .where(IS_TASK)
     .group_by(retries.c.task_type)
     .order_by(retries.c.task_type)
 )

@@ -1,13 +1,14 @@
-"""SQL builders that read the first commands of many wait lists, with one index lookup each.
+"""Reads the first commands of many wait lists, with one index lookup each.
 
 No statement here reads a whole list, so its cost does not depend on the number of waiting rows.
-`retries.WaitingCommandRow` explains which rows form a list.
+`command.py` explains which rows form a list.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
 from functools import cache
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import orjson
@@ -15,7 +16,10 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.tables import JOINED_ROW_SQL, NEVER_DUE_TIMESTAMP, retries
+from persistence.engine.queries import ColumnInListCondition
+from persistence.tables import JOINED_ROW_SQL, retries
+from persistence.waiting.command import Dated, WaitingCommand
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS, decode_row
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
@@ -183,3 +187,57 @@ def select_wait_list_keys(limit: int) -> sa.Select[Any]:
     )
     keys = keys.union_all(following)
     return sa.select(keys.c.line).where(keys.c.line.is_not(None)).limit(limit)
+
+
+class WaitListHead(NamedTuple):
+    """The beginning and the end of a wait list.
+
+    Attributes:
+        first: Its first command.
+        has_dated_rows: Whether it ends with dated rows.
+        last_date: None of those has a later date. It is the present, unless the clock stepped back.
+    """
+
+    first: WaitingCommand
+    has_dated_rows: bool
+    last_date: datetime
+
+
+def read_wait_list_heads(
+    transaction: Transaction,
+    component: str,
+    keys: Iterable[UUID],
+    ignored_row_ids: Iterable[int],
+    now: datetime,
+) -> dict[UUID, WaitListHead]:
+    """Return the first waiting command of each of these wait lists, apart from ignored rows."""
+    parameters = wait_list_query_parameters(component, keys, now)
+    parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
+    results = transaction.read(_select_wait_list_heads(transaction.is_postgresql), parameters)
+    rows_by_key: dict[Any, list[WaitingCommand]] = defaultdict(list)
+    for row in map(decode_row, results):
+        rows_by_key[row.list_key].append(row)
+    heads = {}
+    for key, rows in rows_by_key.items():
+        first = min(rows, key=lambda row: row.position)
+        dates = [row.wait.due_at for row in rows if isinstance(row.wait, Dated)]
+        heads[key] = WaitListHead(first, has_dated_rows=bool(dates), last_date=max([now, *dates]))
+    return heads
+
+
+@cache
+def _select_wait_list_heads(is_postgresql: bool) -> sa.Executable:
+    def first_of(part: SelectWaitListPartFunction) -> sa.Select[Any]:
+        def not_ignored(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
+            rows = part(key)
+            return rows.where(~ColumnInListCondition(rows.selected_columns.id, "ignored"))
+
+        return select_first_rows_per_wait_list(
+            not_ignored, WAITING_COMMAND_COLUMNS, is_postgresql=is_postgresql
+        )
+
+    return sa.union_all(
+        first_of(select_ids_in_wait_list),
+        first_of(select_due_scheduled_ids),
+        first_of(select_ids_ahead_of_clock),
+    )

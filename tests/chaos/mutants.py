@@ -24,9 +24,10 @@ from persistence.engine.bulk import TableRowsToWrite
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
 from persistence.inbox import results
 from persistence.inbox.store import Inbox
+from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting import store as retries
 from persistence.waiting.crash_counts import CommandCrashCounts
+from persistence.waiting.store import RowLockResult, WaitingCommandStore
 from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
 from tests.support.misbehaving import held
@@ -165,20 +166,18 @@ def rows_without_locks() -> None:
     """Let two consumers apply the same waiting command, without checking what became of it."""
     inbox_without_condition()
 
-    def read_without_locking(self: Any, row_ids: Any) -> retries.RowLockResult:
-        columns = retries.retries.c
-        query = select(columns.id, columns.askers).where(columns.id.in_(row_ids))
-        askers = {row.id: row.askers or [] for row in self._transaction.execute(query)}
-        return retries.RowLockResult(askers, held_by_others=set())
+    def read_without_locking(self: Any, row_ids: Any) -> RowLockResult:
+        query = select(retries.c.id).where(retries.c.id.in_(row_ids))
+        return RowLockResult(set(self._transaction.execute(query).scalars()), held_by_others=set())
 
-    mutate(retries.WaitingCommandStore, "lock", read_without_locking)
+    mutate(WaitingCommandStore, "lock", read_without_locking)
 
 
 def rows_deleted_when_taken() -> None:
     """Delete the row of a waiting command before the command is applied."""
 
     def delete_rows(self: CommandCrashCounts, database: Any, row_ids: Any) -> None:
-        database.write(retries.retries.delete().where(retries.retries.c.id.in_(row_ids)))
+        database.write(retries.delete().where(retries.c.id.in_(row_ids)))
 
     mutate(CommandCrashCounts, "raise_counts", delete_rows)
 

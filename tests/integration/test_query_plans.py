@@ -11,11 +11,11 @@ from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, translate_driver_errors
 from persistence.inbox.results import APPLIED
 from persistence.inbox.store import InboxEntry
-from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import store as retries
 from persistence.waiting import wait_lists
-from persistence.waiting.list_heads import read_wait_list_heads
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS
+from persistence.waiting.wait_lists import read_wait_list_heads
 from tests.support.waiting import wait_for
 
 pytestmark = pytest.mark.server
@@ -42,7 +42,7 @@ def settle_some(database, number=20):
         before = unit.session.execute(text(READ)).scalar_one()
         unit.inbox.read_with_wait_lists(ids, [uuid4()], unit.now())
         for command_id in ids:
-            unit.retries.delete_rows_of_command(command_id)
+            unit.waiting.delete_rows_of_command(command_id)
             unit.inbox.record(InboxEntry(command_id, "", APPLIED, 1))
         unit.write()
         read = unit.session.execute(text(READ)).scalar_one() - before
@@ -105,7 +105,7 @@ def test_due_commands_of_aggregates_are_found_by_these_whatever_the_statistics_s
         "plans", [uuid4() for _ in range(8)], datetime.now(UTC)
     )
     statement = wait_lists.select_first_rows_per_wait_list(
-        wait_lists.select_due_scheduled_ids, retries.WAITING_COMMAND_COLUMNS, is_postgresql=True
+        wait_lists.select_due_scheduled_ids, WAITING_COMMAND_COLUMNS, is_postgresql=True
     )
     assert rows_read(many, statement, rows_per_list=500, **parameters) < 100
 

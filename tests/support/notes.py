@@ -10,7 +10,8 @@ import sqlalchemy as sa
 
 from domain import Command, DomainError
 from persistence.engine.database import Database
-from persistence.tables import NEVER_DUE_TIMESTAMP, dead_letters, inbox, outbox, retries
+from persistence.tables import dead_letters, inbox, outbox, retries
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.sample import scripted
 from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings

@@ -3,8 +3,9 @@
 from datetime import UTC, datetime, timedelta
 
 from persistence.engine.database import Database
-from persistence.tables import NEVER_DUE_TIMESTAMP, retries
+from persistence.tables import retries
 from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.messages import MAX_BYTES, codec
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
 

@@ -43,7 +43,7 @@ NAMES = {
     "schemas.fields.text": "Text Uuid",
     "persistence.columns": "metadata ExactDecimal Choice ValueObject Timestamp SerialKey",
     "persistence.mapping": "Mapping",
-    "persistence.unit_of_work": "UnitOfWork.session UnitOfWork.list_heads",
+    "persistence.unit_of_work": "UnitOfWork.session UnitOfWork.list_heads UnitOfWork.retries",
     "worker.component": "Aggregate.repository",
     "worker.aggregates": "AGGREGATES",
     "worker.team": "TeamSettings read_team_settings",

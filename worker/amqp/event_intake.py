@@ -2,7 +2,12 @@
 
 from typing import Any
 
-from worker.amqp import wire
+from persistence.waiting.command import FromEvent
+from persistence.waiting.encoding import (
+    FOREIGN_EVENT_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    encode_origin,
+)
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage
@@ -34,8 +39,8 @@ def as_foreign_event(message: ReceivedMessage, exchange: str, routing_key: str) 
         for name, value in message.headers.items()
         if not to_storable_text(name).startswith("retry-")
     }
-    headers[wire.EXCHANGE_HEADER] = to_storable_text(exchange)
-    headers[wire.ROUTING_KEY_HEADER] = to_storable_text(routing_key)
-    headers[wire.FOREIGN_EVENT_HEADER] = 1
-    headers[wire.INTERNAL_COMMAND_HEADER] = 1  # If it becomes a dead letter, nothing is published.
+    origin = FromEvent(to_storable_text(exchange), to_storable_text(routing_key))
+    headers |= encode_origin(origin)
+    headers[FOREIGN_EVENT_HEADER] = 1
+    headers[INTERNAL_COMMAND_HEADER] = 1  # If it becomes a dead letter, nothing is published.
     return message._replace(headers=headers, reply_to=None, is_stored=True)

@@ -7,28 +7,29 @@ from functools import partial
 from itertools import islice
 from typing import Any, NamedTuple
 from urllib.parse import unquote
+from uuid import UUID
 
 from pika import BasicProperties, DeliveryMode
 
-from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.stored_messages import OutgoingMessage, StoredCommand
+from persistence.waiting.command import FROM_SENDER, FromCommand, Origin
+from persistence.waiting.encoding import (
+    ATTEMPT_NUMBER_HEADER,
+    CAUSE_HEADER,
+    DEFAULTS_HEADER,
+    EXCHANGE_HEADER,
+    FIRST_COUNTED_ATTEMPT_HEADER,
+    FOREIGN_EVENT_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    LAST_TASK_ATTEMPT_HEADER,
+    REPLAY_ORIGIN_HEADER,
+    RETRY_HISTORY_HEADER,
+    ROUTING_KEY_HEADER,
+    SCHEDULE_HEADER,
+    decode_origin,
+)
 from worker.amqp.storable import to_storable_scalar, to_storable_text
 
-ATTEMPT_NUMBER_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
-# The attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay.
-FIRST_COUNTED_ATTEMPT_HEADER = "retry-first"
-RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
-CAUSE_HEADER = "retry-cause"  # in a stored follow-up: the id of the command that has caused it
-SCHEDULE_HEADER = "retry-schedule"  # in a stored run of a schedule: the name of the schedule
-# In a foreign event and in its command: where the event was published.
-EXCHANGE_HEADER = "retry-exchange"
-ROUTING_KEY_HEADER = "retry-routing-key"
-FOREIGN_EVENT_HEADER = "retry-event"  # marks a body as a foreign event, which is never a command
-INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
-# In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
-DEFAULTS_HEADER = "retry-defaults"
-# In a stored task: 1 if its next failure makes it a dead letter, as after a replay of many.
-LAST_TASK_ATTEMPT_HEADER = "retry-last"
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
 EXPECTED_VERSION_HEADER = "expected-version"  # the aggregate version that a command requires
@@ -112,6 +113,27 @@ class ReceivedMessage(NamedTuple):
     # Whether the `retry-*` headers are our own, as in a row of the database. Only then are they
     # trusted.
     is_stored: bool = False
+
+    @property
+    def origin(self) -> Origin:
+        """Who has created the command. Senders cannot fake that."""
+        return decode_origin(self.headers) if self.is_stored else FROM_SENDER
+
+    @property
+    def cause_id(self) -> UUID | None:
+        """The id of the command that has caused a follow-up; None for any other command."""
+        origin = self.origin
+        return origin.cause_id if isinstance(origin, FromCommand) else None
+
+    @property
+    def is_internal(self) -> bool:
+        """Whether it was stored as an internal command, even if this release lacks its type."""
+        return self.is_stored and INTERNAL_COMMAND_HEADER in self.headers
+
+    @property
+    def is_foreign_event(self) -> bool:
+        """Whether the body is a foreign event, and not a command."""
+        return self.is_stored and FOREIGN_EVENT_HEADER in self.headers
 
     def to_stored_command(self, **extra_headers: object) -> StoredCommand:
         """Convert the command to the form in which the database keeps it for a later attempt."""

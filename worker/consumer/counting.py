@@ -10,13 +10,12 @@ from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.outbox.store import MESSAGE_KIND_RETRY
-from persistence.waiting.store import WAITS_FOR_DATE
+from persistence.waiting.command import FROM_SENDER, Reason
 from worker.amqp.storable import to_storable_text
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import schema_version_from_headers
 from worker.processing.older_releases import is_legacy_retry_message
-from worker.processing.origin import has_origin
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
@@ -155,5 +154,5 @@ def _is_retry(item: DecodedMessage) -> bool:
     """Tell whether a command has had to wait before. A follow-up that falls due is new."""
     if item.row is None:
         return False
-    is_new_follow_up = item.row.reason == WAITS_FOR_DATE and has_origin(item.message)
+    is_new_follow_up = item.row.reason == Reason.DATE and item.message.origin is not FROM_SENDER
     return not is_new_follow_up

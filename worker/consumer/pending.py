@@ -71,7 +71,7 @@ class PendingCommands:
     def _may_share_batch(self, first: DecodedMessage, other: DecodedMessage) -> bool:
         if first.is_suspected_poison or other.is_suspected_poison:
             return first.is_suspected_poison == other.is_suspected_poison
-        if first.row and (first.row.starts or other.crash_count):
+        if first.row and (first.crash_count or other.crash_count):
             return False  # Alone, the next crash shows which command is the cause.
         slow_ids = self._slow_command_ids
         return first.command_id not in slow_ids and other.command_id not in slow_ids

@@ -15,9 +15,9 @@ from persistence.engine.errors import LockTimeout, StatementTimeout
 from persistence.inbox.reader import CommandReader
 from persistence.processes.reports import ROLE_TASKS
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import Reason
 from persistence.waiting.lock_waits import LockBlockedWaitList, find_lock_holders
-from persistence.waiting.reader import WaitingCommand, WaitingCommands
-from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_LOCK
+from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
 from worker.operations.event_mentions import is_about_aggregate
@@ -97,10 +97,8 @@ def group_unfinished_commands(report: dict[str, Any]) -> dict[str, list[dict[str
     """Return the waiting commands of a report by the headings under which they are shown."""
     waiting = report["waiting"]
     return {
-        "Waiting commands": [item for item in waiting if item["reason"] != WAITS_FOR_DATE],
-        "Deadlines and dated commands": [
-            item for item in waiting if item["reason"] == WAITS_FOR_DATE
-        ],
+        "Waiting commands": [item for item in waiting if item["reason"] != Reason.DATE],
+        "Deadlines and dated commands": [item for item in waiting if item["reason"] == Reason.DATE],
         "Tasks": report["tasks"],
     }
 
@@ -142,7 +140,7 @@ def _is_letter_of(
 
 def _read_tasks(
     component: Component, database: Database, aggregate: AggregateReference
-) -> list[WaitingCommand]:
+) -> list[WaitingCommandView]:
     waiting = WaitingCommands(database, component.settings.component_name)
     tasks = (
         task
@@ -168,10 +166,10 @@ def _read_dead_letters(
 
 
 def _describe_lock_holders(
-    database: Database, aggregate: AggregateReference, waiting: list[WaitingCommand]
+    database: Database, aggregate: AggregateReference, waiting: list[WaitingCommandView]
 ) -> list[str]:
     """Return a sentence for each session that may hold the lock for which a command waits."""
-    blocked = [row for row in waiting if row.reason == WAITS_FOR_LOCK]
+    blocked = [row for row in waiting if row.reason == Reason.LOCK]
     if not blocked:
         return []
     wait_list = LockBlockedWaitList(

@@ -7,6 +7,8 @@ from uuid import uuid4
 from domain.ids import derive_command_id
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetterView
+from persistence.waiting.command import FROM_SENDER
+from persistence.waiting.encoding import decode_origin
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
@@ -15,7 +17,6 @@ from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import schema_version_from_headers
-from worker.processing.origin import ORIGIN_HEADERS
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
@@ -50,7 +51,7 @@ def with_corrected_body(
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     # A corrected follow-up or run gets a reserved id again, under which no sender can ask about it.
-    is_own_command = not ORIGIN_HEADERS.isdisjoint(letter.properties.get("headers", {}))
+    is_own_command = decode_origin(letter.properties.get("headers", {})) is not FROM_SENDER
     command_id = str(derive_command_id(uuid4()) if is_own_command else uuid4())
     version = schema_version_from_headers(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)

@@ -7,6 +7,7 @@ from domain.messages import CancelCommand
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import FROM_SENDER
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import message_from_stored_command
@@ -18,7 +19,6 @@ from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
 from worker.processing.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
 from worker.processing.headers import schema_version_from_headers
 from worker.processing.inspection import inspect_message
-from worker.processing.origin import has_origin, is_foreign_event
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 
@@ -98,7 +98,7 @@ def _read_for_replay(
     if DEAD_LETTER_SENT_AS_KEY in letter.properties:
         return None
     decoded = read(component, StoredCommand(letter.body, letter.properties))
-    if is_foreign_event(decoded.message):  # An edited export can have only some of the headers.
+    if decoded.message.is_foreign_event:  # An edited export can have only some of the headers.
         raise NotReplayable("It is marked as an event, but lacks its exchange or routing key.")
     if decoded.is_event:  # An earlier release has mistaken the event for a command.
         raise NotReplayable("It is an event of some component, not a command.")
@@ -115,7 +115,7 @@ def _check_sender_is_allowed(
     component: Component, letter: DeadLetterView, decoded: DecodedMessage
 ) -> None:
     """Raise `NotReplayable` if the original sender is not allowed to send this command."""
-    if has_origin(decoded.message):
+    if decoded.message.origin is not FROM_SENDER:
         return  # The component has sent it to itself.
     message_type = decoded.message.type or ""
     if message_type in component.codec.internal_command_types:

@@ -6,12 +6,13 @@ from persistence.dead_letters.store import DeadLetterView
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import FromEvent
+from persistence.waiting.encoding import encode_origin
 from schemas.errors import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
-from worker.processing.origin import is_foreign_event
 from worker.processing.translation import EventFate, EventTranslator
 from worker.runtime.exceptions import NotReplayable
 
@@ -27,10 +28,10 @@ _COMMAND_STATE_TEXT_BY_INBOX_STATUS: dict[str, str] = {
 
 def event_origin_fields(message: ReceivedMessage) -> dict[str, str | None]:
     """Return `exchange` and `routing_key` of a stored event or of its command; else two Nones."""
-    exchange = message.headers.get(wire.EXCHANGE_HEADER)
-    routing_key = message.headers.get(wire.ROUTING_KEY_HEADER)
-    if message.is_stored and isinstance(exchange, str) and isinstance(routing_key, str):
-        return {"exchange": exchange, "routing_key": routing_key}
+    origin = message.origin
+    # An edited export can have only some of the headers.
+    if isinstance(origin, FromEvent) and encode_origin(origin).items() <= message.headers.items():
+        return {"exchange": origin.exchange, "routing_key": origin.routing_key}
     return {"exchange": None, "routing_key": None}
 
 
@@ -38,7 +39,7 @@ def stored_foreign_event(stored: StoredCommand | DeadLetterView) -> ReceivedMess
     """Return the foreign event in a stored message, or None unless it has all origin headers."""
     message = message_from_stored_command(StoredCommand(stored.body, stored.properties))
     has_exchange = event_origin_fields(message)["exchange"] is not None
-    return message if has_exchange and is_foreign_event(message) else None
+    return message if has_exchange and message.is_foreign_event else None
 
 
 def translate_for_replay(component: Component, event: ReceivedMessage) -> DecodedMessage:

@@ -15,10 +15,10 @@ from persistence.processes.reports import (
     ProcessStatus,
     list_processes,
 )
+from persistence.waiting.command import Reason
 from persistence.waiting.failing_commands import read_failing_commands
 from persistence.waiting.lock_waits import find_blocked_wait_lists
 from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.store import WAITS_FOR_ATTEMPT
 from persistence.waiting.task_status import read_task_status
 from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
@@ -107,7 +107,7 @@ def _failing_command_incidents(database: Database, component: str) -> Iterator[H
         return
     releases = read_running_releases(database, component, list_processes(database, component))
     causes = WaitingCommands(database, component).causes()
-    first_attempts = [cause.since for cause in causes if cause.reason == WAITS_FOR_ATTEMPT]
+    first_attempts = [cause.since for cause in causes if cause.reason == Reason.ATTEMPT]
     yield HandoverIncident(
         at=min(first_attempts, default=database.now()),
         kind="failing commands",

@@ -14,6 +14,7 @@ from persistence.inbox.reader import CommandReader
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import FromSchedule
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -25,7 +26,6 @@ from worker.operations.foreign_events import (
     why_event_needs_no_replay,
 )
 from worker.processing.decoding import DecodedMessage, NotDecoded
-from worker.processing.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3
@@ -168,14 +168,15 @@ def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
     values["cause_id"] = cause_of_dead_letter(letter)
     message = message_of_dead_letter(letter)
     values["is_event"] = stored_foreign_event(letter) is not None
-    values["is_internal"] = was_stored_as_internal(message) and not values["is_event"]
-    values["schedule"] = schedule_of(message)
+    values["is_internal"] = message.is_internal and not values["is_event"]
+    origin = message.origin
+    values["schedule"] = origin.name if isinstance(origin, FromSchedule) else None
     return values | event_origin_fields(message)
 
 
 def cause_of_dead_letter(letter: DeadLetterView) -> UUID | None:
     """Return the id of the command that has caused a failed follow-up; None for other messages."""
-    return cause_of(message_of_dead_letter(letter))
+    return message_of_dead_letter(letter).cause_id
 
 
 def message_of_dead_letter(letter: DeadLetterView) -> ReceivedMessage:

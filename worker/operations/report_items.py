@@ -4,7 +4,7 @@ from typing import Any
 
 from persistence.dead_letters.store import DeadLetterView
 from persistence.inbox.reader import CommandStatus
-from persistence.waiting.reader import WaitingCommand
+from persistence.waiting.reader import WaitingCommandView
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.events import describe_message
@@ -29,7 +29,7 @@ def summarize_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
     return summary | {"cause_id": cause_of_dead_letter(letter)}
 
 
-def status_of_waiting_command(component: Component, row: WaitingCommand) -> CommandStatus:
+def status_of_waiting_command(component: Component, row: WaitingCommandView) -> CommandStatus:
     """Return the status of a waiting command, with its type and the reason why it waits."""
     described = describe_waiting_command(component, row)
     return CommandStatus(

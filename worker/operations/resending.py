@@ -13,10 +13,13 @@ from persistence.engine.errors import ConcurrentWrite
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
-from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import WAITS_FOR_TASK
-from worker.amqp import wire
+from persistence.waiting.command import CommandAttempt, NewWaitingCommand, Reason
+from persistence.waiting.encoding import (
+    LAST_TASK_ATTEMPT_HEADER,
+    REPLAY_ORIGIN_HEADER,
+    encode_attempt,
+)
 from worker.component import Component
 from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body
@@ -133,22 +136,20 @@ class DeadLetterResender:
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(unit, letter, decoded)
-        headers = {
-            wire.ATTEMPT_NUMBER_HEADER: entry.attempt,
-            wire.FIRST_COUNTED_ATTEMPT_HEADER: entry.attempt - self.used_attempts,
-            wire.RETRY_HISTORY_HEADER: "",
-            REPLAY_ORIGIN_HEADER: replay_origin_header_for(letter),
-        }
         unit.inbox.record(entry)
-        if isinstance(decoded.command, Task) or is_task_letter(self.component, letter):
-            headers[wire.FIRST_COUNTED_ATTEMPT_HEADER] = entry.attempt
+        is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
+        first_counted = entry.attempt if is_task else entry.attempt - self.used_attempts
+        headers = encode_attempt(CommandAttempt(entry.attempt, first_counted, history=[]))
+        headers[REPLAY_ORIGIN_HEADER] = replay_origin_header_for(letter)
+        if is_task:
             # Always set, because the dead letter may have this header from an earlier replay.
-            headers[wire.LAST_TASK_ATTEMPT_HEADER] = int(self.is_last_task_attempt)
-            task = decoded.message.to_stored_command(**headers)
-            unit.retries.add(task, due_at, entry.command_id, entry.attempt, reason=WAITS_FOR_TASK)
+            headers[LAST_TASK_ATTEMPT_HEADER] = int(self.is_last_task_attempt)
+        message = decoded.message.to_stored_command(**headers)
+        new = NewWaitingCommand(message, entry.command_id, entry.attempt)
+        if is_task:
+            unit.waiting.schedule_task(new, due_at)
         else:
-            command = decoded.message.to_stored_command(**headers)
-            unit.retries.add(command, due_at, entry.command_id, entry.attempt, joins=wait_list)
+            unit.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
         cause = letter.fingerprint
         if not cause:  # An older release has stored the dead letter.
             cause = hash_dead_letter_cause(

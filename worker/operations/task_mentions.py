@@ -8,6 +8,7 @@ from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import FromEvent
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.fields import Nested
@@ -20,12 +21,6 @@ from worker.definition.task_checks import derive_task_schemas
 from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
 from worker.operations.decoding import upcast_body
 from worker.processing.inspection import aggregate_of_message_type
-from worker.processing.origin import (
-    cause_of,
-    comes_from_subscription,
-    is_foreign_event,
-    was_stored_as_internal,
-)
 
 
 def is_task_naming(
@@ -104,9 +99,9 @@ def _task_values(component: Component, stored: StoredCommand) -> list[tuple[str,
 
 def _is_task(component: Component, message: ReceivedMessage) -> bool:
     """Tell whether a stored message is a task, even if this release does not know its type."""
-    is_translated = comes_from_subscription(message) and not is_foreign_event(message)
-    is_own_command = is_translated or cause_of(message) is not None
-    if not is_own_command or not was_stored_as_internal(message):
+    is_translated = isinstance(message.origin, FromEvent) and not message.is_foreign_event
+    is_own_command = is_translated or message.cause_id is not None
+    if not is_own_command or not message.is_internal:
         return False
     task_prefixes = {"", "task", *map(type_prefix, component.handler_by_task_type)}
     has_task_prefix = type_prefix(message.type or "") in task_prefixes

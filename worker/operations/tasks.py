@@ -8,11 +8,11 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
 from persistence.processes import reports
+from persistence.waiting.command import FROM_SENDER
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
 from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter
-from worker.processing.origin import has_origin
 from worker.runtime.units import format_count_with_noun
 
 REPLAYED_TASK_NOTICE = (
@@ -28,7 +28,10 @@ def is_task_letter(component: Component, letter: DeadLetterView) -> bool:
     """Return whether a dead letter holds a task of this release, and not a sender's message."""
     if letter.type not in component.codec.task_class_by_type:
         return False
-    return has_origin(message_of_dead_letter(letter)) and stored_foreign_event(letter) is None
+    return (
+        message_of_dead_letter(letter).origin is not FROM_SENDER
+        and stored_foreign_event(letter) is None
+    )
 
 
 def count_task_letters(

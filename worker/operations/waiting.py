@@ -12,19 +12,10 @@ from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
 from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
-from persistence.waiting.reader import WaitingCommand, WaitingCommandGroup, WaitingCommands
-from persistence.waiting.store import (
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_LOCK,
-    WAITS_FOR_TASK,
-    WAITS_FOR_TURN,
-)
-from worker.amqp.wire import (
-    FIRST_COUNTED_ATTEMPT_HEADER,
-    ReceivedMessage,
-    message_from_stored_command,
-)
+from persistence.waiting.command import FromSchedule, Reason
+from persistence.waiting.encoding import decode_attempt
+from persistence.waiting.reader import WaitingCommandGroup, WaitingCommands, WaitingCommandView
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.operations.foreign_events import event_origin_fields
 from worker.operations.task_mentions import only_aggregate_named_by_task
@@ -34,7 +25,6 @@ from worker.processing.inspection import (
     aggregate_of_message_type,
     inspect_message,
 )
-from worker.processing.origin import cause_of, schedule_of, was_stored_as_internal
 from worker.processing.recorder import CommandResultRecorder
 from worker.runtime.units import format_duration
 
@@ -42,12 +32,12 @@ MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a cons
 SHORT_ID_LENGTH = 8
 MIN_OVERDUE_SECONDS = 5  # a command that has been due for less is about to run
 
-_TEXT_BY_WAIT_REASON = {
-    WAITS_FOR_LOCK: "waits for a lock",
-    WAITS_FOR_ATTEMPT: "waits for a retry",
-    WAITS_FOR_DATE: "waits for its due time",
-    WAITS_FOR_TURN: "blocked by an earlier command",
-    WAITS_FOR_TASK: "waits for a task process",
+_TEXT_BY_WAIT_REASON: dict[str, str] = {
+    Reason.LOCK: "waits for a lock",
+    Reason.ATTEMPT: "waits for a retry",
+    Reason.DATE: "waits for its due time",
+    Reason.TURN: "blocked by an earlier command",
+    Reason.TASK: "waits for a task process",
 }
 
 
@@ -59,10 +49,10 @@ def explain_wait_reason(reason: str) -> str:
 def explain_group_wait(group: WaitingCommandGroup) -> str:
     """Return a phrase that says why the commands of a group wait. It never quotes an error."""
     if group.planned:
-        return explain_wait_reason(WAITS_FOR_DATE)
-    if group.reason == WAITS_FOR_TASK and group.failed:
-        return explain_wait_reason(WAITS_FOR_ATTEMPT)
-    if group.reason == WAITS_FOR_DATE:
+        return explain_wait_reason(Reason.DATE)
+    if group.reason == Reason.TASK and group.failed:
+        return explain_wait_reason(Reason.ATTEMPT)
+    if group.reason == Reason.DATE:
         return "due, waits for a consumer"
     return explain_wait_reason(group.reason)
 
@@ -85,7 +75,7 @@ def suggest_command_types(waiting: WaitingCommands) -> list[str]:
     return containing or get_close_matches(waiting.type, types, cutoff=0.8)
 
 
-def explain_wait(row: WaitingCommand) -> str:  # noqa: PLR0911 - one return for each phrase
+def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return for each phrase
     """Return a phrase that says why a command waits. It never quotes a message or an error."""
     if row.blocked_by:
         return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
@@ -95,13 +85,13 @@ def explain_wait(row: WaitingCommand) -> str:  # noqa: PLR0911 - one return for 
         return f"started {row.unfinished_starts} times without a result"
     if row.error == INTERRUPTED_COMMAND_ERROR:
         return "waits for a retry; not known to have caused the exit"
-    if row.reason == WAITS_FOR_DATE and row.due_at and row.due_at <= datetime.now(UTC):
+    if row.reason == Reason.DATE and row.due_at and row.due_at <= datetime.now(UTC):
         return _explain_due_command(datetime.now(UTC) - row.due_at)
     if row.is_task and row.has_failed:
-        return explain_wait_reason(WAITS_FOR_ATTEMPT)
+        return explain_wait_reason(Reason.ATTEMPT)
     if row.is_task and row.due_at and row.due_at > datetime.now(UTC):
-        return explain_wait_reason(WAITS_FOR_DATE)
-    if row.reason == WAITS_FOR_TURN and row.due_at:
+        return explain_wait_reason(Reason.DATE)
+    if row.reason == Reason.TURN and row.due_at:
         return "waits for a consumer"  # The commands before it have ended.
     return explain_wait_reason(row.reason)
 
@@ -113,21 +103,21 @@ def _explain_due_command(delay: timedelta) -> str:
     return f"overdue by {format_duration(seconds)}, waits for a consumer"
 
 
-def _describe_next_attempt(row: WaitingCommand, message: ReceivedMessage, max_attempts: int) -> str:
+def _describe_next_attempt(
+    row: WaitingCommandView, message: ReceivedMessage, max_attempts: int
+) -> str:
     """Return the number of the next attempt as `MAX_ATTEMPTS` counts it, as in `4 of 5`."""
     if row.is_task:  # A task is limited by a period, and not by a number of attempts.
         return str(row.attempt)
-    first = message.headers.get(FIRST_COUNTED_ATTEMPT_HEADER)
-    if not (isinstance(first, int) and first <= row.attempt):
-        first = 1
-    number = row.attempt - first + 1
+    number = decode_attempt(message.headers, row.attempt).counted_attempts
     return f"{number} of {max(number, max_attempts)}"
 
 
-def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[str, Any]:
+def describe_waiting_command(component: Component, row: WaitingCommandView) -> dict[str, Any]:
     """Return a waiting command as a dict for display, with its type, aggregate and origin."""
     values = row._asdict()
     message = message_from_stored_command(values.pop("command"))
+    origin = message.origin
     command = inspect_message(component, message).command
     aggregate = aggregate_of_message_type(component, message)
     run = command if isinstance(command, RunSchedule) else None
@@ -144,16 +134,16 @@ def describe_waiting_command(component: Component, row: WaitingCommand) -> dict[
         **values,
         "explanation": explain_wait(row),
         "next_attempt": _describe_next_attempt(row, message, component.settings.max_attempts),
-        "cause_id": cause_of(message),
-        "is_internal": was_stored_as_internal(message),
+        "cause_id": message.cause_id,
+        "is_internal": message.is_internal,
         "is_task": row.is_task,
-        "schedule": schedule_of(message),
+        "schedule": origin.name if isinstance(origin, FromSchedule) else None,
         "planned_at": run.planned_at if run else None,
         **event_origin_fields(message),
     }
 
 
-def explain_failed_cancel_or_reschedule(row: WaitingCommand | None) -> str:
+def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
     """Return a phrase that says why a waiting command could not be rescheduled or cancelled."""
     if row is None:
         return "is not a waiting command"
@@ -161,7 +151,7 @@ def explain_failed_cancel_or_reschedule(row: WaitingCommand | None) -> str:
         return f"is blocked by command {row.blocked_by}"
     if row.is_running:
         return "is a task that is running, and was not changed"
-    if row.reason == WAITS_FOR_LOCK:
+    if row.reason == Reason.LOCK:
         return "waits for a lock, and cannot be postponed"
     return "is due or is being applied, and was not changed"
 

@@ -267,7 +267,7 @@ class BatchProcessor:
         result.locked_rows = locked_rows
         result.blocked_duplicates = blocked_duplicates
         result.joined_ready_lists = wait_lists.joined_ready_lists
-        result.next_due_at = unit.retries.next_due_at
+        result.next_due_at = unit.waiting.next_due_at
         result.met_long_lock = settlement.met_long_lock
         if settlement.met_lock:
             self._activity.note_lock_wait(started_at)
@@ -305,20 +305,9 @@ class BatchProcessor:
         row_ids = [item.row.id for item in batch if item.row]
         if not row_ids:
             return batch, ()
-        locks = unit.retries.lock(row_ids)
-        to_settle = []
-        skipped = []
-        for item in batch:
-            if item.row is None:
-                to_settle.append(item)
-            elif item.row.id in locks.reply_addresses:
-                # We have locked it, and read its reply addresses.
-                item.row.askers[:] = locks.reply_addresses[item.row.id]
-                # One list: a duplicate may extend it.
-                locks.reply_addresses[item.row.id] = item.row.askers
-                to_settle.append(item)
-            elif item.row.id in locks.held_by_others:
-                skipped.append(item)
+        locks = unit.waiting.lock(row_ids)
+        to_settle = [item for item in batch if item.row is None or item.row.id in locks.locked]
+        skipped = [item for item in batch if item.row and item.row.id in locks.held_by_others]
         return to_settle, skipped
 
     def _lock_rows_of_duplicates(
@@ -331,7 +320,7 @@ class BatchProcessor:
         asking = (item for item in batch if item.message.reply_to and item.row is None)
         entries = (unit.inbox.get(item.command_id) for item in asking)
         command_ids = {entry.command_id for entry in entries if entry and entry.status == RETRYING}
-        held_ids = unit.retries.lock_commands(command_ids) if command_ids else None
+        held_ids = unit.waiting.lock_commands(command_ids) if command_ids else None
         if not held_ids:
             return batch, ()
         to_settle = [item for item in batch if item.command_id not in held_ids]
@@ -419,9 +408,9 @@ class BatchProcessor:
         self.lower_crash_counts()
         try:
             for row in rows:
-                if row.starts:  # The delay grows slowly, since a restart takes time, too.
+                if row.crash_count:  # The delay grows slowly, since a restart takes time, too.
                     delay = retry_delay_after_attempts(
-                        max(1, row.starts // 2), self._settings.retry_delays
+                        max(1, row.crash_count // 2), self._settings.retry_delays
                     )
                     postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
             if rows:

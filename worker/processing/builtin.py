@@ -10,17 +10,17 @@ from persistence.inbox.results import RETRYING
 from persistence.operations import replays
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import TaskWait
+from persistence.waiting.encoding import decode_attempt
 from persistence.waiting.reader import may_task_have_run
-from persistence.waiting.store import WAITS_FOR_TASK
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
-from worker.amqp.wire import RETRY_HISTORY_HEADER, ReceivedMessage, message_from_stored_command
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.processing.dead_letters import build_dead_letter
 from worker.processing.decoding import DecodedMessage
 from worker.processing.inspection import inspect_message
-from worker.processing.origin import was_stored_as_internal
 from worker.processing.recorder import CommandResultRecorder
 
 BuiltinCommand = CancelCommand | SendSnapshot
@@ -80,7 +80,7 @@ class BuiltinCommandHandlers:
         if entry is None:
             raise NotFound("command", command_id)
         is_waiting = entry.status == RETRYING
-        stored = self._unit.retries.find(command_id, entry.attempt) if is_waiting else None
+        stored = self._unit.waiting.find(command_id, entry.attempt) if is_waiting else None
         if stored is None:
             raise NotWaiting(f"The command {command_id} does not wait.")
         row, command = stored
@@ -90,12 +90,12 @@ class BuiltinCommandHandlers:
     def _fail_as_cancelled(self, target: DecodedMessage) -> None:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
-        is_task = target.row.reason == WAITS_FOR_TASK
+        is_task = isinstance(target.row.wait, TaskWait)
         if is_task and may_task_have_run(self._unit.session, target.row.id):
             reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"
-        history = str(target.message.headers.get(RETRY_HISTORY_HEADER) or "").split()
+        history = decode_attempt(target.message.headers, target.row.attempt or 1).history
         dead_letter = build_dead_letter(
             target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
         )
@@ -105,7 +105,7 @@ class BuiltinCommandHandlers:
         self, target: DecodedMessage, user: str | None
     ) -> str | None:
         """Return why this user may not cancel a command; None if they may send it."""
-        if was_stored_as_internal(target.message):
+        if target.message.is_internal:
             return "That command is internal: senders can neither send nor cancel it."
         for type_ in sorted(self._permissions_needed_to_cancel(target, user)):
             if refusal := self._component.why_not_allowed(type_, user):

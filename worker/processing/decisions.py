@@ -46,14 +46,7 @@ from domain.messages import Task
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
-from persistence.tables import NEVER_DUE_TIMESTAMP
-from persistence.waiting.store import (
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_LOCK,
-    WAITS_FOR_TASK,
-    WAITS_FOR_TURN,
-)
+from persistence.waiting.command import FROM_SENDER, FromEvent, Reason
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.processing import older_releases
@@ -66,7 +59,6 @@ from worker.processing.headers import (
     future_delivery_time_from_headers,
     read_expected_aggregate_version,
 )
-from worker.processing.origin import comes_from_subscription, has_origin
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
 RESERVED_COMMAND_ID_REASON = (
@@ -83,10 +75,13 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """The decision to store a command until `due_at`. `error` tells why it could not run."""
+    """The decision to store a command until `due_at` or, without that, until its turn.
 
-    reason: str
-    due_at: datetime
+    `error` tells why it could not run.
+    """
+
+    reason: Reason
+    due_at: datetime | None = None
     error: str | None = None
 
 
@@ -159,7 +154,7 @@ class BatchContext(NamedTuple):
 
 
 _RUN_HANDLER_DECISION = Run()
-_WAIT_BEHIND_EARLIER_COMMANDS = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
+_WAIT_BEHIND_EARLIER_COMMANDS = Wait(Reason.TURN)
 
 
 def decide_command_action(
@@ -177,7 +172,7 @@ def decide_command_action(
     ):
         return _WAIT_BEHIND_EARLIER_COMMANDS
     if wait_list.is_locked:
-        return Wait(WAITS_FOR_LOCK, context.now + LOCK_RETRY_DELAY)
+        return Wait(Reason.LOCK, context.now + LOCK_RETRY_DELAY)
     return _decide_to_run_or_fail(item, context)
 
 
@@ -194,11 +189,7 @@ def decide_action_for_deferred_command(
         decision = _decide_if_invalid_or_delayed(item, entry, context)
     if decision is not None:
         return decision
-    return (
-        Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP, wait.error)
-        if wait_list.has_earlier_commands
-        else wait
-    )
+    return Wait(Reason.TURN, error=wait.error) if wait_list.has_earlier_commands else wait
 
 
 def decide_action_for_dead_lettered(
@@ -222,12 +213,12 @@ def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
 
     The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
     """
-    return Wait(WAITS_FOR_LOCK, now + LOCK_RETRY_DELAY, error)
+    return Wait(Reason.LOCK, now + LOCK_RETRY_DELAY, error)
 
 
 def wait_decision_for_suspected_poison(now: datetime) -> Wait:
     """Return the decision to store a suspected poison message, to be run from the table at once."""
-    return Wait(WAITS_FOR_ATTEMPT, now, INTERRUPTED_COMMAND_ERROR)
+    return Wait(Reason.ATTEMPT, now, INTERRUPTED_COMMAND_ERROR)
 
 
 def is_attempt_expected_by_inbox(item: DecodedMessage, entry: InboxEntry | None) -> bool:
@@ -259,7 +250,7 @@ def _decide_if_duplicate_or_forbidden(
 
 def _decide_for_known_id(item: DecodedMessage, entry: InboxEntry) -> Decision:
     """Decide whether a command whose id the inbox knows is a duplicate, or fails."""
-    if comes_from_subscription(item.message):
+    if isinstance(item.message.origin, FromEvent):
         return Duplicate()  # whatever its content: the same event may be translated differently
     is_same_content = older_releases.message_matches_stored_digest(item, entry.digest)
     if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
@@ -277,7 +268,7 @@ def _why_sender_is_refused(
     if not message.is_stored and item.command_id and is_derived_command_id(item.command_id):
         return RESERVED_COMMAND_ID_REASON
     # Only a message that a sender publishes is checked; a stored one was checked when it came.
-    if message.is_stored and (entry is not None or has_origin(message)):
+    if message.is_stored and (entry is not None or message.origin is not FROM_SENDER):
         return None
     # The releases that published retries had no internal commands.
     is_public = message.type not in context.internal_command_types
@@ -302,7 +293,7 @@ def _decide_if_invalid_or_delayed(
         date = future_delivery_time_from_headers(headers, context.now) if entry is None else None
     except Undecodable as fault:
         return dead_letter_decision_for_invalid(fault)
-    return Wait(WAITS_FOR_DATE, date) if date else None
+    return Wait(Reason.DATE, date) if date else None
 
 
 def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decision:
@@ -313,7 +304,7 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
     if item.error is not None:
         return FailAttempt(item.error)
     if isinstance(item.command, Task):
-        return Wait(WAITS_FOR_TASK, context.now)
+        return Wait(Reason.TASK, context.now)
     version = read_expected_aggregate_version(item.message.headers)
     return _RUN_HANDLER_DECISION if version is None else Run(version)
 

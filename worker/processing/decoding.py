@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, Protocol
 
 from domain.messages import Command, CommandID
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.store import WaitingCommandRow
+from persistence.waiting.command import WaitingCommand
 from schemas.codec import MessageCodec, uuid_or_none
 from schemas.defaults import has_all_fields, remove_unknown_fields
 from schemas.digests import command_digest
@@ -19,7 +19,6 @@ from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.processing.content_types import describe_unsupported_content_type
 from worker.processing.headers import paths_with_defaults_from_headers, schema_version_from_headers
-from worker.processing.origin import is_foreign_event
 from worker.runtime.exceptions import as_failure
 from worker.runtime.logger import log
 
@@ -60,7 +59,7 @@ class DecodedMessage(NamedTuple):
     error: Exception | None = None
     delivery_tag: int = 0
     is_suspected_poison: bool = False
-    row: WaitingCommandRow | None = None
+    row: WaitingCommand | None = None
 
     @property
     def is_event(self) -> bool:
@@ -69,7 +68,7 @@ class DecodedMessage(NamedTuple):
 
     @property
     def crash_count(self) -> int:
-        return self.row.starts if self.row else 0
+        return self.row.crash_count if self.row else 0
 
 
 MessageBatch = Sequence[DecodedMessage]
@@ -79,7 +78,7 @@ class NotDecoded(Exception):
     """The `error` of a stored command that the project's classes have not seen."""
 
 
-def undecoded_row(row: WaitingCommandRow, command: StoredCommand) -> DecodedMessage:
+def undecoded_row(row: WaitingCommand, command: StoredCommand) -> DecodedMessage:
     """Return a waiting command without running the project's code, which may end the process."""
     command_id = CommandID(row.command_id) if row.command_id else None
     message = message_from_stored_command(command)
@@ -164,7 +163,7 @@ class CommandMessageDecoder:
             raise
 
     def _decode_command(self, message: ReceivedMessage, content: dict[str, Any]) -> Command:
-        if is_foreign_event(message):
+        if message.is_foreign_event:
             raise Undecodable("invalid", "It is a foreign event, and not a command.")
         if len(message.body) > self._max_bytes:
             raise self._build_too_large_error(message)

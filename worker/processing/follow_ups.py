@@ -14,17 +14,27 @@ from domain.plain_errors import plain_error
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_TASK, datetime_to_microseconds
+from persistence.waiting.command import (
+    CommandAttempt,
+    FromCommand,
+    FromEvent,
+    NewWaitingCommand,
+    Origin,
+)
+from persistence.waiting.encoding import (
+    DEFAULTS_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    NEVER_DUE_TIMESTAMP,
+    encode_attempt,
+    encode_origin,
+)
 from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
 from worker.component import Component
-from worker.processing.attempts import CommandAttempt
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 from worker.processing.headers import DELIVER_AT_HEADER
-from worker.processing.origin import cause_origin_headers
 from worker.processing.read_back import find_changed_field
 from worker.processing.trace_headers import valid_trace_headers
 
@@ -98,7 +108,7 @@ class FollowUpEncoder:
         command: Command,
         command_id: UUID,
         cause: wire.ReceivedMessage,
-        origin: dict[str, Any],
+        origin: Origin,
         correlation_id: str,
     ) -> DecodedMessage:
         """Build the message of a command that the component sends itself, and read it back.
@@ -107,13 +117,13 @@ class FollowUpEncoder:
             command: The command. Its own `command_id` is not used.
             command_id: The derived id.
             cause: The message whose correlation headers and trace the command inherits.
-            origin: The headers that tell where the command comes from.
+            origin: Where the command comes from.
             correlation_id: The correlation id of the message.
 
         Raises:
             InvalidFollowUp: The command is unknown, or cannot be encoded and read back.
         """
-        is_translated = wire.EXCHANGE_HEADER in origin
+        is_translated = isinstance(origin, FromEvent)
         subject = (
             f"The command {type(command).__qualname__}" if is_translated else _describe(command)
         )
@@ -124,13 +134,13 @@ class FollowUpEncoder:
             raise InvalidFollowUp(f"{subject} cannot be encoded: {plain_error(error)}") from error
         headers = self._inherited_headers(cause, type_, command_id)
         headers[wire.SCHEMA_VERSION_HEADER] = version
-        headers |= origin
+        headers |= encode_origin(origin)
         if isinstance(command, InternalCommand):
-            headers[wire.INTERNAL_COMMAND_HEADER] = 1
+            headers[INTERNAL_COMMAND_HEADER] = 1
         defaults = constant_defaults(self._component.codec.newest_schema(command))
         if defaults:
-            headers[wire.DEFAULTS_HEADER] = json.dumps([*defaults], separators=(",", ":"))
-        headers |= FIRST_ATTEMPT.headers
+            headers[DEFAULTS_HEADER] = json.dumps([*defaults], separators=(",", ":"))
+        headers |= encode_attempt(FIRST_ATTEMPT)
         properties = {
             "type": type_,
             "message_id": str(command_id),
@@ -196,7 +206,7 @@ class FollowUpEncoder:
             raise InvalidFollowUp(
                 f"{_describe(command)} must be due before {NEVER_DUE_TIMESTAMP:%Y}."
             )
-        origin = cause_origin_headers(cause_id)
+        origin = FromCommand(cause_id)
         correlation_id = cause.correlation_id or str(cause_id)
         decoded = self.encode_command(command, command_id, cause, origin, correlation_id)
         assert decoded.command is not None
@@ -243,12 +253,8 @@ def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFo
     """Add a follow-up to the inbox, and as a row that waits for its date or for a task process."""
     attempt = FIRST_ATTEMPT.number
     unit.inbox.record(InboxEntry(follow_up.command_id, follow_up.digest, RETRYING, attempt))
-    unit.retries.add(
-        follow_up.message,
-        follow_up.due_at,
-        follow_up.command_id,
-        attempt,
-        reason=WAITS_FOR_TASK if isinstance(follow_up.command, Task) else WAITS_FOR_DATE,
-        joins=component.aggregate_uuid(follow_up.command),
-        place=datetime_to_microseconds(follow_up.due_at),
-    )
+    new = NewWaitingCommand(follow_up.message, follow_up.command_id, attempt)
+    if isinstance(follow_up.command, Task):
+        unit.waiting.schedule_task(new, follow_up.due_at)
+    else:
+        unit.waiting.schedule(new, component.aggregate_uuid(follow_up.command), follow_up.due_at)

@@ -6,10 +6,11 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
+from persistence.waiting.encoding import DEFAULTS_HEADER
 from schemas.errors import Undecodable
 from schemas.fields import Timestamp
 from schemas.fields.json_numbers import to_int_if_whole
-from worker.amqp.wire import DEFAULTS_HEADER, EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
+from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
 
 DELIVER_AT_HEADER = "deliver-at"
 DELAY_HEADER = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it

@@ -11,7 +11,6 @@ from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, NotDecoded
 from worker.processing.headers import schema_version_from_headers
-from worker.processing.origin import is_foreign_event
 
 
 def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMessage:
@@ -49,7 +48,7 @@ def aggregate_id_in_body(component: Component, message: ReceivedMessage) -> Aggr
 def _reaches_project_code(component: Component, message: ReceivedMessage) -> bool:
     """Tell whether decoding would pass a message to a schema or class of the project."""
     version = schema_version_from_headers(message.headers)
-    if version is None or is_foreign_event(message):
+    if version is None or message.is_foreign_event:
         return False
     command_class = component.codec.command_class(message.type or "", version)
     is_command = command_class in component.aggregate_by_command

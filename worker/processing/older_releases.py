@@ -8,17 +8,15 @@ from uuid import UUID
 
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import FromEvent, NewWaitingCommand, Reason
+from persistence.waiting.encoding import (
+    ATTEMPT_NUMBER_HEADER,
+    without_origin,
+)
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body
-from worker.amqp.wire import (
-    ATTEMPT_NUMBER_HEADER,
-    FOREIGN_EVENT_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    ROUTING_KEY_HEADER,
-    ReceivedMessage,
-)
+from worker.amqp.wire import ReceivedMessage
 from worker.processing.decoding import DecodedMessage
-from worker.processing.origin import ORIGIN_HEADERS, comes_from_subscription
 
 
 def is_legacy_retry_message(message: ReceivedMessage) -> bool:
@@ -35,24 +33,19 @@ def restore_missing_waiting_command(
 
     The oldest relays deleted the row of an attempt when they published it.
     """
-    if comes_from_subscription(item.message):
+    if isinstance(item.message.origin, FromEvent):
         return False  # Those relays knew no events, and this copy may have another content.
-    if unit.retries.find(entry.command_id, entry.attempt, lock=False) is not None:
+    if unit.waiting.find(entry.command_id, entry.attempt, lock=False) is not None:
         return False
     # The copy comes from a sender, who must not mark it as a follow-up or an event.
-    origin_names = (
-        *ORIGIN_HEADERS,
-        INTERNAL_COMMAND_HEADER,
-        FOREIGN_EVENT_HEADER,
-        ROUTING_KEY_HEADER,
-    )
     headers = item.message.headers
     if not item.message.is_stored:
-        headers = {name: value for name, value in headers.items() if name not in origin_names}
+        headers = without_origin(headers)
     command = item.message._replace(is_stored=True, headers=headers).to_stored_command(
         **{ATTEMPT_NUMBER_HEADER: entry.attempt}
     )
-    unit.retries.add(command, now, entry.command_id, entry.attempt, joins=list_key)
+    new = NewWaitingCommand(command, entry.command_id, entry.attempt)
+    unit.waiting.append_at(new, list_key, now, Reason.ATTEMPT)
     return True
 
 

@@ -5,8 +5,9 @@ from typing import Any
 
 from domain.messages import Event
 from persistence.aggregates.identity_map import EventWithAggregateVersion
-from persistence.outbox.store import Outbox
 from persistence.stored_messages import OutgoingMessage
+from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import ReplyAddress
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers
@@ -21,10 +22,10 @@ from worker.runtime.logger import log
 class OutcomeOutboxWriter:
     """Turns events into messages, and adds outcomes to the outbox of one unit of work."""
 
-    def __init__(self, component: Component, outbox: Outbox) -> None:
+    def __init__(self, component: Component, unit: UnitOfWork) -> None:
         self._component = component
         self._settings = component.settings
-        self._outbox = outbox
+        self._unit = unit
 
     def encode_aggregate_event(
         self, saved: EventWithAggregateVersion, cause: ReceivedMessage
@@ -105,15 +106,15 @@ class OutcomeOutboxWriter:
         """Send the outcome to each reply address of a command, each with its own correlation id."""
         if not (item.message.reply_to or item.row):
             return
-        addresses = [[item.message.reply_to, item.message.correlation_id]]
+        addresses = [ReplyAddress(item.message.reply_to, item.message.correlation_id)]
         if item.row:
-            addresses += item.row.askers
+            addresses += self._unit.waiting.reply_addresses(item.row)
         for reply_to, correlation_id in addresses:
             if reply_to and self.is_own_queue(reply_to):
                 _warn_of_reply_to_own_queue(reply_to)
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)
-                self._outbox.add(reply, reply_to=reply_to)
+                self._unit.outbox.add(reply, reply_to=reply_to)
 
 
 @cache

@@ -1,8 +1,6 @@
 """Records the result of a command in a unit of work: inbox entry, outcome, row or dead letter."""
 
 from dataclasses import replace
-from datetime import datetime
-from typing import NamedTuple
 from uuid import UUID
 
 from domain.exceptions import DomainError
@@ -15,26 +13,21 @@ from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import DeadLetter, OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import (
+    CommandAttempt,
+    FromCommand,
+    FromEvent,
+    NewWaitingCommand,
+    ReplyAddress,
+)
+from persistence.waiting.encoding import encode_attempt
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.storable import to_storable_text
 from worker.component import Aggregate, Component
-from worker.processing import inspection, older_releases, origin
-from worker.processing.attempts import CommandAttempt
+from worker.processing import inspection, older_releases
 from worker.processing.decisions import is_attempt_expected_by_inbox
 from worker.processing.decoding import DecodedMessage
 from worker.processing.outcomes import OutcomeOutboxWriter
-
-
-class NewWaitingCommandRow(NamedTuple):
-    """The column values for storing a waiting command: due time, reason and wait list position."""
-
-    due_at: datetime
-    reason: str
-    error: str | None = None
-    line: UUID | None = None
-    joins: UUID | None = None
-    place: int | None = None
-    starts: int = 0
 
 
 class CommandResultRecorder:
@@ -43,12 +36,12 @@ class CommandResultRecorder:
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
         self._unit = unit
         self._component = component
-        self.outcomes = OutcomeOutboxWriter(component, unit.outbox)
+        self.outcomes = OutcomeOutboxWriter(component, unit)
 
     def is_internal(self, item: DecodedMessage) -> bool:
         """Tell whether a command is internal, so that its outcome is not published."""
         internal_types = self._component.codec.internal_command_types
-        return item.message.type in internal_types or origin.was_stored_as_internal(item.message)
+        return item.message.type in internal_types or item.message.is_internal
 
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
@@ -98,18 +91,15 @@ class CommandResultRecorder:
         return results.DEAD
 
     def record_waiting(
-        self, item: DecodedMessage, attempt: CommandAttempt, row: NewWaitingCommandRow
-    ) -> CommandResult:
-        """Store a command as a waiting command for a later attempt, replacing its old row."""
+        self, item: DecodedMessage, attempt: CommandAttempt, error: str | None
+    ) -> NewWaitingCommand:
+        """Let the inbox await an attempt, and return the command that the caller must store."""
         self._write_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
-        self._unit.retries.add(
-            item.message.to_stored_command(**attempt.headers),
-            command_id=item.command_id,
-            attempt=attempt.number,
-            askers=item.row.askers if item.row else None,
-            **row._asdict(),
+        message = item.message.to_stored_command(**encode_attempt(attempt))
+        addresses = self._unit.waiting.reply_addresses(item.row) if item.row else ()
+        return NewWaitingCommand(
+            message, item.command_id, attempt.number, error, reply_addresses=addresses
         )
-        return results.RETRYING
 
     def record_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Reply to a duplicate command with the original's outcome, now or once that has ended."""
@@ -117,8 +107,8 @@ class CommandResultRecorder:
         reply_to = None if older_releases.is_legacy_retry_message(message) else message.reply_to
         if entry.status == results.RETRYING:
             if reply_to:
-                asker = [reply_to, message.correlation_id]
-                self._unit.retries.add_reply_address(entry.command_id, entry.attempt, asker)
+                address = ReplyAddress(reply_to, message.correlation_id)
+                self._unit.waiting.add_reply_address(entry.command_id, entry.attempt, address)
         elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
             self.outcomes.reply(item, outcome)
         return results.DUPLICATE
@@ -173,14 +163,15 @@ class CommandResultRecorder:
         assert command_id is not None
         entry = self._unit.inbox.get(command_id)
         if entry and entry.status == results.RETRYING:
-            self._unit.retries.delete_rows_of_command(command_id)
+            self._unit.waiting.delete_rows_of_command(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
-        cause_id = origin.cause_of(item.message) if item.row else None
-        new_entry = InboxEntry(command_id, digest, status, number, outcome, None, cause_id)
-        if origin.comes_from_subscription(item.message):
-            exchange, routing_key = origin.exchange_and_routing_key_of(item.message)
-            new_entry = new_entry._replace(exchange=exchange, routing_key=routing_key)
+        new_entry = InboxEntry(command_id, digest, status, number, outcome)
+        origin = item.message.origin
+        if isinstance(origin, FromCommand) and item.row:
+            new_entry = new_entry._replace(cause_id=origin.cause_id)
+        elif isinstance(origin, FromEvent):
+            new_entry = new_entry._replace(exchange=origin.exchange, routing_key=origin.routing_key)
         # An aggregate's event names its aggregate in headers; other outcomes do not.
         if outcome is not None and "aggregate-id" not in outcome.headers:
             aggregate, aggregate_id = self._aggregate_of(item)

@@ -6,13 +6,14 @@ from datetime import datetime, timedelta
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import FromSchedule
+from persistence.waiting.encoding import encode_attempt, encode_origin
 from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import SCHEMA_VERSION_HEADER
 from worker.component import Component
 from worker.definition.schedule import next_runs
 from worker.processing.follow_ups import FIRST_ATTEMPT, EncodedFollowUp, store_follow_up
-from worker.processing.origin import schedule_origin_headers
 from worker.runtime.logger import log
 
 # A failover to a replica can lose a run that this process has stored, so it looks again.
@@ -70,11 +71,11 @@ def encode_run(component: Component, run: RunSchedule) -> EncodedFollowUp:
     """Encode a run for `store_follow_up`, due at its planned time."""
     type_, version, text = component.codec.encode(run)
     body = text.encode()
-    headers = {SCHEMA_VERSION_HEADER: version} | schedule_origin_headers(run.schedule)
+    headers = {SCHEMA_VERSION_HEADER: version} | encode_origin(FromSchedule(run.schedule))
     properties = {
         "type": type_,
         "message_id": str(run.command_id),
-        "headers": headers | FIRST_ATTEMPT.headers,
+        "headers": headers | encode_attempt(FIRST_ATTEMPT),
     }
     digest = command_digest(type_, parse_json_body(body))
     message = StoredCommand(body, properties)

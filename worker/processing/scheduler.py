@@ -22,8 +22,8 @@ from uuid import UUID
 from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import RETRYING
+from persistence.waiting.command import InList, Reason, WaitingCommand
 from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
-from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WaitingCommandRow
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage, undecoded_row
 from worker.runtime.logger import log
@@ -108,7 +108,7 @@ class WaitingCommandScheduler:
         if not due:
             self._schedule_next_poll(now)
             return []
-        shared_keys = {each.row.joins for each in due if each.shares_list and each.row.joins}
+        shared_keys = {each.row.list_key for each in due if each.shares_list and each.row.list_key}
         if shared_keys:
             placed = self._append_due_delayed_to_wait_lists(shared_keys, now)
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
@@ -117,7 +117,8 @@ class WaitingCommandScheduler:
             due = [each for each in self._due_rows(now, limit) if not each.shares_list]
         # Round up: only a full batch lets the batch size grow.
         rows_per_list = max(MIN_BATCH_ROWS_PER_WAIT_LIST, ceil(limit / max(1, len(due))))
-        keys = dict.fromkeys(each.row.line for each in due if each.row.line)
+        waits = (each.row.wait for each in due)
+        keys = dict.fromkeys(wait.key for wait in waits if isinstance(wait, InList))
         first_keys = list(islice(keys, ceil(limit / rows_per_list)))
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
         return self._load_messages(choose_waiting_rows_for_batch(due, lines, now), limit)
@@ -196,7 +197,7 @@ class WaitingCommandScheduler:
         self, chosen: Sequence[BatchCandidateRow], limit: int
     ) -> list[DecodedMessage]:
         """Load the messages of waiting commands, up to `limit` and a total byte size."""
-        rows: list[WaitingCommandRow] = []
+        rows: list[WaitingCommand] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
             if total_bytes >= MAX_QUERY_PAGE_BYTES:
@@ -240,7 +241,8 @@ def choose_waiting_rows_for_batch(
     """Choose a batch's waiting commands: each due one, with the ready ones of its wait list."""
     chosen: dict[int, BatchCandidateRow] = {}
     for candidate in due:
-        line = lines.get(candidate.row.line, ()) if candidate.row.line else ()
+        wait = candidate.row.wait
+        line = lines.get(wait.key, ()) if isinstance(wait, InList) else ()
         for each in leading_ready_rows_of_wait_list(line, now):
             chosen.setdefault(each.row.id, each)
         # If it is not first in its list after all, its batch makes it wait for its turn.
@@ -256,5 +258,5 @@ def leading_ready_rows_of_wait_list(
         if not candidate.row.is_ready(now):
             return
         yield candidate
-        if candidate.row.reason in (WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK):
+        if candidate.row.reason in (Reason.ATTEMPT, Reason.LOCK):
             return  # It may well have to wait again, and the rows behind it with it.

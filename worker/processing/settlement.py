@@ -1,6 +1,7 @@
 """Carries out the decision about each command of a batch; `decisions.py` makes them."""
 
 from datetime import datetime
+from uuid import UUID
 
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule
@@ -12,13 +13,14 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import (
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_LOCK,
-    WAITS_FOR_TURN,
-    WaitingCommandRow,
-    datetime_to_microseconds,
+from persistence.waiting.command import (
+    CommandAttempt,
+    Dated,
+    InList,
+    NewWaitingCommand,
+    Reason,
+    WaitingCommand,
+    place_at,
 )
 from schemas.errors import Undecodable
 from worker.amqp.storable import to_storable_text
@@ -41,7 +43,7 @@ from worker.processing.decisions import (
 from worker.processing.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.processing.handler_runner import HandlerRunner
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
-from worker.processing.recorder import CommandResultRecorder, NewWaitingCommandRow
+from worker.processing.recorder import CommandResultRecorder
 from worker.processing.wait_lists import BatchBlockingTracker
 from worker.runtime.activity import MainThreadActivity
 
@@ -93,7 +95,7 @@ class CommandDecisionExecutor:
         """
         if item.row is not None and not is_attempt_expected_by_inbox(item, entry):
             # A stray copy, which no other step deletes.
-            self._unit.retries.delete_by_ids([item.row.id])
+            self._unit.waiting.delete_by_ids([item.row.id])
             item = item._replace(row=None)
         match decision:
             case Run():
@@ -215,15 +217,15 @@ class CommandDecisionExecutor:
         reason = error_texts.masked_error_class_and_message(error)
         frames = error_texts.traceback_without_messages(error)
         description = error_texts.describe_failed_attempt(reason, frames)
-        row = NewWaitingCommandRow(due_at, WAITS_FOR_ATTEMPT, error=description)
+        new = self._recorder.record_waiting(item, attempt.next_attempt(), description)
         if self._settings.ordered_retries:
-            row = self._as_first_in_wait_list(item, row)
+            self._put_first(item, new, due_at, Reason.ATTEMPT)
         else:
-            row = row._replace(joins=self._wait_lists.key_of(item))
-        return self._recorder.record_waiting(item, attempt.next_attempt(), row)
+            self._unit.waiting.append_at(new, self._wait_lists.key_of(item), due_at, Reason.ATTEMPT)
+        return results.RETRYING
 
     def _dead_letter_after_last_attempt(
-        self, item: DecodedMessage, attempt: attempts.CommandAttempt, error: Exception
+        self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
         summary = error_texts.error_summary_without_message(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
@@ -243,67 +245,69 @@ class CommandDecisionExecutor:
         self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait
     ) -> CommandResult:
         """Store a command that cannot run yet as a waiting command, or keep its existing row."""
-        self.met_lock |= wait.reason == WAITS_FOR_LOCK
-        row = item.row
-        # A row with a place in a list keeps it. A dated row has none yet (see `WaitingCommandRow`):
-        # it stays as it is behind others, but needs a place if later commands are to wait for it.
-        if row and (row.line or (row.joins and wait.reason == WAITS_FOR_TURN)):
-            return self._keep_row_in_wait_list(item, row, wait)
-        attempt = attempts.uncounted_attempt_for_deferral(item.message, entry)
-        # If its handler has hung before, it runs alone, like a command that has crashed a process.
-        has_hung = item.is_suspected_poison and item.command_id in self._hung_command_ids
-        new_row = NewWaitingCommandRow(wait.due_at, wait.reason, wait.error, starts=int(has_hung))
-        if wait.reason == WAITS_FOR_DATE:
-            key = self._wait_lists.key_of(item)
-            new_row = new_row._replace(joins=key, place=datetime_to_microseconds(wait.due_at))
-        elif wait.reason == WAITS_FOR_TURN:
-            new_row = self._as_last_in_wait_list(item, new_row)
-        else:
-            new_row = self._as_first_in_wait_list(item, new_row)
-        if wait.reason == WAITS_FOR_LOCK:  # One log line is enough for the whole list.
-            why = wait.error or "another transaction has locked its aggregate"
-            self.failures.add("a command waits for a lock", item, attempt.number, why)
-        return self._recorder.record_waiting(item, attempt, new_row)
-
-    def _keep_row_in_wait_list(
-        self, item: DecodedMessage, row: WaitingCommandRow, wait: Wait
-    ) -> CommandResult:
-        """Keep a stored command in its wait list, updating its due time but counting no attempt."""
-        self.kept_row_ids.add(row.id)
-        if row.joins:  # The scheduler gives it a place, in order with the other dated rows.
-            self._wait_lists.note_dated_row(row.joins)
-        elif row.starts or (row.due_at, row.reason) != (wait.due_at, wait.reason):
-            self._unit.retries.postpone(row.id, wait.due_at, wait.reason, wait.error)
-        if wait.error and wait.reason == WAITS_FOR_LOCK and row.reason != WAITS_FOR_LOCK:
-            self.failures.add("a command waits for a lock", item, row.attempt or 1, wait.error)
-        if row.line and wait.reason != WAITS_FOR_TURN:
-            self._wait_lists.block(row.line)
-        if wait.reason == row.reason == WAITS_FOR_LOCK:
-            self.met_long_lock |= (
-                datetime_to_microseconds(self._now) - row.place > LONG_LOCK_MICROSECONDS
-            )
+        self.met_lock |= wait.reason == Reason.LOCK
+        match item.row:
+            case WaitingCommand(wait=InList() as in_list):
+                self._keep_in_list(item, item.row, in_list, wait)
+            case WaitingCommand(wait=Dated(key=UUID() as key)) if wait.reason == Reason.TURN:
+                # The scheduler gives it a place, in order with the other dated commands.
+                self.kept_row_ids.add(item.row.id)
+                self._wait_lists.note_dated_row(key)
+            case _:
+                self._store_new_row(item, entry, wait)
         return results.RETRYING
 
-    def _as_first_in_wait_list(
-        self, item: DecodedMessage, new_row: NewWaitingCommandRow
-    ) -> NewWaitingCommandRow:
-        """Put a command's row first in its aggregate's wait list, so later commands wait too."""
+    def _store_new_row(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> None:
+        attempt = attempts.uncounted_attempt_for_deferral(item.message, entry)
+        new = self._recorder.record_waiting(item, attempt, wait.error)
+        # If its handler has hung before, it runs alone, like a command that has crashed a process.
+        if item.is_suspected_poison and item.command_id in self._hung_command_ids:
+            new = new._replace(crash_count=1)
+        if wait.due_at is None:
+            self._append(item, new)
+        elif wait.reason == Reason.DATE:
+            self._unit.waiting.schedule(new, self._wait_lists.key_of(item), wait.due_at)
+        elif wait.reason == Reason.TASK:
+            self._unit.waiting.schedule_task(new, wait.due_at)
+        else:
+            self._put_first(item, new, wait.due_at, wait.reason)
+        if wait.reason == Reason.LOCK:  # One log line is enough for the whole list.
+            why = wait.error or "another transaction has locked its aggregate"
+            self.failures.add("a command waits for a lock", item, attempt.number, why)
+
+    def _keep_in_list(
+        self, item: DecodedMessage, row: WaitingCommand, in_list: InList, wait: Wait
+    ) -> None:
+        """Keep a stored command in its wait list, updating its due time but counting no attempt."""
+        self.kept_row_ids.add(row.id)
+        if row.crash_count or (in_list.due_at, row.reason) != (wait.due_at, wait.reason):
+            self._unit.waiting.postpone(row, wait.due_at, wait.reason, wait.error)
+        if wait.error and wait.reason == Reason.LOCK and row.reason != Reason.LOCK:
+            self.failures.add("a command waits for a lock", item, row.attempt or 1, wait.error)
+        if wait.reason != Reason.TURN:
+            self._wait_lists.block(in_list.key)
+        if wait.reason == row.reason == Reason.LOCK:
+            self.met_long_lock |= place_at(self._now) - in_list.place > LONG_LOCK_MICROSECONDS
+
+    def _put_first(
+        self, item: DecodedMessage, new: NewWaitingCommand, due_at: datetime, reason: Reason
+    ) -> None:
+        """Store a command so that the later ones of its aggregate, if it has one, wait too."""
         key = self._wait_lists.key_of(item)
         if key is None:
-            return new_row
+            self._unit.waiting.append_at(new, None, due_at, reason)
+            return
         self._wait_lists.block(key)
-        place = item.row.place if item.row and item.row.line else None
-        return new_row._replace(line=key, place=place)
+        place = item.row.wait.place if item.row and isinstance(item.row.wait, InList) else None
+        self._unit.waiting.put_first(new, key, due_at, reason, place)
 
-    def _as_last_in_wait_list(
-        self, item: DecodedMessage, new_row: NewWaitingCommandRow
-    ) -> NewWaitingCommandRow:
-        """Return a waiting command's row placed last in its aggregate's wait list."""
+    def _append(self, item: DecodedMessage, new: NewWaitingCommand) -> None:
+        """Store a command as the last one of its aggregate's wait list."""
         key = self._wait_lists.key_of(item)
         assert key is not None
         self._wait_lists.note_join(item, key)
-        # Rows with a place come before all dated rows. To follow those, the command is stored as a
-        # dated row too.
         if self._wait_lists.ends_with_dated_rows(key):
-            return new_row._replace(joins=key, due_at=self._wait_lists.date_for_last_row(key))
-        return new_row._replace(line=key)
+            due_at = self._wait_lists.date_for_last_row(key)
+            self._unit.waiting.append_at(new, key, due_at, Reason.TURN)
+        else:
+            self._unit.waiting.append(new, key)

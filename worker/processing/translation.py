@@ -11,8 +11,8 @@ from uuid import UUID
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
+from persistence.waiting.command import FromEvent
 from schemas.errors import Undecodable
-from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.definition.subscription import Subscription
@@ -26,7 +26,6 @@ from worker.processing.decoding import (
 from worker.processing.error_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.processing.headers import schema_version_from_headers
-from worker.processing.origin import event_origin_headers
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
@@ -76,13 +75,15 @@ class EventTranslator:
 
     def _match_and_read(self, message: ReceivedMessage, read: _ReadEvent) -> DecodedMessage:
         """Find the subscription of an event, call `read` if there is one, and count the event."""
-        exchange = message.headers[wire.EXCHANGE_HEADER]
+        origin = message.origin
+        assert isinstance(origin, FromEvent)
+        exchange = origin.exchange
         if exchange not in self._exchanges:
             self.counts[OTHER_EVENTS_LABEL, OTHER_EVENTS_LABEL, EventFate.FAILED] += 1
             reason = f"It came from the exchange {exchange!r}, which no subscription names."
             return _failed_event(message, None, Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason))
 
-        candidates = (message.type, message.headers[wire.ROUTING_KEY_HEADER])
+        candidates = (message.type, origin.routing_key)
         names = [name for name in candidates if name and (exchange, name) in self._names]
         version = schema_version_from_headers(message.headers)
         if not names:
@@ -135,8 +136,9 @@ class EventTranslator:
                 f" the type {type(command).__name__}."
             )
         correlation_id = event.correlation_id or event.message_id or str(command_id)
-        origin = event_origin_headers(event)
-        return self._encoder.encode_command(command, command_id, event, origin, correlation_id)
+        return self._encoder.encode_command(
+            command, command_id, event, event.origin, correlation_id
+        )
 
 
 def _describe_crashing_event(

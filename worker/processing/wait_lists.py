@@ -6,7 +6,7 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.ids import aggregate_uuid
-from persistence.waiting.list_heads import WaitListHead
+from persistence.waiting.wait_lists import WaitListHead
 from schemas.errors import Undecodable
 from worker.component import Component
 from worker.definition.aggregate import AggregateKindAndId

@@ -12,8 +12,9 @@ from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import DeadLetter
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.task_claims import LockedTask
-from worker.amqp.wire import LAST_TASK_ATTEMPT_HEADER, message_from_stored_command
+from persistence.waiting.command import TaskWait, WaitingCommand
+from persistence.waiting.encoding import LAST_TASK_ATTEMPT_HEADER, encode_attempt
+from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.attempts import current_attempt
 from worker.processing.decoding import DecodedMessage
@@ -69,7 +70,7 @@ class _AttemptRecorder:
     """Records attempts in a unit of work that has locked the rows of their tasks."""
 
     def __init__(
-        self, unit: UnitOfWork, component: Component, locked: dict[UUID, LockedTask]
+        self, unit: UnitOfWork, component: Component, locked: dict[UUID, WaitingCommand]
     ) -> None:
         self._unit = unit
         self._component = component
@@ -89,24 +90,25 @@ class _AttemptRecorder:
             return results.DUPLICATE
         if entry and entry.status != results.RETRYING:
             # A row that has outlived its task would be claimed again after each lease.
-            self._unit.retries.delete_rows_of_command(task.command_id)
+            self._unit.waiting.delete_rows_of_command(task.command_id)
             return results.DUPLICATE
         message = message_from_stored_command(task.message)
         digest = entry.digest if entry else ""
-        item = DecodedMessage(message, CommandID(task.command_id), digest, row=locked.row)
+        item = DecodedMessage(message, CommandID(task.command_id), digest, row=locked)
 
         result = attempt.result
         if isinstance(result, Succeeded):
             return self._record_success(item, result)
-        if locked.lease_id != task.lease_id:
+        wait = locked.wait
+        if not isinstance(wait, TaskWait) or wait.lease_id != task.lease_id:
             return results.DUPLICATE
-        self._locked[task.command_id] = locked._replace(lease_id=None)
+        self._locked[task.command_id] = locked._replace(wait=wait._replace(lease_id=None))
         if isinstance(result, FailedForGood):
             # An earlier attempt may have done the work that this one refuses.
             if task.crash_count or (entry and entry.attempt > 1):
                 result = replace(result, reason=with_unknown_result_notice(result.reason))
             return self._record_dead_letter(item, result)
-        return self._retry_or_give_up(item, locked, result)
+        return self._retry_or_give_up(item, wait, result)
 
     def refuse_known_follow_ups(self, attempt: FinishedAttempt) -> FinishedAttempt:
         """Turn a success into a failure if the task waits and a follow-up's id is taken."""
@@ -131,11 +133,11 @@ class _AttemptRecorder:
             store_follow_up(self._unit, self._component, follow_up._replace(due_at=due_at))
         event = CommandAccepted(command_id=item.command_id, command_type=item.message.type or "")
         outcome = self._commands.outcomes.encode_outcome(event, item.message)
-        self._unit.retries.delete_rows_of_command(item.command_id)  # even without an inbox entry
+        self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_applied(item, outcome)
 
     def _retry_or_give_up(
-        self, item: DecodedMessage, locked: LockedTask, failure: AttemptFailed
+        self, item: DecodedMessage, wait: TaskWait, failure: AttemptFailed
     ) -> CommandResult:
         assert item.command_id is not None
         unit = self._unit
@@ -143,7 +145,7 @@ class _AttemptRecorder:
         now = unit.now()
         decision = decide_after_failed_attempt(
             now,
-            locked.began_at or now,
+            wait.began_at or now,
             self._retry_period(item),
             attempt.counted_attempts,
             self._component.settings.retry_delays,
@@ -155,12 +157,11 @@ class _AttemptRecorder:
         next_attempt = attempt.next_attempt()
         number = next_attempt.number
         unit.inbox.record(InboxEntry(item.command_id, item.digest, results.RETRYING, number))
-        message = item.message.to_stored_command(**next_attempt.headers)
+        message = item.message.to_stored_command(**encode_attempt(next_attempt))
         error = describe_failed_attempt(failure.reason, failure.loggable_traceback)
-        unit.tasks.schedule_retry(locked.row.id, message, number, decision.due_at, error)
-        self._locked[item.command_id] = LockedTask(
-            locked.row._replace(attempt=number), None, locked.began_at
-        )
+        locked = self._locked[item.command_id]
+        unit.tasks.schedule_retry(locked.id, message, number, decision.due_at, error)
+        self._locked[item.command_id] = locked._replace(attempt=number)
         return results.RETRYING
 
     def _retry_period(self, item: DecodedMessage) -> timedelta:
@@ -181,5 +182,5 @@ class _AttemptRecorder:
             traceback=failure.traceback,
             attempts=attempt.history,
         )
-        self._unit.retries.delete_rows_of_command(item.command_id)  # even without an inbox entry
+        self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_failed(item, dead_letter)

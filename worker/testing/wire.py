@@ -15,9 +15,11 @@ from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import RunSchedule, Task
 from persistence.engine.database import Database
+from persistence.engine.marks import EARLIEST_TIME
+from persistence.outbox.reader import read_whole_outbox
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
-from persistence.waiting.store import WAITING_COMMAND_COLUMNS, waiting_row_from_result
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.reader import read_all_waiting
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
 from worker.definition.parts import read_definition
@@ -25,8 +27,7 @@ from worker.definition.schedule import Schedule
 from worker.operations.decoding import decode_stored_command
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
-from worker.processing.follow_ups import store_follow_up
-from worker.processing.origin import cause_of
+from worker.processing.follow_ups import FIRST_ATTEMPT, store_follow_up
 from worker.processing.schedule_planner import encode_run
 from worker.processing.scheduler import WaitingCommandScheduler
 from worker.team import TeamSettings
@@ -96,18 +97,16 @@ class Wire:
     @property
     def follow_ups(self) -> list[WaitingFollowUp]:
         """The commands and tasks that wait, by due time. After a failure, that of the retry."""
-        query = retries.select().order_by(retries.c.due_at, retries.c.place, retries.c.id)
         follow_ups = []
-        for row in self.component.database.read(query):
-            item = decode_stored_command(self.component, StoredCommand(row.body, row.properties))
-            cause_id = cause_of(item.message)
+        for row, message in read_all_waiting(self.component.database):
+            item = decode_stored_command(self.component, message)
+            cause_id = item.message.cause_id
             if cause_id is None and isinstance(item.command, Task):
                 cause_id = item.command.command_id  # A foreign event has become this task.
             if cause_id is None or item.command is None:
                 continue
-            due_at = row.task_due_at or row.due_at
-            if due_at == NEVER_DUE_TIMESTAMP:
-                due_at = self._now  # It is due already, and waits behind others of its aggregate.
+            # One that only waits behind others of its aggregate is due already.
+            due_at = row.wait.due_at or self._now
             follow_ups.append(WaitingFollowUp(item.command, due_at, cause_id))
         return sorted(follow_ups, key=lambda follow_up: follow_up.due_at)
 
@@ -211,13 +210,14 @@ class Wire:
         component = self.component
         name = component.settings.component_name
         scheduler = WaitingCommandScheduler(component.database, name, lambda: True)
+        due_commands = DueCommands(component.database, name)
         processor = BatchProcessor(component)
         guard = EndlessFollowUpGuard()
         with self._record_events_at_test_time() as events:
             while True:
-                due_at = self._next_due_at()
+                due_at = due_commands.next_due_at(EARLIEST_TIME, end)
                 run = self._schedule_runs.next_due_run(end)
-                if due_at <= (run.planned_at if run else end):
+                if due_at and due_at <= (run.planned_at if run else end):
                     self._now = max(self._now, due_at)
                     self._apply_due_command(scheduler, processor, guard)
                 elif run:
@@ -330,9 +330,10 @@ class Wire:
         with component.unit_of_work() as unit:
             store_follow_up(unit, component, encoded)
             unit.commit()
-        columns = retries.select().with_only_columns(*WAITING_COMMAND_COLUMNS)
-        (row,) = component.database.read(columns.where(retries.c.command_id == run.command_id))
-        item = undecoded_row(waiting_row_from_result(row), encoded.message)
+        with component.unit_of_work() as unit:
+            stored = unit.waiting.find(run.command_id, FIRST_ATTEMPT.number, lock=False)
+        assert stored is not None
+        item = undecoded_row(*stored)
         BatchProcessor(component).apply([item])
         self._schedule_runs.finish(run)
 
@@ -348,7 +349,7 @@ class Wire:
             return
         (item,) = batch
         message = item.message
-        guard.count(message.type or "", item.command_id, cause_of(message), self._now)
+        guard.count(message.type or "", item.command_id, message.cause_id, self._now)
         processor.apply(batch)
 
     def _apply_command_and_return_events(
@@ -370,23 +371,16 @@ class Wire:
     def _record_events_at_test_time(self) -> Iterator[list[Published]]:
         """Replace the database's clock by `now`; after the block, the list has its events."""
         database = self.component.database
-        select_outbox = outbox.select().order_by(outbox.c.id)
-        count_before = len(database.read(select_outbox))
+        count_before = len(read_whole_outbox(database))
         events: list[Published] = []
         with self._at_test_time():
             yield events
-        new_rows = database.read(select_outbox)[count_before:]
+        new_rows = read_whole_outbox(database)[count_before:]
         events += [Published(row.type, json.loads(row.body), row.headers) for row in new_rows]
 
     def _at_test_time(self) -> AbstractContextManager[object]:
         """Replace the database's clock by `now` for the duration of a block."""
         return patch.object(self.component.database, "now", lambda: self._now)
-
-    def _next_due_at(self) -> datetime:
-        """Return the earliest due time of a waiting command, or "never" if none waits."""
-        query = retries.select().order_by(retries.c.due_at).limit(1)
-        rows = self.component.database.read(query)
-        return rows[0].due_at if rows else NEVER_DUE_TIMESTAMP
 
     def _create_decoder(self) -> CommandMessageDecoder:
         return CommandMessageDecoder(

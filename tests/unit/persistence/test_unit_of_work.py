@@ -26,6 +26,7 @@ from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import NewWaitingCommand, Reason
 from persistence.waiting.due_commands import DueCommands
 from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
@@ -228,7 +229,7 @@ def test_ids_of_messages_are_not_given_twice(database):
 
 def test_a_retry_comes_out_as_it_was_added(database, unit):
     command = StoredCommand(b"\x00\xff", {"type": "t", "headers": {"a": 1}})
-    unit.retries.add(command, LONG_AGO)
+    unit.waiting.append_at(NewWaitingCommand(command), None, LONG_AGO, Reason.ATTEMPT)
     unit.commit()
     commands = DueCommands(database, TEST_COMPONENT_NAME)
     (due,) = commands.due_rows(database.now(), 10)
@@ -236,7 +237,12 @@ def test_a_retry_comes_out_as_it_was_added(database, unit):
 
 
 def test_the_time_of_a_retry_is_kept_in_utc(database, unit):
-    unit.retries.add(StoredCommand(b""), NOW.astimezone(timezone(timedelta(hours=9))))
+    unit.waiting.append_at(
+        NewWaitingCommand(StoredCommand(b"")),
+        None,
+        NOW.astimezone(timezone(timedelta(hours=9))),
+        Reason.ATTEMPT,
+    )
     unit.commit()
     due_at = rows(database, retries)[0]["due_at"]
     assert (due_at, due_at.utcoffset()) == (NOW, timedelta(0))
@@ -362,7 +368,7 @@ def test_ids_of_another_class_are_kept(database, unit, number):
 def test_everything_is_committed_together(database, unit):
     unit.inbox.record(entry(uuid4()))
     unit.outbox.add(EVENT)
-    unit.retries.add(StoredCommand(b""), NOW)
+    unit.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
     unit.dead_letters.add(letter())
     unit.commit()
     tables = (inbox, outbox, retries, dead_letters)
@@ -372,7 +378,7 @@ def test_everything_is_committed_together(database, unit):
 def test_one_refused_row_keeps_everything_else_away(database, unit):
     unit.inbox.record(entry(uuid4()))
     unit.outbox.add(EVENT)
-    unit.retries.add(StoredCommand(b""), NOW)
+    unit.waiting.append_at(NewWaitingCommand(StoredCommand(b"")), None, NOW, Reason.ATTEMPT)
     unit.dead_letters.add(letter(reason="\ud800"))
     with pytest.raises(StatementRefused):
         unit.commit()

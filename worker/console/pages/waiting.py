@@ -9,8 +9,8 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
+from persistence.waiting.command import Reason
 from persistence.waiting.reader import WaitingCommandGroup
-from persistence.waiting.store import WAITS_FOR_DATE, WAITS_FOR_TASK
 from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
@@ -90,10 +90,10 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
 
 def _count_by_state(causes: list[WaitingCommandGroup]) -> dict[str, int]:
     """Split the number of waiting commands, under the names that the overview's tiles have."""
-    dated = [cause for cause in causes if cause.reason == WAITS_FOR_DATE]
+    dated = [cause for cause in causes if cause.reason == Reason.DATE]
     dated_count = sum(cause.commands for cause in dated)
     due_count = sum(cause.due for cause in dated)
-    task_count = sum(cause.commands for cause in causes if cause.reason == WAITS_FOR_TASK)
+    task_count = sum(cause.commands for cause in causes if cause.reason == Reason.TASK)
     total = sum(cause.commands for cause in causes)
     return {
         "Retrying or blocked": total - dated_count - task_count,

@@ -13,7 +13,6 @@ from worker.component import Component
 from worker.dispatch import noop_heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import CommandMessageDecoder
-from worker.processing.origin import is_foreign_event
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 
 # A class may end the process or hang, so a child process decodes the commands first.
@@ -64,6 +63,6 @@ def _stored_commands(
         ):
             continue
         message = message_from_stored_command(StoredCommand(row.body, row.properties))
-        if is_foreign_event(message):  # It was unusable when it arrived, and is no command.
+        if message.is_foreign_event:  # It was unusable when it arrived, and is no command.
             continue
         yield "retries" if row.kind is None else "dead letters", message

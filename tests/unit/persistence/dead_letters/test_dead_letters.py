@@ -24,10 +24,10 @@ from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelec
 from persistence.dead_letters.store import DeadLetterView, backfill_dead_letter_cause_hashes
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.outbox.store import REPLAY_ORIGIN_HEADER
 from persistence.stored_messages import DeadLetter, StoredCommand
 from persistence.tables import dead_letters
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 from tests.support.component import rows
 
 NOW = datetime.now(UTC)

@@ -12,13 +12,7 @@ from persistence.operations import backlog as module
 from persistence.operations.backlog import read_backlog
 from persistence.operations.status import read_work_status
 from persistence.tables import dead_letters, outbox, retries
-from persistence.waiting.store import (
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_LOCK,
-    WAITS_FOR_TASK,
-    WAITS_FOR_TURN,
-)
+from persistence.waiting.command import Reason
 
 NOW = datetime.now(UTC)
 
@@ -42,10 +36,8 @@ def letter(kind: str) -> Row:
     return {"kind": kind, **rest, "properties": {}, "died_at": NOW}
 
 
-RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": WAITS_FOR_ATTEMPT}
-NOBODY = dict.fromkeys(
-    (WAITS_FOR_LOCK, WAITS_FOR_ATTEMPT, WAITS_FOR_DATE, WAITS_FOR_TURN, WAITS_FOR_TASK), 0
-)
+RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": Reason.ATTEMPT}
+NOBODY = dict.fromkeys((Reason.LOCK, Reason.ATTEMPT, Reason.DATE, Reason.TURN, Reason.TASK), 0)
 
 
 def test_where_nothing_waits_all_is_0_and_no_event_is_the_oldest(database):
@@ -64,8 +56,8 @@ def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database
         database,
         retries,
         RETRY,
-        {**RETRY, "reason": WAITS_FOR_LOCK},
-        {**RETRY, "reason": WAITS_FOR_DATE},
+        {**RETRY, "reason": Reason.LOCK},
+        {**RETRY, "reason": Reason.DATE},
     )
     assert (
         read_backlog(database, "tests").retries == read_work_status(database, "tests").retries == 2
@@ -73,24 +65,24 @@ def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database
 
 
 def test_commands_that_wait_are_counted_by_reason_with_the_bytes_of_their_bodies(database):
-    dated, failed = {**RETRY, "reason": WAITS_FOR_DATE}, {**RETRY, "body": b"1234567"}
+    dated, failed = {**RETRY, "reason": Reason.DATE}, {**RETRY, "body": b"1234567"}
     store(database, retries, {**dated, "body": b"123"}, {**dated, "body": b"12"}, failed)
     store(database, retries, {**RETRY, "reason": "novel"})
     found = read_backlog(database, "tests")
     assert found.waiting == {
-        WAITS_FOR_LOCK: 0,
-        WAITS_FOR_ATTEMPT: 1,
-        WAITS_FOR_DATE: 2,
-        WAITS_FOR_TURN: 0,
-        WAITS_FOR_TASK: 0,
+        Reason.LOCK: 0,
+        Reason.ATTEMPT: 1,
+        Reason.DATE: 2,
+        Reason.TURN: 0,
+        Reason.TASK: 0,
         "novel": 1,
     }
     assert found.waiting_bytes == {
-        WAITS_FOR_LOCK: 0,
-        WAITS_FOR_ATTEMPT: 7,
-        WAITS_FOR_DATE: 5,
-        WAITS_FOR_TURN: 0,
-        WAITS_FOR_TASK: 0,
+        Reason.LOCK: 0,
+        Reason.ATTEMPT: 7,
+        Reason.DATE: 5,
+        Reason.TURN: 0,
+        Reason.TASK: 0,
         "novel": 0,
     }
 
@@ -123,11 +115,11 @@ def test_a_look_ends_at_so_many_rows(database, monkeypatch):
     store(database, dead_letters, *[letter("crash")] * 3)
     found = read_backlog(database, "tests")
     assert (found.outbox_messages, found.retries, found.dead_letters["crash"]) == (2, 2, 2)
-    assert found.waiting[WAITS_FOR_ATTEMPT] == 2
+    assert found.waiting[Reason.ATTEMPT] == 2
 
 
 def test_the_size_of_many_deadlines_is_extrapolated_from_the_first(database, monkeypatch):
     monkeypatch.setattr(module, "MAX_MEASURED_DEADLINES", 2)
-    store(database, retries, RETRY, *[{**RETRY, "reason": WAITS_FOR_DATE, "body": b"123"}] * 5)
+    store(database, retries, RETRY, *[{**RETRY, "reason": Reason.DATE, "body": b"123"}] * 5)
     found = read_backlog(database, "tests")
-    assert (found.waiting[WAITS_FOR_DATE], found.waiting_bytes[WAITS_FOR_DATE]) == (5, 15)
+    assert (found.waiting[Reason.DATE], found.waiting_bytes[Reason.DATE]) == (5, 15)

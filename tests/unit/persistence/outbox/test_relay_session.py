@@ -23,6 +23,7 @@ from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import NewWaitingCommand, Reason
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO
 from tests.support.triggers import leave_out
@@ -334,7 +335,9 @@ def test_a_commit_of_another_component_is_not_notified(listening, postgresql):
 def test_a_commit_without_news_is_not_notified(listening, postgresql):
     with UnitOfWork(postgresql, COMPONENT) as unit:
         unit.inbox.record(InboxEntry(uuid4(), "d", APPLIED, 1, None))
-        unit.retries.add(StoredCommand(b""), LONG_AGO)
+        unit.waiting.append_at(
+            NewWaitingCommand(StoredCommand(b"")), None, LONG_AGO, Reason.ATTEMPT
+        )
         unit.commit()
     assert notified(listening, postgresql) == 0
 

@@ -19,7 +19,8 @@ from sqlalchemy import select, text
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from persistence.stored_messages import OutgoingMessage
-from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, outbox, retries
+from persistence.tables import inbox, outbox, retries
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create
 from tests.support.project import ROOT
@@ -235,7 +236,7 @@ def test_the_sql_script_converts_rows_that_need_no_decoding(database, alembic):
     store(database, known_command(database), sends=1, due_at=database.now() + timedelta(minutes=5))
     run_as_sql_script(database, alembic)
     (item,) = read_due(database)
-    assert (item.row.reason, item.row.place) == ("attempt", item.row.id)
+    assert (item.row.reason, item.row.wait.place) == ("attempt", item.row.id)
 
 
 def test_the_sql_script_refuses_other_rows_and_names_the_remedy(database, alembic):

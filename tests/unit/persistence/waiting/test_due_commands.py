@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator
 from datetime import timedelta
 from time import monotonic
-from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
@@ -13,10 +12,15 @@ from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import (
+    InList,
+    NewWaitingCommand,
+    Reason,
+    ReplyAddress,
+    WaitingCommand,
+)
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.store import WAITS_FOR_ATTEMPT, WAITS_FOR_LOCK, WAITS_FOR_TURN
 from tests.support.retrying import LONG_AGO
 from worker.processing.scheduler import WaitingCommandScheduler
 
@@ -33,7 +37,12 @@ def add(database: Database, *due_in: float, component: str = COMPONENT) -> None:
     with UnitOfWork(database, component) as unit:
         for seconds in due_in:
             due_at = database.now() + timedelta(seconds=seconds)
-            unit.retries.add(StoredCommand(f"{seconds}".encode()), due_at)
+            unit.waiting.append_at(
+                NewWaitingCommand(StoredCommand(f"{seconds}".encode())),
+                None,
+                due_at,
+                Reason.ATTEMPT,
+            )
         unit.commit()
 
 
@@ -68,7 +77,12 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
     with UnitOfWork(database, COMPONENT) as unit:
         for _ in range(4):
-            unit.retries.add(StoredCommand(b"x" * int(bites * MAX_QUERY_PAGE_BYTES)), LONG_AGO)
+            unit.waiting.append_at(
+                NewWaitingCommand(StoredCommand(b"x" * int(bites * MAX_QUERY_PAGE_BYTES))),
+                None,
+                LONG_AGO,
+                Reason.ATTEMPT,
+            )
         unit.commit()
     scheduler = WaitingCommandScheduler(database, COMPONENT, lambda: True)
     assert len(scheduler.take_due(100)) == read
@@ -76,14 +90,14 @@ def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
 
 def test_a_command_comes_with_what_its_row_knows(database, commands):
     command_id, line = uuid4(), uuid4()
+    addresses = (ReplyAddress("sender", None),)
+    new = NewWaitingCommand(StoredCommand(b""), command_id, 3, "Oops", 2, addresses)
     with UnitOfWork(database, COMPONENT) as unit:
-        options: dict[str, Any] = {"reason": WAITS_FOR_LOCK, "line": line, "place": 7, "starts": 2}
-        askers: list[Any] = [["sender", None]]
-        unit.retries.add(StoredCommand(b""), LONG_AGO, command_id, 3, askers=askers, **options)
+        unit.waiting.put_first(new, line, LONG_AGO, Reason.LOCK, place=7)
         unit.commit()
     ((row, *_),) = commands.due_rows(database.now(), 10)
-    assert (row.command_id, row.attempt, row.askers) == (command_id, 3, askers)
-    assert {name: getattr(row, name) for name in options} == options
+    wait = InList(line, 7, LONG_AGO)
+    assert row == WaitingCommand(row.id, command_id, 3, wait, Reason.LOCK, "Oops", 2, addresses)
 
 
 def test_the_time_to_the_next_one_is_known(database, commands):
@@ -128,32 +142,30 @@ def stand(database: Database, line: UUID, *reasons: str, component: str = COMPON
     """Add commands to a line; each is named by its place, and none is due."""
     with UnitOfWork(database, component) as unit:
         for place, reason in enumerate(reasons):
-            due_at = (
-                NEVER_DUE_TIMESTAMP
-                if reason == WAITS_FOR_TURN
-                else database.now() + timedelta(hours=1)
-            )
-            body = f"{line.int}.{place}".encode()
-            unit.retries.add(StoredCommand(body), due_at, reason=reason, line=line, place=place)
+            new = NewWaitingCommand(StoredCommand(f"{line.int}.{place}".encode()))
+            if reason == Reason.TURN:
+                unit.waiting.append(new, line)
+            else:
+                unit.waiting.put_first(new, line, database.now() + timedelta(hours=1), reason)
         unit.commit()
 
 
 def test_the_first_command_of_each_line_is_made_due(database, commands):
     for line in LINES:
-        stand(database, line, WAITS_FOR_TURN, WAITS_FOR_TURN)
+        stand(database, line, Reason.TURN, Reason.TURN)
     assert due(commands) == []
     commands.restart_stalled_lists()
     assert sorted(due(commands)) == ["1.0", "2.0"]
 
 
 def test_a_line_whose_first_command_waits_for_its_time_is_left_alone(database, commands):
-    stand(database, LINES[0], WAITS_FOR_ATTEMPT, WAITS_FOR_TURN)
+    stand(database, LINES[0], Reason.ATTEMPT, Reason.TURN)
     commands.restart_stalled_lists()
     assert due(commands) == []
 
 
 def test_the_lines_of_another_component_are_left_to_it(database, commands):
-    stand(database, LINES[0], WAITS_FOR_TURN, component="shipping")
+    stand(database, LINES[0], Reason.TURN, component="shipping")
     commands.restart_stalled_lists()
     assert due(DueCommands(database, "shipping")) == []
 

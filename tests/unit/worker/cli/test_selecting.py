@@ -16,6 +16,7 @@ from persistence.operations.status import read_work_status
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting import reader as waiting
+from persistence.waiting.command import NewWaitingCommand
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import same_ids
 from tests.support.component import rows
@@ -68,7 +69,7 @@ class Firm:
         task = StoredCommand(body, {"type": type, "headers": headers})
         with self.component.unit_of_work() as unit:
             unit.inbox.record(InboxEntry(task_id, "", "retrying", 1))
-            unit.retries.add(task, unit.now(), task_id, 1, reason="task")
+            unit.waiting.schedule_task(NewWaitingCommand(task, task_id, 1), unit.now())
             unit.commit()
 
     def apply_due_commands(self) -> None:

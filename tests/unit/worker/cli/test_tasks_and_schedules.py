@@ -12,8 +12,10 @@ from click.testing import Result
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
-from persistence.tables import NEVER_DUE_TIMESTAMP, dead_letters, retries
+from persistence.tables import dead_letters, retries
+from persistence.waiting.command import FromCommand
 from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_origin
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import bookings, scheduled_bookings
 from tests.support.command_line import worker
@@ -25,7 +27,6 @@ from worker.operations import replaying
 from worker.operations.task_mentions import is_task_naming
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder, undecoded_row
-from worker.processing.origin import cause_origin_headers
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.tasks.recording import record_attempts
 from worker.tasks.results import (
@@ -253,7 +254,7 @@ CUSTOMER = uuid4()
 )
 def test_the_fields_in_which_a_task_names_an_aggregate(aggregate_id, content, expected):
     component = compose(settings(), bookings.AGGREGATES, task_handlers=bookings.TASK_HANDLERS)
-    headers = cause_origin_headers(uuid4()) | {"retry-internal": 1}
+    headers = encode_origin(FromCommand(uuid4())) | {"retry-internal": 1}
     properties = {"type": "task.Removed", "headers": headers}
     stored = StoredCommand(json.dumps(content).encode(), properties)
     aggregate = AggregateReference("booking", aggregate_id)

@@ -12,7 +12,7 @@ import pytest
 
 from domain.ids import aggregate_uuid
 from persistence.engine.database import Database
-from persistence.waiting.store import WAITS_FOR_LOCK
+from persistence.waiting.command import Reason
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console.event_summary import summarise_event_body
@@ -77,7 +77,7 @@ def test_a_rejected_command_links_to_its_aggregate(lending, client):
 
 
 def test_waiting_commands_and_lock_reports_name_their_aggregates(lending, client):
-    wait = Wait(WAITS_FOR_LOCK, lending.database.now() + timedelta(hours=1))
+    wait = Wait(Reason.LOCK, lending.database.now() + timedelta(hours=1))
     for kind, aggregate_id in IDS:
         create(lending, kind, aggregate_id)
         delivery = lending.delivery(CREATE_TYPES[kind], **{KEYS[kind]: aggregate_id})

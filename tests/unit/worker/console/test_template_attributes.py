@@ -14,7 +14,7 @@ from persistence.operations.replays import Operation
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from persistence.waiting.lock_waits import LockBlockedWaitList
-from persistence.waiting.reader import WaitingCommand, WaitingCommandGroup
+from persistence.waiting.reader import WaitingCommandGroup, WaitingCommandView
 from worker.console.templating import JINJA_ENVIRONMENT
 from worker.operations.handover import HandoverIncident
 
@@ -29,7 +29,7 @@ ATTRIBUTES_BY_CLASS = {
     ProcessStatus: "name role state is_active held trouble",
     ProcessConditionPeriod: "what",
     WaitingCommandGroup: "id commands follow_ups type error reason since",
-    WaitingCommand: "id error reason attempt since due_at",
+    WaitingCommandView: "id error reason attempt since due_at",
     WorkStatus: "outbox oldest_event retries overdue dead_letters alerting new_letters"
     " newest_dead_letter failing locked processes",
 }

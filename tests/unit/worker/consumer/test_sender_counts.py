@@ -15,12 +15,12 @@ from structlog.testing import capture_logs
 from persistence.engine.database import Database
 from persistence.inbox.senders import SenderCountKey, add_sender_counts, read_sender_counts
 from persistence.tables import senders
+from persistence.waiting.encoding import ATTEMPT_NUMBER_HEADER
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.intake import Delivery
-from worker.amqp.wire import ATTEMPT_NUMBER_HEADER
 from worker.cli import cli
 from worker.consumer.consumer import Consumer
 from worker.consumer.counting import (

@@ -11,6 +11,7 @@ from persistence.engine.errors import (
 )
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
+from persistence.waiting.command import NewWaitingCommand, Reason
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (
@@ -51,7 +52,12 @@ def test_a_new_command_comes_behind_a_date_for_which_a_batch_had_no_room(harness
     harness.make_all_due()
     with harness.component.unit_of_work() as unit:
         for _ in range(2):
-            unit.retries.add(StoredCommand(b" " * MAX_QUERY_PAGE_BYTES), LONG_AGO)
+            unit.waiting.append_at(
+                NewWaitingCommand(StoredCommand(b" " * MAX_QUERY_PAGE_BYTES)),
+                None,
+                LONG_AGO,
+                Reason.ATTEMPT,
+            )
         unit.commit()
     harness.deliver(update(thing, "new"))
     harness.go_on(fine)

@@ -155,8 +155,8 @@ def test_a_batch_that_collides_is_sent_one_by_one(scenario):
     large: list[int] = []
 
     def collide(unit: UnitOfWork) -> None:
-        if len(unit.retries.pending_inserts[1]) > 1:
-            large.append(len(unit.retries.pending_inserts[1]))
+        if len(unit.waiting.pending_inserts[1]) > 1:
+            large.append(len(unit.waiting.pending_inserts[1]))
             raise ConcurrentWrite("Another transaction has settled a command of this batch.")
         commit(unit)
 

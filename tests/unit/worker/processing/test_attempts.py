@@ -11,13 +11,13 @@ from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.tables import NEVER_DUE_TIMESTAMP, dead_letters, retries
+from persistence.tables import dead_letters, retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, RETRY_HISTORY_HEADER
 from tests.sample.thing_table import things
 from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.amqp.wire import RETRY_HISTORY_HEADER
 from worker.processing.decoding import DecodedMessage
 
 

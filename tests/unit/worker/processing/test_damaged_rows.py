@@ -7,6 +7,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import NewWaitingCommand, Reason
 from tests.support.batch_harness import BatchHarness, copy, waiting
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update
@@ -49,7 +50,9 @@ def test_a_row_of_an_attempt_that_is_not_awaited_is_deleted(harness):
     received = waiting(harness)
     stray = received.message.to_stored_command(**{"retry-attempt": 1})
     with UnitOfWork(harness.database, "tests") as unit:
-        unit.retries.add(stray, LONG_AGO, received.command_id, 1)
+        unit.waiting.append_at(
+            NewWaitingCommand(stray, received.command_id, 1), None, LONG_AGO, Reason.ATTEMPT
+        )
         unit.commit()
     assert harness.apply(*read_due(harness.database)) == {"duplicate": 1}
     assert [row["attempt"] for row in rows(harness.database, retries)] == [2]

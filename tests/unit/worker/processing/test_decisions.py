@@ -8,14 +8,7 @@ import pytest
 
 from domain.exceptions import DomainError
 from persistence.inbox.store import InboxEntry
-from persistence.tables import NEVER_DUE_TIMESTAMP
-from persistence.waiting.store import (
-    WAITS_FOR_ATTEMPT,
-    WAITS_FOR_DATE,
-    WAITS_FOR_LOCK,
-    WAITS_FOR_TURN,
-    WaitingCommandRow,
-)
+from persistence.waiting.command import InList, Reason, WaitingCommand
 from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.processing.decisions import (
@@ -60,9 +53,9 @@ BLOCKED_LIST = WaitListState(has_earlier_commands=True)
 READY_LIST = WaitListState(has_earlier_commands=True, is_ready=True)
 LOCKED_LIST = WaitListState(has_earlier_commands=True, is_locked=True)
 
-FOR_DATE = Wait(WAITS_FOR_DATE, IN_A_MINUTE)
-FOR_TURN = Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP)
-FOR_LOCK = Wait(WAITS_FOR_LOCK, NOW + LOCK_RETRY_DELAY)
+FOR_DATE = Wait(Reason.DATE, IN_A_MINUTE)
+FOR_TURN = Wait(Reason.TURN)
+FOR_LOCK = Wait(Reason.LOCK, NOW + LOCK_RETRY_DELAY)
 
 
 def with_headers(headers: dict[str, Any]) -> DecodedMessage:
@@ -76,8 +69,8 @@ def raising(item: DecodedMessage, error: Exception) -> DecodedMessage:
 
 def stored(item: DecodedMessage, attempt: int = 2, crashes: int = 0) -> DecodedMessage:
     """Return the message as it comes from the table of waiting commands."""
-    row = WaitingCommandRow(
-        1, COMMAND_ID, attempt, THING_ID, None, 1, WAITS_FOR_ATTEMPT, None, crashes, NOW, []
+    row = WaitingCommand(
+        1, COMMAND_ID, attempt, InList(THING_ID, 1, NOW), Reason.ATTEMPT, crash_count=crashes
     )
     return item._replace(message=item.message._replace(is_stored=True), row=row)
 
@@ -246,7 +239,7 @@ def test_a_deferred_command_waits_instead_of_its_attempt(case, wait):
     assert decide_action_for_deferred_command(item, entry, FREE, CONTEXT, wait) == wait
     for wait_list in (BLOCKED_LIST, READY_LIST):
         decision = decide_action_for_deferred_command(item, entry, wait_list, CONTEXT, wait)
-        assert decision == Wait(WAITS_FOR_TURN, NEVER_DUE_TIMESTAMP, wait.error)
+        assert decision == Wait(Reason.TURN, error=wait.error)
 
 
 @cases(FROM_INBOX)

@@ -7,7 +7,6 @@ from pika import BasicProperties
 
 from domain.messages import CommandID, CommandRejected, EventID
 from persistence.aggregates.identity_map import EventWithAggregateVersion
-from persistence.outbox.store import Outbox
 from persistence.stored_messages import OutgoingMessage
 from tests.sample.thing import ThingID, Updated
 from tests.sample.things import THING
@@ -17,7 +16,7 @@ from worker.amqp.wire import amqp_properties_for_outbox_message
 from worker.composition import compose
 from worker.processing.outcomes import OutcomeOutboxWriter
 
-OUTCOMES = OutcomeOutboxWriter(compose(settings(), (THING,)), Outbox(None, "tests"))
+OUTCOMES = OutcomeOutboxWriter(compose(settings(), (THING,)), unit=None)
 COMMAND_ID, EVENT_ID, THING_ID = UUID(int=1), UUID(int=2), UUID(int=3)
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 TIME = datetime(2026, 1, 2, 3, 4, 5, 999_999, UTC)

@@ -81,7 +81,9 @@ def test_the_retry_has_the_error_in_one_harmless_line(harness):
     harness.sabotage(sabotage)
     harness.apply(read(CREATE, create()))
     (row,) = rows(harness.database, retries)
-    assert row["error"].startswith(r"Bug: first\x1b[2J line (at consumer/test_failure_reports.py:")
+    assert row["error"].startswith(
+        r"Bug: first\x1b[2J line (at processing/test_failure_reports.py:"
+    )
 
 
 def test_the_error_of_a_retry_is_kept_up_to_a_kilobyte(harness):

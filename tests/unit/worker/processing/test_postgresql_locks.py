@@ -19,7 +19,8 @@ from structlog.testing import capture_logs
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout
-from persistence.tables import NEVER_DUE_TIMESTAMP, inbox, outbox, retries
+from persistence.tables import inbox, outbox, retries
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.sample import firms
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts

@@ -27,7 +27,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.store import WAITS_FOR_ATTEMPT
+from persistence.waiting.command import Reason
 from tests.sample.thing import Create
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
@@ -352,7 +352,7 @@ class Interleavings(RuleBasedStateMachine):
         """The oldest relays published the attempts that were due, and deleted their rows."""
         self.let_time_pass()
         for item in read_due(self.database):
-            if item.row.reason == WAITS_FOR_ATTEMPT:
+            if item.row.reason == Reason.ATTEMPT:
                 with self.database.engine.begin() as connection:
                     connection.execute(retries.delete().where(retries.c.id == item.row.id))
                 self._model.remove_row(item.command_id)

@@ -5,8 +5,9 @@ from uuid import uuid4
 
 import pytest
 
-from persistence.tables import NEVER_DUE_TIMESTAMP, outbox, retries
+from persistence.tables import outbox, retries
 from persistence.waiting import due_commands
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, message, update

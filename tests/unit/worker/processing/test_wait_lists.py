@@ -18,9 +18,9 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting.command import Dated, WaitingCommand
 from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.store import WaitingCommandRow
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
@@ -523,9 +523,7 @@ def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessa
     try:
         return find_waiting(handlers, command_id)
     except NotWaiting:
-        row = WaitingCommandRow(
-            0, command_id, 1, None, None, 0, None, None, 0, datetime.now(UTC), []
-        )
+        row = WaitingCommand(0, command_id, 1, Dated(None, datetime.now(UTC)), None)
         return read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id), row=row)
 
 
