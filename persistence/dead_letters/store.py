@@ -9,11 +9,11 @@ from uuid import UUID
 from sqlalchemy import Row, bindparam, select
 
 from persistence.config.masking import mask_secrets
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.engine.bulk import InsertBuffer, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import DeadLetter
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import SCHEDULE_HEADER

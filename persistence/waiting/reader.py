@@ -15,7 +15,6 @@ from sqlalchemy.orm import Session
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.columns import Timestamp
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine import paging
@@ -23,6 +22,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.text_search import ColumnTextSearch
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
 from persistence.tables import inbox, retries
 from persistence.waiting import wait_lists

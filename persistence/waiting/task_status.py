@@ -8,9 +8,9 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
-from persistence.dead_letters.fingerprint import mask_variable_parts_of_reason
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
+from persistence.fingerprint import mask_variable_parts_of_reason
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_TASK
 

@@ -14,7 +14,7 @@ from typing import Any
 from alembic.operations import Operations
 
 from persistence.inbox.store import Inbox
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake

@@ -9,7 +9,7 @@ from uuid import UUID
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
-from persistence.dead_letters.fingerprint import innermost_project_frame
+from persistence.fingerprint import innermost_project_frame
 from worker.operations.doctor.locks import describe_lock_holders
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.runtime.showing import (

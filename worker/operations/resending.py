@@ -6,10 +6,10 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.messages import Task
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.dead_letters.reader import replay_origin_header_for
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.errors import ConcurrentWrite
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages

@@ -7,8 +7,8 @@ from pathlib import PurePath
 from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
-from persistence.dead_letters.fingerprint import innermost_project_frame
 from persistence.engine.errors import CommandRefused, PersistenceError
+from persistence.fingerprint import innermost_project_frame
 from worker.amqp.storable import to_storable_text
 from worker.runtime.showing import escape_line
 

@@ -5,9 +5,9 @@ from math import inf
 from uuid import UUID
 
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.relay_session import RelayDatabaseSession
 from worker.component import Component
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.relay.unsendable import give_up_message

@@ -6,7 +6,7 @@ from random import uniform
 from time import monotonic
 from typing import Generic
 
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_INTERNAL_ERROR, OUTAGE_REPLY_CODES

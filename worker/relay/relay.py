@@ -12,8 +12,8 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import check_outbox_deletable
+from persistence.relay_session import RelayDatabaseSession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component

@@ -9,8 +9,8 @@ from persistence.engine.purge_rules import INBOX_PURGE_RULE, PurgeRule, WrongClo
 from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.processes.reports import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
+from persistence.relay_session import RelayDatabaseSession
 from worker.processing.error_texts import masked_error_class_and_message
 from worker.runtime.logger import log
 from worker.settings import Settings

@@ -11,7 +11,7 @@ from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from worker.amqp.storable import to_storable_text
 from worker.component import Component
 from worker.relay.snapshot_messages import SnapshotMessage, SnapshotMessageBuilder

@@ -15,7 +15,7 @@ from sqlalchemy import Connection, text
 from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import TransactionConflict
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.publisher import PublishStatus

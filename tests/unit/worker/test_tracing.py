@@ -11,7 +11,7 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from opentelemetry.trace import SpanKind
 
 from persistence.engine.database import Database
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read

@@ -7,7 +7,7 @@ from uuid import UUID
 
 import pytest
 
-from persistence.dead_letters.fingerprint import (
+from persistence.fingerprint import (
     CAUSE_HASH_HEX_LENGTH,
     hash_dead_letter_cause,
     mask_variable_parts_of_reason,

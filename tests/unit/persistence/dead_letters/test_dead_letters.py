@@ -15,7 +15,6 @@ import pytest
 from sqlalchemy import event, select
 
 from persistence.dead_letters import store as filling
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.importer import import_dead_letters
 from persistence.dead_letters.purge import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
@@ -24,6 +23,7 @@ from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelec
 from persistence.dead_letters.store import DeadLetterView, backfill_dead_letter_cause_hashes
 from persistence.engine import paging
 from persistence.engine.database import Database
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import DeadLetter, StoredCommand
 from persistence.tables import dead_letters
 from persistence.unit_of_work import UnitOfWork

@@ -10,8 +10,8 @@ from sqlalchemy import text
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.engine.locks import create_inter_process_lock
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.relay_session import RelayDatabaseSession
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from persistence.operations.audit import (
     store_audit_retention_days,
 )
 from persistence.operations.erasure import PersonalDataEraser
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.schema.migrating import migrate
 from worker.processing.error_texts import masked_error_class_and_message
 

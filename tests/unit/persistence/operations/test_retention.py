@@ -15,8 +15,8 @@ from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE, audit
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
 from persistence.operations.states import RUNNING
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
+from persistence.relay_session import RelayDatabaseSession
 from persistence.tables import dead_letters, operation_commands, operations, processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN

@@ -35,11 +35,11 @@ from persistence.columns import (
     ValueObject,
     metadata,
 )
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.engine.locks import create_inter_process_lock
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied, migrate

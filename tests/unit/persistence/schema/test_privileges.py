@@ -21,7 +21,7 @@ from persistence.operations.audit import (
     store_audit_retention_days,
 )
 from persistence.operations.erasure import PersonalDataEraser
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.schema.migrating import migrate
 from tests.support.component import settings
 from tests.support.doctor import only_finding

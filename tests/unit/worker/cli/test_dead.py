@@ -19,8 +19,8 @@ from click.testing import CliRunner, Result
 from rich.console import Console
 
 from domain.messages import Command
-from persistence.dead_letters.fingerprint import hash_dead_letter_cause
 from persistence.engine.database import Database
+from persistence.fingerprint import hash_dead_letter_cause
 from persistence.operations.audit import AuditLogReader
 from persistence.tables import dead_letters, retries
 from tests.support.component import component, rows

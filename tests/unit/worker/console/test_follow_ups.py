@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from persistence.engine.database import Database
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console import sampling

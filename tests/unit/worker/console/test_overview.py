@@ -9,8 +9,8 @@ import pytest
 
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.processes.reports import store_status_report
+from persistence.relay_session import RelayDatabaseSession
 from tests.support.component import component, settings
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read

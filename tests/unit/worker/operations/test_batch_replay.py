@@ -20,7 +20,7 @@ from persistence.engine.errors import (
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
 from persistence.operations.retention import OPERATION_PURGE_RULE
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.tables import dead_letters, inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows

@@ -8,7 +8,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
-from persistence.outbox.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelayDatabaseSession
 from persistence.tables import dead_letters, operations, outbox
 from tests.support.component import rows
 from tests.support.natural_ids import IDS, Warehouse

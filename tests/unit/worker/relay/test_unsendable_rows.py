@@ -8,8 +8,8 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.rows import OutboxRow
+from persistence.relay_session import RelayDatabaseSession
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import dead_letters, outbox
 from tests.support.component import component, rows

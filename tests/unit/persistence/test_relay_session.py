@@ -18,8 +18,8 @@ from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox import rows as outbox_rows
-from persistence.outbox.relay_session import RelayDatabaseSession
 from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.relay_session import RelayDatabaseSession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
@@ -457,7 +457,7 @@ class Ahead(datetime):
 
 
 def test_clocks_that_disagree_are_a_doubt_that_stays(database, session, monkeypatch):
-    monkeypatch.setattr("persistence.outbox.relay_session.datetime", Ahead)
+    monkeypatch.setattr("persistence.relay_session.datetime", Ahead)
     doubt = session.check_clock_before_purge(days=0.5)
     assert doubt is not None
     assert not doubt.is_temporary
@@ -474,7 +474,7 @@ def test_a_clock_of_sqlite_s_that_jumps_is_a_doubt_once(sqlite, monkeypatch):
 def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
     remember(postgresql, *[0] * 100)
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
-    monkeypatch.setattr("persistence.outbox.relay_session.datetime", Ahead)
+    monkeypatch.setattr("persistence.relay_session.datetime", Ahead)
     with RelayDatabaseSession(postgresql, COMPONENT) as session:
         assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
