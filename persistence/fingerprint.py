@@ -1,6 +1,7 @@
-"""Groups dead letters by cause, with a hash that is stored in the column `fingerprint`."""
+"""Groups the failures of dead letters and waiting commands by a hash of their cause."""
 
 import re
+from collections import Counter
 from hashlib import sha256
 
 CAUSE_HASH_HEX_LENGTH = 12  # few enough to copy, and enough to differ
@@ -58,3 +59,14 @@ def innermost_project_frame(traceback: str) -> re.Match[str] | None:
         if not _LIBRARY_PATH_PATTERN.search(frame[1])
     ]
     return frames[-1] if frames else None
+
+
+ERROR_SAMPLE_SIZE = 200  # the most frequent error is taken from this many rows
+
+
+def most_frequent_error(errors: list[str]) -> str | None:
+    """Return the most frequent of these errors, ignoring ids and numbers in them."""
+    frequency = Counter(map(mask_variable_parts_of_reason, errors))
+    return max(
+        errors, key=lambda error: frequency[mask_variable_parts_of_reason(error)], default=None
+    )

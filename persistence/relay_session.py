@@ -6,28 +6,27 @@ from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Database
 from persistence.engine.locks import LockHoldingConnection
 from persistence.engine.marks import LowWaterMark, TableScanStartPosition
-from persistence.engine.purge_rules import (
+from persistence.engine.purge_rules import PurgeRule
+from persistence.inbox.purge import (
     INBOX_PURGE_RULE,
     MAX_CLOCK_DIFFERENCE,
-    OPERATION_ABANDONED_AFTER,
     SELECT_INBOX_TIME_SPAN,
-    PurgeRule,
     WrongClockSuspicion,
 )
+from persistence.operations.states import OPERATION_ABANDONED_AFTER
 from persistence.outbox.rows import (
     DELETE_OUTBOX_ROWS_BY_ID,
     SELECT_LOWEST_OUTBOX_ID,
     SELECT_OLDEST_OUTBOX_ROWS_BY_KIND,
     SELECT_OPEN_OUTBOX_TRANSACTIONS,
     OutboxRow,
+    check_all_deleted,
 )
 from persistence.outbox.store import MESSAGE_KIND_EVENT, relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
-from persistence.tables import outbox
 
 
 class RelayDatabaseSession(LockHoldingConnection):
@@ -89,7 +88,7 @@ class RelayDatabaseSession(LockHoldingConnection):
         ids = list(ids)
         with self._translating_errors():
             result = self._connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
-            check_affected_row_count(outbox, len(ids), result.rowcount)
+            check_all_deleted(ids, result.rowcount)
 
     def check_clock_before_purge(self, days: float) -> WrongClockSuspicion | None:
         """Return a reason to distrust the clock before purging the inbox, or None.

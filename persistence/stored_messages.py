@@ -1,9 +1,8 @@
-"""Data classes for stored messages: outgoing messages, received commands and dead letters."""
+"""The forms in which several tables store an outgoing message or a received command."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Self
-from uuid import UUID
 
 
 class OutgoingMessage(NamedTuple):
@@ -28,18 +27,3 @@ class StoredCommand:
 
     body: bytes
     properties: dict[str, Any] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class DeadLetter:
-    """A message that will not be applied, and why: `kind` for programs, `reason` for people."""
-
-    kind: str
-    reason: str
-    command: StoredCommand
-    command_id: UUID | None = None
-    type: str | None = None
-    errors: dict[str, list[str]] = field(default_factory=dict)
-    traceback: str | None = None
-    attempts: list[str] = field(default_factory=list)
-    is_too_large: bool = False  # so that only the beginning of its body is kept

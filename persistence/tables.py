@@ -1,7 +1,7 @@
 """The tables that the worker itself needs, as opposed to those of the aggregates.
 
 Several components can share these tables: the column `component` tells whose a row is.
-`persistence.messages` and `persistence.operations` read and write the rows.
+Only the package of a table's subject builds SQL on it; tools/table_owners.py lists and checks them.
 """
 
 from typing import Any
@@ -11,9 +11,8 @@ import sqlalchemy as sa
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.internal import OrjsonColumnType
 from persistence.columns.text_ids import exact_text_type
+from persistence.engine.personal_data import PERSONAL_DATA_COLUMN_MARKER
 
-# Marks a column that may hold personal data. Erasure searches these columns.
-PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
 # one has changed, only small batches work.
 _BINARY_COPY_TABLE_MARKER = {"binary": True}
@@ -109,8 +108,7 @@ retries = _table_with_serial_id(
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
     # The error of the previous attempt, in one line. NULL if no attempt has failed.
     sa.Column("error", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # Why the command waits: for a `lock`, another `attempt`, its `date`, or its `turn`. Or it is
-    # a `task`, which waits for the process `worker tasks`.
+    # Why the command waits: a `Reason`. waiting/encoding.py tells how the rest encodes its kind.
     sa.Column("reason", sa.Text),
     # `line` is the id of the aggregate in whose wait list the command is, if later commands must
     # wait for it. The list is sorted by `place`: the time, in microseconds, from which the command

@@ -7,7 +7,8 @@ replaced. Every pattern consumes the text that it has scanned, so the time is li
 
 import json
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, unquote, urlencode
 
 if TYPE_CHECKING:  # Modules that must import quickly use this one.
@@ -204,3 +205,14 @@ def _masked_url(match: re.Match[str]) -> str:
     if "/" in credentials.removeprefix("//"):
         return url  # The @ is in the path.
     return f"//{_SECRET_PLACEHOLDER}@{host}"
+
+
+def map_json_strings(value: Any, change: Callable[[str], str]) -> Any:
+    """Apply a function to every string in a nested JSON value, except the keys of objects."""
+    if isinstance(value, str):
+        return change(value)
+    if isinstance(value, list):
+        return [map_json_strings(each, change) for each in value]
+    if isinstance(value, dict):
+        return {name: map_json_strings(each, change) for name, each in value.items()}
+    return value

@@ -18,10 +18,13 @@ from persistence.dead_letters.selection import (
     SelectedDeadLetters,
 )
 from persistence.engine.database import Database
+from persistence.engine.personal_data import RedactableData
 from persistence.tables import dead_letter_groups, dead_letters
 
 DEAD_LETTER_TREND_HOURS = 24  # how far back the hourly counts of a group reach
 SAMPLE_DEAD_LETTERS_PER_GROUP = 3  # how many of its newest dead letters a group lists
+
+GROUP_PERSONAL_DATA = RedactableData(dead_letter_groups)
 
 _dead_letter_columns = dead_letters.c
 _dead_letter_group_columns = dead_letter_groups.c

@@ -1,4 +1,4 @@
-"""Delete dead letters in short transactions."""
+"""Deletes dead letters: at an operator's request, and when their retention has passed."""
 
 from collections.abc import Iterator
 
@@ -7,9 +7,15 @@ import sqlalchemy as sa
 from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementTimeout
+from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.personal_data import DeletableData
+from persistence.engine.purge_rules import PurgeRule
 from persistence.tables import dead_letters
 
 ROWS_PER_PURGE_TRANSACTION = 2000  # rows that one DELETE examines, whether they match or not
+
+
+DEAD_LETTER_PERSONAL_DATA = DeletableData(dead_letters)
 
 
 def purge_in_batches(
@@ -53,3 +59,22 @@ def purge_in_batches(
         else:
             yield deleted_count
             last_id = page[-1].id
+
+
+def dead_letter_purge_rule(*, unless: sa.ColumnElement[bool]) -> PurgeRule:
+    """Build the rule that deletes expired dead letters, but none while a condition holds."""
+    died_at = dead_letters.c.died_at
+    # Avoid the index on component and fingerprint: with it, all rows would be sorted each time.
+    is_own = dead_letters.c.component.concat("") == sa.bindparam("own")
+    expired = (
+        sa.select(dead_letters.c.id)
+        .where(is_own, ~unless)
+        .where(died_at >= sa.bindparam("since"), died_at < sa.bindparam("border"))
+        .order_by(died_at)
+        .limit(sa.bindparam("limit"))
+        .with_for_update(skip_locked=True)
+        .cte("dead")
+    )
+    delete = dead_letters.delete().where(dead_letters.c.id.in_(sa.select(expired.c.id)))
+    # Each dead letter may be a megabyte large.
+    return PurgeRule((delete.returning(died_at),), initial_mark=EARLIEST_TIME, limit=100)

@@ -1,6 +1,6 @@
 """Read dead letters: in pages, by id, and in the order in which a replay sends them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from datetime import datetime
 from itertools import islice
 from typing import Any
@@ -19,6 +19,7 @@ from persistence.dead_letters.store import (
 )
 from persistence.engine import paging
 from persistence.engine.database import Database
+from persistence.engine.queries import select_filtered_by_component
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 
@@ -225,3 +226,17 @@ def _replay_order_sort_key(origin_header: object, letter: Any) -> tuple[datetime
         if first_attempt_at.tzinfo:
             return first_attempt_at, first_letter_id
     return letter.died_at, letter.id
+
+
+def select_latest_cause(command_id: sa.ColumnElement[Any]) -> sa.Select[Any]:
+    """Build the subquery for the fingerprint of a command's newest dead letter."""
+    query = select_filtered_by_component(dead_letters, dead_letters.c.fingerprint)
+    return (
+        query.where(dead_letters.c.command_id == command_id)
+        .order_by(dead_letters.c.id.desc())
+        .limit(1)
+    )
+
+
+def select_dead_letters_of_types(types: Collection[str]) -> sa.Select[Any]:
+    return sa.select(dead_letters.c.id).where(dead_letters.c.type.in_(types))

@@ -200,6 +200,10 @@ class SelectedDeadLetters:
             paging.build_id_in_list_condition(self._dialect, _dead_letter_columns.id, ids),
         ]
 
+    def select_command_ids(self) -> sa.Select[Any]:
+        """Build the subquery for the command ids of the selected dead letters."""
+        return sa.select(dead_letters.c.command_id).where(*self.conditions())
+
     def count(self) -> int:
         """Count the dead letters that match the selection."""
         if self._searches:

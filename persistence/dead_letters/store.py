@@ -1,20 +1,20 @@
 """Stores dead letters, and reads them back without secrets."""
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 from uuid import UUID
 
 from sqlalchemy import Row, bindparam, select
 
-from persistence.config.masking import mask_secrets
+from persistence.config.masking import map_json_strings, mask_secrets
 from persistence.engine.bulk import InsertBuffer, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.fingerprint import hash_dead_letter_cause
-from persistence.stored_messages import DeadLetter
+from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import SCHEDULE_HEADER
 
@@ -41,6 +41,21 @@ DEAD_LETTER_KINDS = {
         " outcome."
     ),
 }
+
+
+@dataclass(frozen=True, slots=True)
+class DeadLetter:
+    """A message that will not be applied, and why: `kind` for programs, `reason` for people."""
+
+    kind: str
+    reason: str
+    command: StoredCommand
+    command_id: UUID | None = None
+    type: str | None = None
+    errors: dict[str, list[str]] = field(default_factory=dict)
+    traceback: str | None = None
+    attempts: list[str] = field(default_factory=list)
+    is_too_large: bool = False  # so that only the beginning of its body is kept
 
 
 @dataclass(frozen=True)
@@ -85,17 +100,6 @@ def _without_secrets(letter: Any) -> dict[str, Any]:
         "traceback": letter.traceback and mask_secrets(letter.traceback),
         "errors": map_json_strings(letter.errors or {}, mask_secrets),
     }
-
-
-def map_json_strings(value: Any, change: Callable[[str], str]) -> Any:
-    """Apply a function to every string in a nested JSON value, except the keys of objects."""
-    if isinstance(value, str):
-        return change(value)
-    if isinstance(value, list):
-        return [map_json_strings(each, change) for each in value]
-    if isinstance(value, dict):
-        return {name: map_json_strings(each, change) for name, each in value.items()}
-    return value
 
 
 class DeadLetterStore(InsertBuffer):

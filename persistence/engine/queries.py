@@ -12,6 +12,8 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import TypeEngine, UserDefinedType
 
 MAX_QUERY_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
+MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
+MAX_ROWS_PARAMETER = sa.bindparam("max_rows", type_=sa.Integer)
 # A sort key that orders UUIDs as PostgreSQL does, faster than their own comparison.
 uuid_sort_key = attrgetter("int")
 
@@ -97,3 +99,17 @@ def select_size_limited_first_page(
     )
     sized = sa.select(rows, sa.func.coalesce(bytes_before, 0).label("before")).subquery()
     return sa.select(sized).where(sized.c.before < MAX_QUERY_PAGE_BYTES).order_by("position", "id")
+
+
+def select_counted_rows(table: sa.Table, *columns: Any) -> sa.Select[Any]:
+    """Build a SELECT of as many of a component's rows as `count_parameters` lets a count read."""
+    return select_filtered_by_component(table, *columns).limit(MAX_ROWS_PARAMETER)
+
+
+def count_parameters(component: str) -> dict[str, Any]:
+    return {"component": component, "max_rows": MAX_COUNTED_ROWS}
+
+
+def select_in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
+    """Combine queries that return one value each, to save round trips."""
+    return sa.select(*(query.scalar_subquery() for query in queries))

@@ -13,7 +13,7 @@ from unicodedata import normalize
 
 import sqlalchemy as sa
 
-from persistence.dead_letters.store import map_json_strings
+from persistence.config.masking import map_json_strings
 from persistence.engine.database import Database
 from persistence.engine.paging import batch_ids_by_body_size
 

@@ -18,12 +18,12 @@ from persistence.engine.database import Database
 from persistence.engine.paging import prevent_index_use_on_sqlite
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
+from persistence.outbox.reader import find_unsent_events
 from persistence.stored_messages import OutgoingMessage
-from persistence.tables import inbox, outbox
+from persistence.tables import inbox
 
-# A search reads only this many of the latest commands or unsent events, because no index helps it.
+# A search reads only this many of the latest commands, because no index helps it.
 MAX_SEARCHED_ROWS = 20_000
-CAUSATION_ID_HEADER = "causation-id"
 
 _SELECT_INBOX_ENTRIES = select(
     inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
@@ -131,26 +131,6 @@ class CommandReader:
             _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
         )
 
-    def unsent_events(self, header: str, value: UUID, limit: int) -> list[OutgoingMessage]:
-        """Return the events at the front of the outbox that have this header, the newest first."""
-        return self._unsent_events_with_headers({header: str(value)}, limit)
-
-    def _unsent_events_with_headers(
-        self, headers: dict[str, str], limit: int
-    ) -> list[OutgoingMessage]:
-        next_events = (
-            select(outbox)
-            .where(outbox.c.component == self._component, outbox.c.reply_to.is_(None))
-            .order_by(outbox.c.id)
-            .limit(MAX_SEARCHED_ROWS)
-            .subquery()
-        )
-        query = select(next_events).where(
-            *(next_events.c.headers[name].as_string() == text for name, text in headers.items())
-        )
-        rows = self._database.read(query.order_by(next_events.c.id.desc()).limit(limit))
-        return [OutgoingMessage.from_stored(row._asdict()) for row in rows]
-
     def events_of(
         self, aggregate_id: AggregateId, limit: int, aggregate_type: str | None = None
     ) -> list[EventWithTime]:
@@ -162,7 +142,7 @@ class CommandReader:
         headers = {AGGREGATE_ID_HEADER: str(aggregate_id)}
         if aggregate_type is not None:
             headers[AGGREGATE_TYPE_HEADER] = aggregate_type
-        unsent_events = self._unsent_events_with_headers(headers, limit)
+        unsent_events = find_unsent_events(self._database, self._component, headers, limit)
         unsent_by_id = {event.message_id: event for event in unsent_events}
         events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
         outcome = self._searched.c.outcome

@@ -8,11 +8,13 @@ from sqlalchemy import select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
+from persistence.engine.personal_data import DeletableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.tables import senders
 
 # One statement deletes all expired rows: the table is small, because a process tracks few senders.
 SENDER_COUNTS_PURGE_RULE = small_table_purge_rule(senders.c.last_seen)
+SENDER_PERSONAL_DATA = DeletableData(senders)
 
 
 class SenderCountKey(NamedTuple):

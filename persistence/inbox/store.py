@@ -6,7 +6,7 @@ from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Executable, bindparam, cast, null, select, union_all
+from sqlalchemy import Executable, Select, bindparam, cast, null, select, union_all
 
 from domain.ids import AggregateId
 from persistence.engine.bulk import TableRowsToWrite
@@ -19,7 +19,6 @@ from persistence.engine.queries import (
 )
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox
-from persistence.waiting.wait_lists import select_keys_with_wait_list, wait_list_query_parameters
 
 _INBOX_PRIMARY_KEY_NAMES = [column.name for column in inbox.primary_key]
 
@@ -72,15 +71,12 @@ class Inbox:
         rows = self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
         return {row.command_id for row in rows}
 
-    def read_with_wait_lists(
-        self, command_ids: Iterable[UUID], list_keys: Iterable[UUID], now: datetime
+    def read_together_with(
+        self, command_ids: Iterable[UUID], select_keys: Select[Any], parameters: dict[str, Any]
     ) -> set[UUID]:
-        """Load commands' inbox entries, and return which of the aggregates have a wait list."""
-        statement = _select_inbox_and_wait_list_keys(self._transaction.is_postgresql)
-        parameters = wait_list_query_parameters(self._component, list_keys, now) | {
-            "ids": list(command_ids)
-        }
-        rows = self._transaction.read(statement, parameters | {"component": self._component})
+        """Do as `read` does, and return the result of a query for UUIDs in the same round trip."""
+        own_parameters = {"component": self._component, "ids": list(command_ids)}
+        rows = self._transaction.read(_select_entries_and(select_keys), parameters | own_parameters)
         self._cache_entries_from_rows(row for row in rows if row.status is not None)
         return {row.command_id for row in rows if row.status is None}
 
@@ -175,9 +171,6 @@ _SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_
 
 
 @cache
-def _select_inbox_and_wait_list_keys(is_postgresql: bool) -> Executable:
-    """Build one query for both inbox entries and the ids of aggregates that have a wait list."""
+def _select_entries_and(select_keys: Select[Any]) -> Executable:
     nulls = (cast(null(), column.type).label(column.name) for column in _inbox_entry_columns[1:])
-    return union_all(
-        _SELECT_INBOX_ENTRIES_BY_ID, select_keys_with_wait_list(is_postgresql).add_columns(*nulls)
-    )
+    return union_all(_SELECT_INBOX_ENTRIES_BY_ID, select_keys.add_columns(*nulls))

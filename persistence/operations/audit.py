@@ -15,8 +15,9 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.paging import read_query_in_pages
+from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import PurgeRule, select_expired_ids
-from persistence.engine.text_search import REDACTION_PLACEHOLDER
+from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
 from persistence.tables import audit
 
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders
@@ -154,3 +155,23 @@ class AuditLogReader:
             self._database, self._query, AUDIT_ENTRIES_PER_PAGE, audit.c.id
         ):
             yield from (AuditEntry(*row) for row in page)
+
+
+class _AuditParameters(RedactableData):
+    """On PostgreSQL, only a function with the rights of the table's owner can redact them."""
+
+    def erase(
+        self,
+        connection: sa.Connection,
+        component: str,
+        row: sa.Row[Any],
+        search: PersonalDataSearch,
+    ) -> None:
+        if connection.dialect.name == "postgresql":
+            parameters = sa.cast(self._redacted_values(row, search)["parameters"], sa.JSON)
+            connection.execute(sa.select(sa.func.audit_masked(row.key_id, parameters)))
+        else:
+            super().erase(connection, component, row, search)
+
+
+AUDIT_PERSONAL_DATA = _AuditParameters(audit)

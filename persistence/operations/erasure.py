@@ -1,47 +1,52 @@
-"""Find and erase the data of one person in the component's tables, for `worker forget`."""
+"""Finds and erases the data of one person, or of one aggregate, for `worker forget`."""
 
-import json
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence import tables
-from persistence.columns import metadata
+from persistence.aggregates.erasure import aggregate_personal_data, count_rows_of_aggregate
+from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
+from persistence.dead_letters.purge import DEAD_LETTER_PERSONAL_DATA
+from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.paging import read_query_in_pages
-from persistence.engine.text_search import PersonalDataSearch
-from persistence.tables import PERSONAL_DATA_COLUMN_MARKER, WORKER_TABLES, audit, inbox
-from persistence.waiting.encoding import IS_FOLLOW_UP
-
-SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
+from persistence.engine.personal_data import Pages, PersonalData
+from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
+from persistence.inbox.erasure import INBOX_PERSONAL_DATA, is_inbox_row_of
+from persistence.inbox.senders import SENDER_PERSONAL_DATA
+from persistence.operations.audit import AUDIT_PERSONAL_DATA
+from persistence.operations.replays import OPERATION_PERSONAL_DATA
+from persistence.outbox.reader import OUTBOX_PERSONAL_DATA, is_unsent_message_of
+from persistence.processes.reports import PROCESS_PERSONAL_DATA
+from persistence.stored_messages import StoredCommand
+from persistence.waiting.erasure import (
+    WAITING_PERSONAL_DATA,
+    FoundCommand,
+    describe_found_commands,
+    is_task_passing,
+)
+from persistence.waiting.reader import is_command_of
 
 # Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
-PENDING_MESSAGE_TABLES = (tables.retries, tables.outbox)
-# A matching row is deleted. The inbox loses only the outcome, so duplicates are still recognised.
-_TABLES_ERASED_BY_DELETION = (tables.dead_letters, inbox, tables.senders)
-# A matching row stays, and only its matching texts are replaced.
-_TABLES_ERASED_BY_REDACTION = (
-    tables.dead_letter_groups,
-    tables.operations,
-    tables.processes,
-    audit,
+PENDING_MESSAGE_TABLES = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
+_DELETED = (DEAD_LETTER_PERSONAL_DATA, INBOX_PERSONAL_DATA, SENDER_PERSONAL_DATA)
+_REDACTED = (
+    GROUP_PERSONAL_DATA,
+    OPERATION_PERSONAL_DATA,
+    PROCESS_PERSONAL_DATA,
+    AUDIT_PERSONAL_DATA,
 )
-_PERSONAL_DATA_TABLES = (
-    *PENDING_MESSAGE_TABLES,
-    *_TABLES_ERASED_BY_DELETION,
-    *_TABLES_ERASED_BY_REDACTION,
-)
+_PERSONAL_DATA_TABLES = (*PENDING_MESSAGE_TABLES, *_DELETED, *_REDACTED)
 
 
 class PersonalDataEraser:
     """Finds, counts and erases the database rows that mention one person, given a text or an id.
 
-    Rows are read in pages and compared in Python: no database knows every way to write a text, and
-    this way no row is locked during the search. Every method may raise `PersistenceError`.
+    Every method may raise `PersistenceError`.
 
     Args:
         database: The component's database.
@@ -58,7 +63,9 @@ class PersonalDataEraser:
         self._component = component
         self._search = PersonalDataSearch(text)
 
-    def count(self, searched_tables: Iterable[sa.Table] = _PERSONAL_DATA_TABLES) -> Counter[str]:
+    def count(
+        self, searched_tables: Iterable[PersonalData] = _PERSONAL_DATA_TABLES
+    ) -> Counter[str]:
         """Count the rows that mention the person, by table name; omit tables without any."""
         counts = Counter[str]()
         for table in searched_tables:
@@ -68,136 +75,106 @@ class PersonalDataEraser:
 
     def count_in_aggregate_tables(self) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
-        with translate_driver_errors(), self._read_database.engine.connect() as connection:
-            existing_names = sa.inspect(connection).get_table_names()
-        aggregate_tables = [
-            table
-            for table in metadata.sorted_tables
-            if table not in WORKER_TABLES and table.name in existing_names
-        ]
-        return self.count([*aggregate_tables, tables.removed])
+        return self.count(aggregate_personal_data(self._read_database))
 
     def waiting_command_ids(self) -> list[UUID]:
         """Return the ids of the waiting commands that mention the person."""
-        ids = (row.command_id for rows in self._matching_pages(tables.retries) for row in rows)
-        return list(dict.fromkeys(UUID(text) for text in ids if text))
+        ids = (command.command_id for command in self._waiting_commands())
+        return list(dict.fromkeys(filter(None, ids)))
 
     def waiting_follow_ups(self) -> Counter[str]:
         """Count the follow-ups among the waiting commands that mention the person, by type."""
-        retries = tables.retries
-        query = sa.select(retries.c.properties["type"].as_string()).where(IS_FOLLOW_UP)
-        counts = Counter[str]()
-        for rows in self._matching_pages(retries):
-            is_match = retries.c.id.in_([row.key_id for row in rows])
-            counts.update(type_ for (type_,) in self._read_database.read(query.where(is_match)))
-        return counts
+        return Counter(command.type for command in self._waiting_commands() if command.is_follow_up)
 
     def erase(self) -> None:
         """Delete or redact rows that mention the person, except waiting and unsent messages."""
         # Dead letters go after the inbox, because outcomes can be found through them.
-        for table in (*reversed(_TABLES_ERASED_BY_DELETION), *_TABLES_ERASED_BY_REDACTION):
+        for table in (*reversed(_DELETED), *_REDACTED):
             for rows in self._matching_pages(table):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
                     # All writers change rows in the order of their keys, which avoids deadlocks.
                     for row in rows:
-                        connection.execute(self._erasing_statement(table, row))
+                        table.erase(connection, self._component, row, self._search)
 
-    def _erasing_statement(self, table: sa.Table, row: sa.Row[Any]) -> sa.Executable:
-        """Build the SQL statement that deletes or redacts one row that holds personal data."""
-        key = {"key_component": self._component, **row._asdict()}
-        is_this_row = [column == key[f"key_{column.name}"] for column in table.primary_key]
-        if table is inbox:
-            return table.update().values(outcome=sa.null()).where(*is_this_row)
-        if table in _TABLES_ERASED_BY_DELETION:
-            return table.delete().where(*is_this_row)
-        values = self._redacted_values(table, row)
-        if table is audit and self._database.is_postgresql:
-            parameters = sa.cast(values["parameters"], sa.JSON)
-            return sa.select(sa.func.audit_masked(row.key_id, parameters))
-        return table.update().values(values).where(*is_this_row)
+    def _waiting_commands(self) -> Iterator[FoundCommand]:
+        pages = self._matching_pages(WAITING_PERSONAL_DATA)
+        return describe_found_commands(self._read_database, pages)
 
-    def _matching_pages(self, table: sa.Table) -> Iterator[Sequence[sa.Row[Any]]]:
-        """Yield, in pages, the rows of a table that mention the person whose data is erased.
-
-        A row has the searched columns as text or bytes, and then the key columns as `key_NAME`.
-        """
-        searched_columns = _personal_data_columns(table)
-        key_columns = labeled_primary_key_columns(table)
-        query = sa.select(*searched_columns, *key_columns).where(
-            *self._sql_conditions_for_search(table)
-        )
-        if key_columns:
-            pages = read_query_in_pages(
-                self._read_database, query, SEARCHED_ROWS_PER_PAGE, *key_columns
-            )
-        else:
-            pages = self._stream_pages(query)
-        for page in pages:
-            if table in _TABLES_ERASED_BY_REDACTION:
-                matches = [row for row in page if self._redacted_values(table, row)]
-            else:
-                matches = [row for row in page if self._search.is_in(*row[: len(searched_columns)])]
-            if matches:
-                yield matches
-
-    def _sql_conditions_for_search(self, table: sa.Table) -> list[sa.ColumnElement[bool]]:
-        """Return the WHERE conditions for the rows of a table to search for personal data."""
-        if table not in WORKER_TABLES:
-            return []
-        component: sa.ColumnElement[str] = table.c.component
-        if not component.primary_key:
-            # Avoid the index on this column: with it, the rows would be sorted for every page.
-            component = component.concat("")
-        conditions = [component == self._component]
-        if table is inbox:
-            conditions.append(inbox.c.outcome.is_not(sa.null()))
-        return conditions
-
-    def _stream_pages(self, query: sa.Select[Any]) -> Iterator[Sequence[sa.Row[Any]]]:
-        """Yield pages from one cursor, for a table that has no primary key to page by."""
-        with translate_driver_errors(), self._read_database.engine.connect() as connection:
-            streaming = connection.execution_options(yield_per=SEARCHED_ROWS_PER_PAGE)
-            yield from streaming.execute(query).partitions()
-
-    def _redacted_values(self, table: sa.Table, row: sa.Row[Any]) -> dict[str, Any]:
-        """Return the redacted value of each column of a row that mentions the person.
-
-        In JSON, only strings are redacted.
-        """
-        values = {}
-        for column in table.c:
-            if column.info != PERSONAL_DATA_COLUMN_MARKER:
-                continue
-            text = row._mapping[column.key]
-            if not self._search.is_in(text):
-                continue
-            stored = json.loads(text) if isinstance(column.type, sa.JSON) else text
-            redacted = self._search.redact(stored)
-            if redacted != stored:
-                values[column.key] = redacted
-        return values
+    def _matching_pages(self, table: PersonalData) -> Pages:
+        return table.mentioning(self._read_database, self._component, self._search)
 
 
-def _personal_data_columns(table: sa.Table) -> list[sa.ColumnElement[Any]]:
-    """Return the columns that can hold personal data, as text or bytes.
+class AggregateDataEraser(PersonalDataEraser):
+    """Finds, counts and erases the rows of one aggregate, by its key and not by a text.
 
-    In the table of an aggregate, every column can.
+    A search for the text `7` would also find each amount and version 7, and parcel 7 beside
+    invoice 7.
+
+    Args:
+        database: The component's database.
+        component: The component's name.
+        read_database: The same database, opened for long reads.
+        aggregate: The aggregate.
+        table: The table of its kind.
+        letters: The selection of its dead letters.
+        is_task_naming: Tells whether a waiting task names the aggregate.
     """
-    columns: list[sa.ColumnElement[Any]] = []
-    for column in table.c:
-        if table in WORKER_TABLES and column.info != PERSONAL_DATA_COLUMN_MARKER:
-            continue
-        if isinstance(column.type, sa.LargeBinary):
-            columns.append(column)
-        else:
-            columns.append(sa.cast(column, sa.Text).label(column.key))
-    return columns
+
+    def __init__(
+        self,
+        database: Database,
+        component: str,
+        read_database: Database,
+        *,
+        aggregate: AggregateReference,
+        table: sa.Table,
+        letters: DeadLetterSelection,
+        is_task_naming: Callable[[StoredCommand], bool] | None = None,
+    ) -> None:
+        super().__init__(database, component, read_database, str(aggregate.id))
+        self._search = _AggregateParameterSearch(aggregate)
+        self._aggregate = aggregate
+        self._table = table
+        self._is_task_naming = is_task_naming
+        self._letters = SelectedDeadLetters(read_database, component, letters)
+
+    def count_in_aggregate_tables(self) -> Counter[str]:
+        """Count the aggregate's own row, or the record of its removal. Neither is erased."""
+        return count_rows_of_aggregate(
+            self._read_database, self._component, self._aggregate, self._table
+        )
+
+    def _matching_pages(self, table: PersonalData) -> Pages:
+        if table in (AUDIT_PERSONAL_DATA, OPERATION_PERSONAL_DATA):
+            return super()._matching_pages(table)
+        return table.where(self._read_database, self._component, self._is_row_of_aggregate(table))
+
+    def _is_row_of_aggregate(self, table: PersonalData) -> sa.ColumnElement[bool]:
+        if table is WAITING_PERSONAL_DATA:
+            scope = self._read_database, self._component
+            is_command = is_command_of(*scope, [self._aggregate])
+            if self._is_task_naming is None:
+                return is_command
+            return is_command | is_task_passing(*scope, self._is_task_naming)
+        if table is OUTBOX_PERSONAL_DATA:
+            return is_unsent_message_of(self._aggregate)
+        if table is DEAD_LETTER_PERSONAL_DATA:
+            return sa.and_(*self._letters.conditions())
+        if table is INBOX_PERSONAL_DATA:
+            return is_inbox_row_of(self._aggregate, self._letters.select_command_ids())
+        return sa.false()
 
 
-def labeled_primary_key_columns(table: sa.Table) -> list[sa.Label[Any]]:
-    """Return the primary key columns that tell the rows of one component apart, as `key_NAME`."""
-    return [
-        column.label(f"key_{column.name}")
-        for column in table.primary_key
-        if table not in WORKER_TABLES or column.name != "component"
-    ]
+class _AggregateParameterSearch(PersonalDataSearch):
+    """Redacts the parameter `aggregate` of an audit entry or a replay, if it is this aggregate."""
+
+    def __init__(self, aggregate: AggregateReference) -> None:
+        super().__init__(str(aggregate.id))
+        self._aggregate = aggregate
+
+    def redact(self, value: Any) -> Any:
+        if not isinstance(value, dict) or value.get("aggregate") != str(self._aggregate.id):
+            return value
+        if value.get("aggregate_type") not in (None, self._aggregate.type):
+            return value
+        return {**value, "aggregate": REDACTION_PLACEHOLDER}

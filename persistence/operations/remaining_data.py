@@ -1,13 +1,16 @@
 """Finds the stored data that still belongs to an aggregate that is to be removed."""
 
 from collections.abc import Collection, Sequence
+from typing import Any
 
 import sqlalchemy as sa
 
+from persistence.dead_letters.reader import select_dead_letters_of_types
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
+from persistence.outbox.reader import select_unsent_of_types
 from persistence.schema.inspection import is_missing_sqlite_file
-from persistence.tables import dead_letters, outbox, retries
+from persistence.waiting.reader import select_waiting_of_types
 
 
 def describe_remaining_aggregate_data(
@@ -22,20 +25,17 @@ def describe_remaining_aggregate_data(
     """
     if is_missing_sqlite_file(database):
         return []
-    type_property = retries.c.properties["type"].as_string()
-    type_header = retries.c.properties["headers", "type"].as_string()
-    has_waiting_type = sa.or_(type_property.in_(types), type_header.in_(types))
-    searches: list[tuple[sa.Table, str, sa.ColumnElement[bool]]] = [
-        *((table, f"rows in {table.name}", sa.literal(True)) for table in tables),
-        (outbox, "events that are not published yet", outbox.c.type.in_(types)),
-        (retries, "commands that wait to be tried again", has_waiting_type),
-        (dead_letters, "dead letters", dead_letters.c.type.in_(types)),
-    ]
+    searches: dict[str, sa.Select[Any]] = {
+        **{f"rows in {table.name}": sa.select(table) for table in tables},
+        "events that are not published yet": select_unsent_of_types(types),
+        "commands that wait to be tried again": select_waiting_of_types(types),
+        "dead letters": select_dead_letters_of_types(types),
+    }
     found = []
     with translate_driver_errors(), database.engine.connect() as connection:
         existing_tables = sa.inspect(connection).get_table_names()
-        for table, description, condition in searches:
-            has_row = sa.select(sa.select(table).where(condition).exists())
-            if table.name in existing_tables and connection.scalar(has_row):
+        for description, query in searches.items():
+            (table,) = query.get_final_froms()
+            if table.description in existing_tables and connection.scalar(query.exists().select()):
                 found.append(description)
     return found

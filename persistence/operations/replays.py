@@ -10,47 +10,39 @@ from uuid import UUID
 from sqlalchemy import Connection, Update, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
+from persistence.dead_letters.reader import select_latest_cause
 from persistence.engine.bulk import RowValuesByColumn
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, translate_driver_errors
-from persistence.engine.purge_rules import OPERATION_ABANDONED_AFTER
-from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
+from persistence.engine.personal_data import RedactableData
+from persistence.inbox.joins import INBOX_STATUS, join_ended
+from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.operations import states
 from persistence.operations.snapshot_progress import SnapshotProgress
-from persistence.tables import dead_letters, inbox, operation_commands, operations, retries
+from persistence.operations.states import OPERATION_ABANDONED_AFTER
+from persistence.tables import operation_commands, operations
+from persistence.waiting.reader import has_task_among
 
 # Replayed commands whose results are counted in one transaction.
 REPLAY_RESULTS_PER_TRANSACTION = 500
 
 _replayed_command_columns = operation_commands.c
-_dead_letter_columns = dead_letters.c
 _RUNNING_SNAPSHOT_SQL_CONDITIONS = (
     operations.c.snapshot.is_not(None),
     operations.c.state == states.RUNNING,
 )
 
-# If a replayed command has failed again, its newest dead letter tells the cause.
-_latest_failure_cause_subquery = (
-    select(_dead_letter_columns.fingerprint)
-    .where(
-        _dead_letter_columns.component == bindparam("component"),
-        _dead_letter_columns.command_id == _replayed_command_columns.command_id,
-    )
-    .order_by(_dead_letter_columns.id.desc())
-    .limit(1)
-    .label("failure")
+_replayed_id = operation_commands.c.command_id
+_select_results = select(
+    _replayed_id, INBOX_STATUS, select_latest_cause(_replayed_id).label("failure")
 )
-_is_inbox_entry_of_command = (inbox.c.component == bindparam("component")) & (
-    inbox.c.command_id == _replayed_command_columns.command_id
-)
-# The status is NULL if retention has deleted the inbox entry before the result was counted.
 _SELECT_FINISHED_REPLAYED_COMMANDS = (
-    select(_replayed_command_columns.command_id, inbox.c.status, _latest_failure_cause_subquery)
-    .outerjoin(inbox, _is_inbox_entry_of_command)
-    .where(_replayed_command_columns.operation_id == bindparam("operation"))
-    .where(or_(inbox.c.status != RETRYING, inbox.c.status.is_(None)))
+    join_ended(_select_results, _replayed_id)
+    .where(operation_commands.c.operation_id == bindparam("operation"))
     .limit(REPLAY_RESULTS_PER_TRANSACTION)
 )
+
+OPERATION_PERSONAL_DATA = RedactableData(operations)
 
 
 @dataclass(frozen=True)
@@ -326,12 +318,7 @@ def has_waiting_replayed_tasks(database: Database, component: str, operation_id:
     replayed_ids = select(_replayed_command_columns.command_id).where(
         _replayed_command_columns.operation_id == operation_id
     )
-    query = select(retries.c.id).where(
-        retries.c.component == component,
-        retries.c.command_id.in_(replayed_ids),
-        retries.c.task_type.is_not(None),
-    )
-    return bool(database.read(query.limit(1)))
+    return has_task_among(database, component, replayed_ids)
 
 
 def update_replay_counts(database: Database, component: str) -> None:

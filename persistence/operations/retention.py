@@ -2,10 +2,10 @@
 
 from sqlalchemy import bindparam, exists, select
 
-from persistence.engine.marks import EARLIEST_TIME
+from persistence.dead_letters.purge import dead_letter_purge_rule
 from persistence.engine.purge_rules import PurgeRule, select_expired_ids
 from persistence.operations.states import RUNNING
-from persistence.tables import dead_letters, operation_commands, operations
+from persistence.tables import operation_commands, operations
 
 # An operation that was updated recently may still be running, however short the retention time is.
 _SELECT_EXPIRED_OPERATION_IDS = select(operations.c.id).where(
@@ -32,32 +32,4 @@ _REPLAY_IS_RUNNING_SQL_CONDITION = exists().where(
     operations.c.snapshot.is_(None),
     operations.c.seen_at > bindparam("lately"),
 )
-_dead_letter_columns = dead_letters.c
-_expired_dead_letter_ids_cte = (
-    select(_dead_letter_columns.id)
-    # Avoid the index on component and fingerprint: with it, all rows would be sorted each time.
-    .where(
-        _dead_letter_columns.component.concat("") == bindparam("own"),
-        ~_REPLAY_IS_RUNNING_SQL_CONDITION,
-    )
-    .where(
-        _dead_letter_columns.died_at >= bindparam("since"),
-        _dead_letter_columns.died_at < bindparam("border"),
-    )
-    .order_by(_dead_letter_columns.died_at)
-    .limit(bindparam("limit"))
-    .with_for_update(skip_locked=True)
-    .cte("dead")
-)
-_DEAD_LETTER_EXPIRED_CONDITION = _dead_letter_columns.id.in_(
-    select(_expired_dead_letter_ids_cte.c.id)
-)
-DEAD_LETTER_PURGE_RULE = PurgeRule(
-    (
-        dead_letters.delete()
-        .where(_DEAD_LETTER_EXPIRED_CONDITION)
-        .returning(_dead_letter_columns.died_at),
-    ),
-    initial_mark=EARLIEST_TIME,
-    limit=100,  # each dead letter may be a megabyte large
-)
+DEAD_LETTER_PURGE_RULE = dead_letter_purge_rule(unless=_REPLAY_IS_RUNNING_SQL_CONDITION)

@@ -1,63 +1,103 @@
-"""Read a component's backlog, failures, locks and processes, for `doctor` and the console."""
+"""The status of a component, from which metrics, doctor, console and command line take figures.
+
+A `Backlog` has the counts, which are cheap enough for each scrape. A `WorkStatus` is a backlog with
+the causes behind it. The field names are keys of the console's JSON API. Ages are in seconds by the
+database's clock, and None if there is no such row. Reading may raise `PersistenceError`.
+"""
 
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass, field
-from datetime import datetime, timedelta
-
-import sqlalchemy as sa
+from dataclasses import dataclass
+from datetime import datetime
 
 from persistence.aggregates.reference import AggregateFinder
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
-from persistence.dead_letters.selection import DeadLetterSelection
+from persistence.dead_letters.status import (
+    count_dead_letters,
+    main_dead_letter_groups,
+    read_last_died_at,
+)
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine.database import Database
-from persistence.engine.errors import translate_driver_errors
-from persistence.engine.locks import create_inter_process_lock
-from persistence.engine.queries import select_filtered_by_component
-from persistence.inbox.results import RETRYING
-from persistence.operations.backlog import read_backlog, select_in_one_row
-from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.inbox.status import command_series, read_inbox_time_span
+from persistence.operations.lock_holders import LockHolder, find_lock_holders
+from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
+from persistence.processes.conditions import PROCESS_CONDITION_NO_BROKER
 from persistence.processes.releases import RunningRelease, read_running_releases
-from persistence.processes.reports import ProcessStatus
-from persistence.tables import dead_letters, inbox, retries
+from persistence.processes.reports import (
+    ROLE_RELAY,
+    STATUS_OVERDUE_SECONDS,
+    ProcessStatus,
+    list_processes,
+)
 from persistence.waiting.command import Reason
 from persistence.waiting.failing_commands import FailingCommands, read_failing_commands
-from persistence.waiting.lock_waits import (
-    LockBlockedWaitList,
-    LockHolder,
-    find_blocked_wait_lists,
-    find_lock_holders,
+from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
+from persistence.waiting.states import WaitState
+from persistence.waiting.status import (
+    SELECT_AWAITED_DEADLINE_OR_TASK,
+    count_waiting_commands,
+    read_overdue_seconds,
 )
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.task_status import TaskTypeStatus, read_task_status
 
-MAX_REPORTED_DEAD_LETTER_CAUSES = 3  # groups of dead letters that the status names
-# A dead letter counts as new for this long, as in the alert rule.
-DEAD_LETTER_IS_NEW_FOR_SECONDS = 600.0
-
-_SELECT_TIMES = select_in_one_row(
-    select_filtered_by_component(retries, sa.func.min(retries.c.due_at)),
-    select_filtered_by_component(dead_letters, sa.func.max(dead_letters.c.died_at)),
-    select_filtered_by_component(inbox, sa.func.min(inbox.c.recorded_at)).where(
-        inbox.c.status != RETRYING
-    ),
-    select_filtered_by_component(inbox, sa.func.max(inbox.c.recorded_at)),
-)
+COMMAND_SERIES = command_series(SELECT_AWAITED_DEADLINE_OR_TASK)
 
 
-@dataclass(frozen=True)
-class WorkStatus:
-    """A report on a component's backlog, failures, locks and processes at one moment.
-
-    Ages are in seconds by the database's clock, and None if there is no such row.
+@dataclass(frozen=True, kw_only=True)
+class Backlog:
+    """The amount of unfinished work of a component. Counts stop at `MAX_COUNTED_ROWS`.
 
     Attributes:
+        at: The time of this status.
         outbox: The number of unsent events and replies.
         oldest_event: The age of the oldest unsent event.
+        waiting: The number of all waiting commands, by the reason for waiting.
+        waiting_bytes: The total size of their bodies, by the reason for waiting.
         retries: The number of waiting commands, except tasks and those that wait for a date.
-        overdue: How long the next waiting command has been due.
+        commands: The number of waiting commands in each state, except tasks.
+        overdue: How long the next of these has been due.
+        tasks: The unfinished tasks of each type that has any.
         dead_letters: The number of dead letters by kind, the most frequent kind first.
+        not_on_hold: The number of dead letters whose group is not on hold, by kind.
         alerting: The number of dead letters that are neither cancelled commands nor on hold.
+        processes: The running processes, and those that have recently died.
+    """
+
+    at: datetime
+    outbox: int
+    oldest_event: float | None
+    waiting: dict[str, int]
+    waiting_bytes: dict[str, int]
+    retries: int
+    commands: dict[WaitState, int]
+    overdue: float | None
+    tasks: Sequence[TaskTypeStatus]
+    dead_letters: dict[str, int]
+    not_on_hold: dict[str, int]
+    alerting: int
+    processes: list[ProcessStatus]
+
+    @property
+    def tasks_by_state(self) -> Counter[WaitState]:
+        """The number of tasks of all types in each state."""
+        return sum((Counter(tasks.count_by_state) for tasks in self.tasks), Counter[WaitState]())
+
+    @property
+    def waiting_by_state(self) -> Counter[WaitState]:
+        """The number of all waiting commands and tasks in each state."""
+        return Counter(self.commands) + self.tasks_by_state
+
+    def age(self, time: datetime) -> float:
+        """Return the seconds from the given time until this status was read, at least 0."""
+        return max(0.0, (self.at - time).total_seconds())
+
+
+@dataclass(frozen=True, kw_only=True)
+class WorkStatus(Backlog):
+    """A backlog with its causes: failures, locks, and the state of the relay.
+
+    Attributes:
         causes: The main groups of these: first those with new dead letters, then the largest.
         new_letters: The number of new dead letters, by the id of each group that has any.
         newest_dead_letter: The age of the newest dead letter.
@@ -69,21 +109,12 @@ class WorkStatus:
         locked: The wait lists that are blocked by a database lock.
         holders: The database sessions that hold such locks.
         relay_works: Whether a relay holds the relay's lock.
-        processes: The running processes, and those that have recently died.
-        at: The time of this status.
-        tasks: The unfinished tasks of each type that has any.
         failing_by_type: The number of failing commands by type, the most frequent type first.
         blocked: The number of commands that wait behind the failing ones.
         releases: The releases of the running consumers. Read only if commands are failing.
         failing_since: When the oldest failing command began to wait.
     """
 
-    outbox: int
-    oldest_event: float | None
-    retries: int
-    overdue: float | None
-    dead_letters: dict[str, int]
-    alerting: int
     causes: list[DeadLetterGroup]
     new_letters: dict[str, int]
     newest_dead_letter: float | None
@@ -95,85 +126,91 @@ class WorkStatus:
     locked: list[LockBlockedWaitList]
     holders: list[LockHolder]
     relay_works: bool
-    processes: list[ProcessStatus]
-    at: datetime
-    tasks: Sequence[TaskTypeStatus] = ()
-    failing_by_type: dict[str, int] = field(default_factory=dict)
-    blocked: int = 0
-    releases: Sequence[RunningRelease] = ()
-    failing_since: datetime | None = None
+    failing_by_type: dict[str, int]
+    blocked: int
+    releases: Sequence[RunningRelease]
+    failing_since: datetime | None
 
-    def age(self, time: datetime) -> float:
-        """Return the seconds from the given time until this status was read, at least 0."""
-        return max(0.0, (self.at - time).total_seconds())
+    @property
+    def blocked_relays(self) -> list[ProcessStatus]:
+        """The relays whose trouble keeps events from being published; none if one is healthy."""
+        relays = [process for process in self.processes if process.role == ROLE_RELAY]
+        if any(relay.is_active and not relay.trouble for relay in relays):
+            return []
+        is_outbox_stuck = self.relay_works and (self.oldest_event or 0) > STATUS_OVERDUE_SECONDS
+        blocked = []
+        for relay in relays:
+            if relay.trouble is None:
+                continue
+            has_no_broker = relay.trouble.what == PROCESS_CONDITION_NO_BROKER
+            if has_no_broker or (relay.is_active and is_outbox_stuck):
+                blocked.append(relay)
+        return blocked
+
+
+def read_backlog(database: Database, component: str) -> Backlog:
+    """Count the unfinished work of a component."""
+    unsent = read_outbox_status(database, component)
+    letters, not_on_hold = count_dead_letters(database, component)
+    commands = count_waiting_commands(database, component)
+    tasks = read_task_status(database, component)
+    zeros = {reason.value: 0 for reason in Reason}
+    waiting = zeros | commands.by_reason
+    waiting[Reason.TASK] = sum(status.total for status in tasks)
+    waiting_bytes = zeros | commands.bytes_by_reason
+    waiting_bytes[Reason.TASK] = sum(status.body_bytes for status in tasks)
+    return Backlog(
+        at=database.now(),
+        outbox=unsent.message_count,
+        oldest_event=unsent.oldest_event,
+        waiting=waiting,
+        waiting_bytes=waiting_bytes,
+        retries=commands.by_reason.total() - waiting[Reason.DATE],
+        commands={state: commands.by_state[state] for state in WaitState},
+        overdue=read_overdue_seconds(database, component),
+        tasks=tasks,
+        dead_letters=letters,
+        not_on_hold=not_on_hold,
+        alerting=sum(not_on_hold.values()) - not_on_hold.get(DEAD_LETTER_KIND_CANCELLED, 0),
+        processes=[each for each in list_processes(database, component) if not each.has_stopped],
+    )
 
 
 def read_work_status(
     database: Database, component: str, find_aggregate: AggregateFinder | None = None
 ) -> WorkStatus:
-    """Query a component's backlog, failures, locks and processes. May raise `PersistenceError`.
+    """Read a component's backlog and its causes.
 
     Without `find_aggregate`, the blocked wait lists of integer and text ids have no id.
     """
-    counts = read_backlog(database, component)
-    now = database.now()
-    (row,) = database.read(_SELECT_TIMES, {"component": component})
-    next_due_at, last_letter_at, first_command_at, last_command_at = row
+    backlog = read_backlog(database, component)
     failing = FailingCommands({})
-    if counts.waiting[Reason.ATTEMPT]:
+    if backlog.waiting[Reason.ATTEMPT]:
         failing = read_failing_commands(database, component)
-    releases = read_running_releases(database, component, counts.processes) if failing.total else []
-    causes, new_letters = _dead_letter_groups_to_report(DeadLetterGroups(database, component), now)
+    releases = []
+    if failing.total:
+        releases = read_running_releases(database, component, backlog.processes)
     wait_lists = []
-    if counts.waiting[Reason.LOCK]:
+    if backlog.waiting[Reason.LOCK]:
         wait_lists = find_blocked_wait_lists(database, component, find_aggregate)
-    with translate_driver_errors(), database.autocommit_connection() as connection:
-        relay_works = create_inter_process_lock(
-            database, connection, relay_lock_and_channel_name(component)
-        ).is_held()
-    most_frequent_kinds = Counter(counts.dead_letters).most_common()
+    causes, new_letters = main_dead_letter_groups(DeadLetterGroups(database, component), backlog.at)
+    last_letter_at = read_last_died_at(database, component)
+    first_command_at, last_command_at = read_inbox_time_span(database, component)
     return WorkStatus(
-        outbox=counts.outbox_messages,
-        oldest_event=None if counts.oldest_event is None else now.timestamp() - counts.oldest_event,
-        retries=counts.retries,
-        overdue=next_due_at and max(0.0, (now - next_due_at).total_seconds()),
-        dead_letters={kind: count for kind, count in most_frequent_kinds if count},
-        alerting=sum(
-            count for kind, count in counts.alerting.items() if kind != DEAD_LETTER_KIND_CANCELLED
-        ),
+        **vars(backlog),
         causes=causes,
         new_letters=new_letters,
-        newest_dead_letter=last_letter_at and (now - last_letter_at).total_seconds(),
-        remembered=first_command_at and (now - first_command_at).total_seconds(),
+        newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,
+        remembered=backlog.age(first_command_at) if first_command_at else None,
+        idle=backlog.age(last_command_at) if last_command_at else None,
         failing=failing.total,
         newly_failing=failing.new,
         failure=failing.error,
-        idle=last_command_at and max(0.0, (now - last_command_at).total_seconds()),
-        locked=wait_lists,
-        holders=find_lock_holders(database, wait_lists),
-        relay_works=relay_works,
-        processes=counts.processes,
-        at=now,
-        tasks=counts.tasks,
         failing_by_type=failing.count_by_type,
+        failing_since=failing.since,
         blocked=failing.blocked,
         releases=releases,
-        failing_since=failing.since,
+        locked=wait_lists,
+        holders=find_lock_holders(database, wait_lists),
+        relay_works=is_relay_lock_held(database, component),
     )
-
-
-def _dead_letter_groups_to_report(
-    groups: DeadLetterGroups, now: datetime
-) -> tuple[list[DeadLetterGroup], dict[str, int]]:
-    """Return the dead-letter groups to report, and the count of new dead letters by group id."""
-    new_since = now - timedelta(seconds=DEAD_LETTER_IS_NEW_FOR_SECONDS)
-    growing = groups.largest(
-        MAX_REPORTED_DEAD_LETTER_CAUSES, DeadLetterSelection(but_held=True, since=new_since)
-    )
-    largest = groups.largest(MAX_REPORTED_DEAD_LETTER_CAUSES, DeadLetterSelection(but_held=True))
-    largest_by_id = {group.id: group for group in largest}
-    # A group in `growing` counts only its new dead letters, so get the whole group.
-    candidates = [largest_by_id.pop(group.id, None) or groups.find(group.id) for group in growing]
-    candidates += largest_by_id.values()
-    causes = [group for group in candidates if group][:MAX_REPORTED_DEAD_LETTER_CAUSES]
-    return causes, {group.id: group.count for group in growing}

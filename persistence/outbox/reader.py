@@ -1,8 +1,82 @@
 """Counts and searches the unsent messages, for operators and tests."""
 
+from collections.abc import Collection
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+
+from persistence.aggregates.reference import AGGREGATE_TYPE_HEADER, AggregateReference
 from persistence.engine.database import Database
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.personal_data import PersonalData
+from persistence.engine.queries import (
+    count_parameters,
+    select_counted_rows,
+    select_filtered_by_component,
+    select_in_one_row,
+)
+from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
+
+MAX_SEARCHED_EVENTS = 20_000  # No index helps a search.
+
+OUTBOX_PERSONAL_DATA = PersonalData(outbox)
+
+_IS_EVENT = outbox.c.reply_to.is_(None)
+_select_event_times = select_filtered_by_component(outbox, outbox.c.timestamp).where(_IS_EVENT)
+_SELECT_STATUS = select_in_one_row(
+    sa.select(sa.func.count()).select_from(select_counted_rows(outbox, outbox.c.id).subquery()),
+    _select_event_times.order_by(outbox.c.id).limit(1),
+)
+
+
+class OutboxStatus(NamedTuple):
+    """The number of unsent events and replies, and the age of the oldest event in seconds."""
+
+    message_count: int
+    oldest_event: float | None
+
+
+def read_outbox_status(database: Database, component: str) -> OutboxStatus:
+    ((count, timestamp),) = database.read(_SELECT_STATUS, count_parameters(component))
+    if timestamp is None:
+        return OutboxStatus(count, None)
+    return OutboxStatus(count, max(0.0, database.now().timestamp() - timestamp))
+
+
+def is_relay_lock_held(database: Database, component: str) -> bool:
+    name = relay_lock_and_channel_name(component)
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        return create_inter_process_lock(database, connection, name).is_held()
+
+
+def find_unsent_events(
+    database: Database, component: str, headers: dict[str, str], limit: int
+) -> list[OutgoingMessage]:
+    """Return the events at the front of the outbox that have these headers, the newest first."""
+    next_events = (
+        sa.select(outbox)
+        .where(outbox.c.component == component, _IS_EVENT)
+        .order_by(outbox.c.id)
+        .limit(MAX_SEARCHED_EVENTS)
+        .subquery()
+    )
+    matches = [next_events.c.headers[name].as_string() == text for name, text in headers.items()]
+    query = sa.select(next_events).where(*matches).order_by(next_events.c.id.desc()).limit(limit)
+    return [OutgoingMessage.from_stored(row._asdict()) for row in database.read(query)]
+
+
+def is_unsent_message_of(aggregate: AggregateReference) -> sa.ColumnElement[bool]:
+    """Build the condition that a row is an event or an outcome of this aggregate."""
+    kind = outbox.c.headers[AGGREGATE_TYPE_HEADER].as_string()
+    may_be_own = kind.is_(None) | (kind == aggregate.type)  # An outcome has no kind.
+    return sa.and_(outbox.c.aggregate_id == aggregate.key, may_be_own)
+
+
+def select_unsent_of_types(types: Collection[str]) -> sa.Select[Any]:
+    return sa.select(outbox.c.id).where(outbox.c.type.in_(types))
 
 
 def read_whole_outbox(database: Database) -> list[OutgoingMessage]:

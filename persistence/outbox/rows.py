@@ -1,10 +1,12 @@
 """The statements with which the relay reads and deletes the rows of the outbox."""
 
+from collections.abc import Sequence
 from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, translate_driver_errors
 from persistence.engine.queries import (
@@ -71,3 +73,8 @@ def check_outbox_deletable(database: Database, component: str) -> None:
                     f"{len(remaining)} rows of outbox stay where they are deleted."
                 )
         connection.rollback()
+
+
+def check_all_deleted(ids: Sequence[int], row_count: int) -> None:
+    """Raise `StatementRefused` if `DELETE_OUTBOX_ROWS_BY_ID` has left any of these rows."""
+    check_affected_row_count(outbox, len(ids), row_count)

@@ -20,9 +20,10 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
+from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.engine.queries import select_filtered_by_component
-from persistence.processes import conditions as process_conditions
+from persistence.processes.conditions import PROCESS_CONDITION_NOT_REPORTING, describe_condition
 from persistence.processes.subscription_reports import SubscriptionReport
 from persistence.tables import processes as process_table
 
@@ -41,11 +42,6 @@ PROCESS_STATES = (
     PROCESS_STATE_GONE,
 )  # the states that the metrics count
 
-PROCESS_CONDITION_NO_BROKER = process_conditions.PROCESS_CONDITION_NO_BROKER
-PROCESS_CONDITION_NO_DATABASE = process_conditions.PROCESS_CONDITION_NO_DATABASE
-PROCESS_CONDITION_FROZEN = process_conditions.PROCESS_CONDITION_FROZEN
-PROCESS_CONDITION_NOT_REPORTING = process_conditions.PROCESS_CONDITION_NOT_REPORTING
-WAITING_FOR_QUEUE_TAKEOVER = process_conditions.WAITING_FOR_QUEUE_TAKEOVER
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
 # After this many seconds without a report, a process may be frozen or dead.
@@ -55,6 +51,7 @@ LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after
 REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)
 PROCESS_RETENTION_DAYS = 7.0  # days after its last report until the row of a process is deleted
 PROCESS_STATUS_PURGE_RULE = small_table_purge_rule(process_table.c.seen_at)
+PROCESS_PERSONAL_DATA = RedactableData(process_table)
 
 _process_table_columns = process_table.c
 _COMMAND_DETAILS = ("command_type", "aggregate_type", "aggregate_id")
@@ -77,7 +74,7 @@ class ProcessConditionPeriod(NamedTuple):
     @property
     def label(self) -> str:
         """The condition in words for display, which can follow "is" or "has been"."""
-        return process_conditions.describe_condition(self.what)
+        return describe_condition(self.what)
 
 
 class HandlerTimeouts(NamedTuple):

@@ -6,15 +6,17 @@ from typing import NamedTuple
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.queries import select_filtered_by_component
-from persistence.operations.backlog import MAX_COUNTED_ROWS
+from persistence.engine.queries import (
+    MAX_ROWS_PARAMETER,
+    count_parameters,
+    select_filtered_by_component,
+)
+from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
 from persistence.waiting.command import Reason, place_at
 from persistence.waiting.encoding import IS_UNDATED, LIST_KEY, MESSAGE_TYPE
-from persistence.waiting.task_status import ERROR_SAMPLE_SIZE, most_frequent_error
 
 _HAS_FAILED = sa.and_(retries.c.reason == Reason.ATTEMPT, retries.c.error.is_not(None))
-_MAX_ROWS = sa.bindparam("max_rows", type_=sa.Integer)
 # A smaller `place` is not a time, but the id of a row that a migration has converted.
 _MIN_PLACE_MICROSECONDS = 10**15
 
@@ -25,7 +27,7 @@ _failed_rows = (
         retries.c.place,
     )
     .where(IS_UNDATED, _HAS_FAILED)
-    .limit(_MAX_ROWS)
+    .limit(MAX_ROWS_PARAMETER)
     .subquery()
 )
 _SELECT_FAILED_BY_TYPE = (
@@ -46,7 +48,7 @@ _undated_rows = (
         sa.case((_HAS_FAILED, 1), else_=0).label("has_failed"),
     )
     .where(IS_UNDATED)
-    .limit(_MAX_ROWS)
+    .limit(MAX_ROWS_PARAMETER)
     .subquery()
 )
 _failed_in_wait_list = sa.func.sum(_undated_rows.c.has_failed)
@@ -93,7 +95,7 @@ class FailingCommands(NamedTuple):
 def read_failing_commands(database: Database, component: str) -> FailingCommands:
     """Summarize the failing commands of a component. May raise `PersistenceError`."""
     minute_ago = place_at(database.now() - timedelta(minutes=1))
-    parameters = {"component": component, "max_rows": MAX_COUNTED_ROWS, "minute": minute_ago}
+    parameters = count_parameters(component) | {"minute": minute_ago}
     types = database.read(_SELECT_FAILED_BY_TYPE, parameters)
     if not types:
         return FailingCommands({})

@@ -1,6 +1,7 @@
-"""List and reschedule waiting commands, which are stored in the table `retries`."""
+"""Lists, searches and groups waiting commands, for operators."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -10,28 +11,22 @@ from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, bindparam, case, false, func, null, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, Select, case, false, func, or_, select
 
 from persistence.aggregates.reference import AggregateReference
-from persistence.columns import Timestamp
-from persistence.dead_letters.reader import DeadLetterReader
-from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.text_search import ColumnTextSearch
 from persistence.fingerprint import hash_dead_letter_cause
+from persistence.inbox.joins import INBOX_RECORDED_AT, join_awaited
 from persistence.stored_messages import StoredCommand
-from persistence.tables import inbox, retries
+from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.command import Reason, WaitingCommand, place_at
+from persistence.waiting.command import Reason, WaitingCommand
 from persistence.waiting.encoding import (
     ATTEMPT_TIMES,
     HAS_DUE_TIME,
     IS_FOLLOW_UP,
-    IS_REPLAYED,
     IS_TASK,
     LIST_KEY,
     MESSAGE_TYPE,
@@ -39,76 +34,42 @@ from persistence.waiting.encoding import (
     WAITING_COMMAND_COLUMNS,
     decode_row,
 )
-from persistence.waiting.store import (
-    INBOX_AWAITS_RETRY_CONDITION,
-    RETRY_TO_INBOX_JOIN_CONDITION,
-    notify_consumer_of_due_command,
-    notify_task_processes,
+from persistence.waiting.states import (
+    IS_POISON_MESSAGE,
+    MAY_HAVE_RUN_CONDITION,
+    WaitState,
+    has_failed,
+    is_running_task,
+    overdue_seconds,
+    start_of_wait,
+    state_at,
 )
 
-COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000
 MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.
 MAX_LISTED_BODY_BYTES = 4096
 ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
-# The first start without a result may be the fault of another command in the same batch.
-MIN_STARTS_OF_POISON_MESSAGE = 2
 POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
 
-# A replay stores a new row, which does not know the earlier claims. So it counts as one.
-MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
-    retries.c.task_began_at.is_not(None),
-    retries.c.attempt > 1,
-    IS_REPLAYED,
-)
 _BODY_IF_SMALL_SQL_EXPRESSION = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
-_IS_POISON_MESSAGE_CONDITION = ~IS_TASK & (retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE)
 # The stored error is the same for a poison message and for the commands that were queued behind it.
 _ERROR_SQL_EXPRESSION = case(
-    (_IS_POISON_MESSAGE_CONDITION, POISON_MESSAGE_ERROR), else_=retries.c.error
+    (IS_POISON_MESSAGE, POISON_MESSAGE_ERROR), else_=retries.c.error
 ).label("error")
-_MOVE_COMMAND = (
-    retries.update()
-    .where(retries.c.id == bindparam("row"))
-    .values(
-        due_at=bindparam("time", type_=Timestamp),
-        place=case(
-            (
-                retries.c.reason == Reason.DATE,
-                bindparam("new_place", type_=retries.c.place.type),
-            ),
-            else_=retries.c.place,
-        ),
-    )
-)
-# With a later time, a lease that has ended would count again.
-_MOVE_TASK = (
-    retries.update()
-    .where(retries.c.id == bindparam("row"))
-    .values(task_due_at=bindparam("time", type_=Timestamp), task_lease=None)
-)
 
 
-class _State(StrEnum):
-    """Whether something has gone wrong with a waiting command."""
+class _Progress(StrEnum):
+    """What keeps groups apart. Unlike a `WaitState`, it stays while a command is retried."""
 
     FAILED = "failed"  # It waits for another attempt.
     PLANNED = "planned"  # It only waits for a date that has not come.
     PENDING = "pending"  # Its first attempt is due, running or blocked.
 
 
-class _Move(NamedTuple):
-    """The present and the new due time of a waiting command."""
-
-    command_id: UUID
-    old_time: datetime
-    new_time: datetime
-
-
 class WaitingCommandView(NamedTuple):
-    """A command that is stored to be applied later.
+    """A waiting command, for display. The field names are keys of the JSON output.
 
     Attributes:
         id: The `command_id`.
@@ -127,6 +88,8 @@ class WaitingCommandView(NamedTuple):
         unfinished_starts: For a poison message, how often it was started without a result; else 0.
         has_failed: Whether it has failed, and waits for another attempt.
         is_planned: Whether it only waits for a date that has not come.
+        wait_state: The state under which it is counted.
+        overdue: The seconds since `due_at`, if that has passed.
     """
 
     id: UUID
@@ -143,6 +106,8 @@ class WaitingCommandView(NamedTuple):
     unfinished_starts: int = 0
     has_failed: bool = False
     is_planned: bool = False
+    wait_state: WaitState = WaitState.DUE
+    overdue: float = 0.0
 
     @property
     def is_task(self) -> bool:
@@ -182,7 +147,7 @@ class WaitingCommandGroup(NamedTuple):
 
 @dataclass(frozen=True)
 class WaitingCommands:
-    """Read and reschedule the waiting commands of one component.
+    """Read the waiting commands of one component.
 
     Attributes:
         database: The component's database.
@@ -223,6 +188,19 @@ class WaitingCommands:
         query = self._select_joined_with_inbox(func.count(retries.c.command_id.distinct()))
         return int(self.database.read(query)[0][0])
 
+    def count_by_state(self) -> dict[str | None, Counter[WaitState]]:
+        """Count the tasks of each type, and under None all other commands, in one reading."""
+        state = state_at(self.database.now()).label("state")
+        rows = self._select_joined_with_inbox(
+            retries.c.task_type, retries.c.command_id, state
+        ).subquery()
+        groups = rows.c.task_type, rows.c.state
+        query = select(*groups, func.count(rows.c.command_id.distinct())).group_by(*groups)
+        counts: dict[str | None, Counter[WaitState]] = defaultdict(Counter)
+        for task_type, name, count in self.database.read(query):
+            counts[task_type][WaitState(name)] = count
+        return dict(counts)
+
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause: problems first, and then by their number."""
         now = self.database.now()
@@ -231,12 +209,12 @@ class WaitingCommands:
             retries.c.command_id,
             case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
             case((is_due, retries.c.command_id)).label("due_id"),
-            inbox.c.recorded_at,
+            INBOX_RECORDED_AT,
             ATTEMPT_TIMES.label("attempt_times"),
             *_cause_columns(now),
         )
         columns = commands.subquery().c
-        cause_columns = (columns.type, columns.reason, columns.error, columns.state)
+        cause_columns = (columns.type, columns.reason, columns.error, columns.progress)
         command_count = func.count(columns.command_id.distinct())
         follow_up_count = func.count(columns.follow_up_id.distinct())
         due_count = func.count(columns.due_id.distinct())
@@ -249,11 +227,11 @@ class WaitingCommands:
         )
         causes: dict[str, WaitingCommandGroup] = {}
         for row in self.database.read(query):
-            message_type, reason, error, state, count, follow_ups, due, *times = row
-            failed = count if state == _State.FAILED else 0
-            planned = count if state == _State.PLANNED else 0
+            message_type, reason, error, progress, count, follow_ups, due, *times = row
+            failed = count if progress == _Progress.FAILED else 0
+            planned = count if progress == _Progress.PLANNED else 0
             since = start_of_wait(*times)
-            cause_id = _hash_waiting_cause(message_type, reason, error, state)
+            cause_id = _hash_waiting_cause(message_type, reason, error, progress)
             known = causes.get(cause_id)
             if known is None:
                 causes[cause_id] = WaitingCommandGroup(
@@ -309,11 +287,6 @@ class WaitingCommands:
         )
         return list(dict.fromkeys(command_ids))
 
-    def count_planned(self, command_ids: Sequence[UUID]) -> int:
-        """Count those of the ids whose commands only wait for a date that has not come."""
-        is_planned = _state_at(self.database.now()) == _State.PLANNED.value
-        return sum(1 for _ in self._read_by_ids(command_ids, is_planned))
-
     def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
         query = select(retries.c.command_id).where(
@@ -324,7 +297,7 @@ class WaitingCommands:
     def count_running_tasks(self, command_ids: Sequence[UUID]) -> int:
         """Count those of the ids that belong to tasks which a process is running."""
         query = self._select_joined_with_inbox(retries.c.command_id).where(
-            _is_running_task(self.database.now())
+            is_running_task(self.database.now())
         )
         return len({row.command_id for row in self.database.read(query)}.intersection(command_ids))
 
@@ -333,77 +306,6 @@ class WaitingCommands:
         is_own = retries.c.component == self.component
         return paging.batch_ids_by_body_size(
             self.database, command_ids, retries.c.command_id, is_own
-        )
-
-    def reschedule(self, command_ids: Sequence[UUID], to: datetime | None = None) -> set[UUID]:
-        """Make waiting commands due at the given time, or now. Return the changed commands' ids.
-
-        The commands keep their order, so a due time may be some microseconds after the given one.
-
-        A command that waits for its turn is not changed, because it would lose its position. One
-        that waits for a lock can be made due now, but not postponed. One that a consumer is
-        applying at this moment is skipped: it will end, or begin a new wait. So is a running task.
-        """
-        now = self.database.now()
-        new_time = max(to or now, now)
-        is_movable = IS_TASK & ~_is_running_task(now)
-        if to is None:
-            is_movable |= HAS_DUE_TIME
-        else:
-            is_movable |= retries.c.reason.in_((Reason.ATTEMPT, Reason.DATE))
-        moves = _plan_moves(self._read_by_ids(command_ids, is_movable), new_time)
-        if new_time == now:  # A command that is due already keeps its time.
-            moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
-        moved_ids: set[UUID] = set()
-        for start in range(0, len(moves), COMMANDS_PER_RESCHEDULE_TRANSACTION):
-            batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
-            moved_ids |= self._move_in_one_transaction(batch, is_movable)
-        return moved_ids
-
-    def _move_in_one_transaction(
-        self, moves: Sequence[_Move], is_movable: ColumnElement[bool]
-    ) -> set[UUID]:
-        """Move those commands that are still movable and not locked, and return their ids."""
-        time_by_id = {move.command_id: move.new_time for move in moves}
-        lock_rows = self._select_by_ids(is_movable).with_for_update(skip_locked=True)
-        with translate_driver_errors(), self.database.engine.begin() as connection:
-            rows = connection.execute(lock_rows, {"ids": list(time_by_id)}).all()
-            command_moves = []
-            task_moves = []
-            for row in rows:
-                time = time_by_id[row.command_id]
-                parameters = {"row": row.id, "time": time}
-                if row.task_type:
-                    task_moves.append(parameters)
-                else:
-                    place = place_at(time)
-                    command_moves.append(parameters | {"new_place": place})
-            if command_moves:
-                connection.execute(_MOVE_COMMAND, command_moves)
-                notify_consumer_of_due_command(connection, self.component)
-            if task_moves:
-                connection.execute(_MOVE_TASK, task_moves)
-                notify_task_processes(connection, self.component)
-        return {row.command_id for row in rows}
-
-    def _read_by_ids(
-        self, command_ids: Sequence[UUID], condition: ColumnElement[bool]
-    ) -> Iterator[Any]:
-        """Yield the rows of those of these waiting commands that meet a condition."""
-        query = self._select_by_ids(condition)
-        for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
-            ids = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
-            yield from self.database.read(query, {"ids": ids})
-
-    def _select_by_ids(self, condition: ColumnElement[bool]) -> Select[Any]:
-        """Select the waiting commands in the parameter `ids` that meet a condition."""
-        time = NEXT_TIME.label("time")
-        columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
-        return select(*columns).where(
-            retries.c.component == self.component,
-            INBOX_AWAITS_RETRY_CONDITION,
-            ColumnInListCondition(retries.c.command_id),
-            condition,
         )
 
     def _has_tasks(self) -> bool:
@@ -430,7 +332,7 @@ class WaitingCommands:
 
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
-        query = select(*columns).join_from(retries, inbox, RETRY_TO_INBOX_JOIN_CONDITION)
+        query = join_awaited(select(*columns), retries)
         component: ColumnElement[str] = retries.c.component
         if self.aggregates is not None:
             # The indexes of the wait lists find few rows; that of the due times would read all.
@@ -442,9 +344,9 @@ class WaitingCommands:
             start = (self.database.now() - self.within).astimezone(UTC)
             start_text = start.isoformat(timespec="milliseconds")
             attempt_times = func.coalesce(ATTEMPT_TIMES, start_text)
-            query = query.where(inbox.c.recorded_at >= start, attempt_times >= start_text)
+            query = query.where(start <= INBOX_RECORDED_AT, attempt_times >= start_text)
         if self.only_failed:
-            query = query.where(_state_at(self.database.now()) == _State.FAILED.value)
+            query = query.where(has_failed(self.database.now()))
         if self.aggregates is not None:
             query = query.where(is_command_of(self.database, self.component, self.aggregates))
         return query
@@ -460,21 +362,22 @@ class WaitingCommands:
             retries.c.attempt,
             retries.c.reason,
             due_at.label("next_at"),
-            inbox.c.recorded_at,
+            INBOX_RECORDED_AT,
             ATTEMPT_TIMES.label("attempt_times"),
             _ERROR_SQL_EXPRESSION,
-            case((_IS_POISON_MESSAGE_CONDITION, retries.c.starts), else_=0).label("starts"),
+            case((IS_POISON_MESSAGE, retries.c.starts), else_=0).label("starts"),
             body.label("listed_body"),
             retries.c.properties,
-            _is_running_task(now).label("is_running"),
+            has_failed(now).label("has_failed"),
             MAY_HAVE_RUN_CONDITION.label("may_have_run"),
             list_key.label("list_key"),
-            _state_at(now).label("state"),
+            state_at(now).label("state"),
         )
 
     def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommandView]:
         rows = self.database.read(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
+        now = self.database.now()
         commands = []
         for row in rows:
             first_id = first_id_by_key.get(row.list_key)
@@ -487,12 +390,14 @@ class WaitingCommands:
                 since=start_of_wait(row.recorded_at, row.attempt_times),
                 error=row.error,
                 command=StoredCommand(row.listed_body, row.properties),
-                is_running=row.is_running,
+                is_running=row.state == WaitState.RUNNING,
                 may_have_run=row.may_have_run,
                 blocked_by=None if first_id == row.command_id else first_id,
                 unfinished_starts=row.starts,
-                has_failed=row.state == _State.FAILED,
-                is_planned=row.state == _State.PLANNED,
+                has_failed=bool(row.has_failed),
+                is_planned=row.state == WaitState.PLANNED,
+                wait_state=WaitState(row.state),
+                overdue=overdue_seconds(row.next_at, now),
             )
             commands.append(command)
         return commands
@@ -517,76 +422,23 @@ def _display_order(group: WaitingCommandGroup) -> tuple[bool, bool, int]:
     return bool(group.planned), not group.error, -group.commands
 
 
-def _state_at(now: datetime) -> ColumnElement[str]:
-    """Build the SQL expression for the `_State` of a waiting command."""
-    # A claim raises the crash count, and each result resets it. So a count beyond that of the
-    # running attempt shows that a process has died, or that a lease has run out.
-    has_lost_attempt = retries.c.starts > case((_is_running_task(now), 1), else_=0)
-    # These headers remain when a lock or an earlier command blocks the next attempt.
-    has_earlier_attempts = ATTEMPT_TIMES.is_not(None) | IS_REPLAYED
-    has_failed = or_(
-        retries.c.reason == Reason.ATTEMPT,
-        has_earlier_attempts & (retries.c.reason != Reason.DATE),
-        _IS_POISON_MESSAGE_CONDITION,
-        IS_TASK & (retries.c.error.is_not(None) | has_lost_attempt),
-    )
-    has_date = retries.c.reason.in_((Reason.DATE, Reason.TASK))
-    is_planned = has_date & (now < NEXT_TIME) & ~_is_running_task(now)
+def _progress_at(now: datetime) -> ColumnElement[str]:
     return case(
-        (has_failed, _State.FAILED.value),
-        (is_planned, _State.PLANNED.value),
-        else_=_State.PENDING.value,
+        (has_failed(now), _Progress.FAILED.value),
+        (state_at(now) == WaitState.PLANNED, _Progress.PLANNED.value),
+        else_=_Progress.PENDING.value,
     )
 
 
 def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
     """Return the columns whose values are the arguments of `_hash_waiting_cause`."""
     message_type = MESSAGE_TYPE.label("type")
-    return message_type, retries.c.reason, _ERROR_SQL_EXPRESSION, _state_at(now).label("state")
-
-
-def _plan_moves(rows: Iterable[Any], new_time: datetime) -> list[_Move]:
-    """Give waiting commands new due times that keep their order, from `new_time` on.
-
-    Rows with the same time are taken in the order of their ids. So the time rises by a microsecond
-    wherever the ids fall. The moves are returned in an order in which no command has overtaken
-    another after any number of them, because a consumer may look between two transactions.
-    """
-    moves = []
-    time = new_time
-    previous_id = 0
-    for row in sorted(rows, key=lambda row: (row.time, row.id)):
-        if row.line:  # Its place decides, and not its time.
-            moves.append(_Move(row.command_id, row.time, new_time))
-            continue
-        if row.id < previous_id:
-            time += timedelta(microseconds=1)
-        previous_id = row.id
-        moves.append(_Move(row.command_id, row.time, time))
-    advanced = [move for move in moves if move.new_time <= move.old_time]
-    postponed = [move for move in moves if move.new_time > move.old_time]
-    return advanced + postponed[::-1]
-
-
-def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
-    """Return the time of the first failed attempt or, without one, when the command was stored."""
-    first_time = (attempt_times or "").partition(" ")[0]
-    try:
-        return min(recorded_at, datetime.fromisoformat(first_time))
-    except (ValueError, TypeError):  # No attempt has failed, or the header is not a time in UTC.
-        return recorded_at
-
-
-def _is_running_task(now: datetime) -> ColumnElement[bool]:
-    """Build the condition that a row is a task whose lease has not ended."""
-    return IS_TASK & retries.c.task_lease.is_not(None) & (retries.c.task_due_at > now)
-
-
-def may_task_have_run(session: Session, row_id: int) -> bool:
-    """Return whether the task in a row of `retries` was ever claimed or replayed."""
-    query = select(MAY_HAVE_RUN_CONDITION).where(retries.c.id == row_id)
-    with translate_driver_errors():
-        return bool(session.execute(query).scalar())
+    return (
+        message_type,
+        retries.c.reason,
+        _ERROR_SQL_EXPRESSION,
+        _progress_at(now).label("progress"),
+    )
 
 
 def is_command_of(
@@ -617,36 +469,39 @@ def _is_in_wait_lists(component: str, keys: Sequence[UUID]) -> ColumnElement[boo
 
 @lru_cache(MAX_GROUPED_ERRORS)
 def _hash_waiting_cause(
-    message_type: str | None, reason: str, error: str | None, state: str
+    message_type: str | None, reason: str, error: str | None, progress: str
 ) -> str:
     """Return the hash that waiting commands with the same cause share."""
     has_date = reason in (Reason.DATE, Reason.TASK)
-    if has_date and not error and state != _State.PLANNED:
-        error = state  # Nothing else tells these commands from those that are only planned.
+    if has_date and not error and progress != _Progress.PLANNED:
+        error = progress  # Nothing else tells these commands from those that are only planned.
     return hash_dead_letter_cause(reason, message_type, error or "", None)
 
 
 def group_of_pending_tasks(task_type: str) -> str:
     """Return the id of the group of those tasks of a type whose first attempt is due or running."""
-    return _hash_waiting_cause(task_type, Reason.TASK, None, _State.PENDING.value)
+    return _hash_waiting_cause(task_type, Reason.TASK, None, _Progress.PENDING.value)
 
 
-def stored_messages_to_decode(database: Database, component: str) -> Iterator[Any]:
-    """Yield the stored messages that may be decoded again: waiting commands, then dead letters.
-
-    Each has `id`, `body`, `properties`, `kind` and `body_bytes` (the size before any truncation).
-    The last two are None for a waiting command.
-    """
-    query = select(
-        retries.c.id,
-        retries.c.body,
-        retries.c.properties,
-        null().label("kind"),
-        null().label("body_bytes"),
-    ).where(retries.c.component == component)
+def walk_waiting_messages(database: Database, component: str) -> Iterator[StoredCommand]:
+    """Yield the messages of all waiting commands, with bounded memory."""
+    columns = retries.c.id, retries.c.body, retries.c.properties
+    query = select(*columns).where(retries.c.component == component)
     for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
-        yield from page
-    yield from DeadLetterReader(database, component).walk(ALL_DEAD_LETTERS)
+        yield from (StoredCommand(row.body, row.properties) for row in page)
+
+
+def has_task_among(database: Database, component: str, command_ids: Select[Any]) -> bool:
+    """Tell whether a waiting task has one of the ids that a subquery selects."""
+    query = select(retries.c.id).where(
+        retries.c.component == component, retries.c.command_id.in_(command_ids), IS_TASK
+    )
+    return bool(database.read(query.limit(1)))
+
+
+def select_waiting_of_types(types: Collection[str]) -> Select[Any]:
+    type_header = retries.c.properties["headers", "type"].as_string()
+    return select(retries.c.id).where(MESSAGE_TYPE.in_(types) | type_header.in_(types))
 
 
 def read_all_waiting(database: Database) -> list[tuple[WaitingCommand, StoredCommand]]:

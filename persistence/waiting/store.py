@@ -1,6 +1,6 @@
 """The changes that one transaction makes to waiting commands: store, lock, postpone, delete."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -14,9 +14,9 @@ from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
-from persistence.inbox.results import RETRYING
+from persistence.inbox.store import Inbox
 from persistence.stored_messages import StoredCommand
-from persistence.tables import inbox, retries
+from persistence.tables import retries
 from persistence.waiting.command import (
     Dated,
     InList,
@@ -36,21 +36,14 @@ from persistence.waiting.encoding import (
     encode_reply_addresses,
     encode_row,
 )
-from persistence.waiting.wait_lists import make_wait_list_heads_due
+from persistence.waiting.wait_lists import (
+    make_wait_list_heads_due,
+    select_keys_with_wait_list,
+    wait_list_query_parameters,
+)
 
 NOTIFY_IF_DUE_WITHIN = timedelta(seconds=1)  # The consumer's polling finds later rows in time.
 
-# Whether the command of a row waits for the attempt that the row has.
-RETRY_TO_INBOX_JOIN_CONDITION = sa.and_(
-    inbox.c.component == retries.c.component,
-    inbox.c.command_id == retries.c.command_id,
-    inbox.c.status == RETRYING,
-    inbox.c.attempt == retries.c.attempt,
-)
-# The offset makes PostgreSQL look up each key. Else it may read all that wait, for each command.
-INBOX_AWAITS_RETRY_CONDITION = sa.exists(
-    sa.select(inbox.c.command_id).where(RETRY_TO_INBOX_JOIN_CONDITION).offset(0)
-)
 MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 
 
@@ -164,6 +157,14 @@ class WaitingCommandStore(InsertBuffer):
         ):
             return decode_row(row), StoredCommand(row.body, row.properties)
         return None
+
+    def find_lists_and_read_inbox(
+        self, keys: Iterable[UUID], now: datetime, inbox: Inbox, command_ids: Iterable[UUID]
+    ) -> set[UUID]:
+        """Return which of these keys have a wait list. The same query loads inbox entries."""
+        query = select_keys_with_wait_list(self._transaction.is_postgresql)
+        parameters = wait_list_query_parameters(self._component, keys, now)
+        return inbox.read_together_with(command_ids, query, parameters)
 
     def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValuesByColumn | None:
         for row in self._rows:

@@ -22,6 +22,7 @@ from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.command import WaitingCommand
 from persistence.waiting.encoding import IS_TASK, WAITING_COMMAND_COLUMNS, decode_row
+from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     limit_hidden_from_planner,
@@ -151,6 +152,11 @@ class TaskRows:
             return locked, set()
         rows = self._transaction.read(_SELECT_TASK_IDS, parameters | {"ids": missing})
         return locked, {row.command_id for row in rows}
+
+    def may_have_run(self, row_id: int) -> bool:
+        """Tell whether a task was ever claimed or replayed."""
+        query = sa.select(retries.c.id).where(retries.c.id == row_id, MAY_HAVE_RUN_CONDITION)
+        return bool(self._transaction.read(query, {}))
 
     def schedule_retry(
         self, row_id: int, message: StoredCommand, attempt: int, due_at: datetime, error: str

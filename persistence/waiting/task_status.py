@@ -1,30 +1,27 @@
 """Count a component's tasks by type and state, for the metrics, `doctor` and the console."""
 
-from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.fingerprint import mask_variable_parts_of_reason
+from persistence.fingerprint import (
+    ERROR_SAMPLE_SIZE,
+    most_frequent_error,
+)
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_TASK
-
-TASK_STATE_DUE = "due"  # It waits for a free thread.
-TASK_STATE_RUNNING = "running"  # A process has claimed it, and the lease has not ended.
-TASK_STATE_RETRYING = "retrying"  # An attempt has failed, and the next one is not due yet.
-TASK_STATE_SCHEDULED = "scheduled"  # It waits for its date.
+from persistence.waiting.states import WaitState, overdue_seconds, state_at
+from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
 # An index counts all tasks and the due ones. Anything else is read from the rows themselves: from
 # this many due tasks of each type, and from as many that are not due.
 MAX_EXAMINED_TASKS = 20_000
-ERROR_SAMPLE_SIZE = 200  # the most frequent error is taken from this many rows
 
-_IS_DUE = retries.c.task_due_at <= sa.bindparam("now", type_=Timestamp)
+_IS_DUE = retries.c.task_due_at <= NOW_BIND_PARAMETER
 _SELECT_TOTALS_BY_TYPE = (
     select_filtered_by_component(
         retries,
@@ -37,19 +34,13 @@ _SELECT_TOTALS_BY_TYPE = (
     .group_by(retries.c.task_type)
     .order_by(retries.c.task_type)
 )
-_TASK_STATE = sa.case(
-    (_IS_DUE, TASK_STATE_DUE),
-    (retries.c.task_lease.is_not(None), TASK_STATE_RUNNING),
-    (retries.c.error.is_not(None), TASK_STATE_RETRYING),
-    else_=TASK_STATE_SCHEDULED,
-)
 
 
 def _select_earliest_tasks(condition: sa.ColumnElement[bool]) -> sa.Select[Any]:
     """Build a query for the earliest `max_rows` tasks of one type that meet a condition."""
     query = select_filtered_by_component(
         retries,
-        _TASK_STATE.label("state"),
+        state_at(NOW_BIND_PARAMETER).label("state"),
         retries.c.error,
         retries.c.task_began_at,
         sa.func.length(retries.c.body).label("body_size"),
@@ -66,9 +57,9 @@ _examined = sa.union_all(
 _HAS_FAILED = _examined.c.error.is_not(None)
 _SELECT_DETAILS = sa.select(
     sa.func.count().label("examined"),
-    sa.func.count().filter(_examined.c.state == TASK_STATE_RUNNING).label("running"),
-    sa.func.count().filter(_examined.c.state == TASK_STATE_RETRYING).label("retrying"),
-    sa.func.count().filter(_examined.c.state == TASK_STATE_SCHEDULED).label("scheduled"),
+    sa.func.count().filter(_examined.c.state == WaitState.RUNNING).label("running"),
+    sa.func.count().filter(_examined.c.state == WaitState.RETRYING).label("retrying"),
+    sa.func.count().filter(_examined.c.state == WaitState.PLANNED).label("planned"),
     sa.func.count().filter(_HAS_FAILED).label("failing"),
     sa.func.min(sa.case((_HAS_FAILED, _examined.c.task_began_at))).label("failing_since"),
     sa.func.sum(_examined.c.body_size).label("body_bytes"),
@@ -82,11 +73,11 @@ class TaskTypeStatus:
 
     Attributes:
         type: The public name, such as `task.Charge`.
-        total: The number of tasks in all states.
+        total: The number of tasks in all states: the sum of the next four.
         due: The number of tasks that wait for a free thread.
         running: The number of tasks whose lease has not ended.
         retrying: The number of tasks that wait for the time of their next attempt.
-        scheduled: The number of tasks that wait for their date.
+        scheduled: The number of planned tasks, which only wait for their date.
         overdue: The seconds for which the oldest due task has been due; 0 if none is due.
         failing: The number of tasks, in any state, whose latest attempt has failed.
         failing_since: The time of the earliest first attempt among these.
@@ -107,13 +98,13 @@ class TaskTypeStatus:
     body_bytes: int = 0
 
     @property
-    def count_by_state(self) -> dict[str, int]:
+    def count_by_state(self) -> dict[WaitState, int]:
         """The number of tasks in each state."""
         return {
-            TASK_STATE_DUE: self.due,
-            TASK_STATE_RUNNING: self.running,
-            TASK_STATE_RETRYING: self.retrying,
-            TASK_STATE_SCHEDULED: self.scheduled,
+            WaitState.DUE: self.due,
+            WaitState.RUNNING: self.running,
+            WaitState.RETRYING: self.retrying,
+            WaitState.PLANNED: self.scheduled,
         }
 
 
@@ -128,14 +119,15 @@ def read_task_status(database: Database, component: str) -> list[TaskTypeStatus]
         if not details.examined:
             continue  # The last task has ended between the two queries.
         error_rows = database.read(_SELECT_ERRORS, type_parameters) if details.failing else []
+        running, retrying, planned = _divide(totals.total - totals.due, details)
         status = TaskTypeStatus(
             type=totals.task_type,
             total=totals.total,
             due=totals.due,
-            running=details.running,
-            retrying=details.retrying,
-            scheduled=details.scheduled,
-            overdue=max(0.0, (now - totals.first_due_at).total_seconds()),
+            running=running,
+            retrying=retrying,
+            scheduled=planned,
+            overdue=overdue_seconds(totals.first_due_at, now),
             failing=details.failing,
             failing_since=details.failing_since,
             error=most_frequent_error([row.error for row in error_rows]),
@@ -145,9 +137,14 @@ def read_task_status(database: Database, component: str) -> list[TaskTypeStatus]
     return statuses
 
 
-def most_frequent_error(errors: list[str]) -> str | None:
-    """Return the most frequent of these errors, ignoring ids and numbers in them."""
-    frequency = Counter(map(mask_variable_parts_of_reason, errors))
-    return max(
-        errors, key=lambda error: frequency[mask_variable_parts_of_reason(error)], default=None
-    )
+def _divide(not_due: int, examined: Any) -> tuple[int, int, int]:
+    """Divide the tasks that are not due into running, retrying and planned ones.
+
+    The examined tasks give the proportion. They may be fewer, and were read a moment later.
+    """
+    running = min(examined.running, not_due)
+    others = examined.retrying + examined.planned
+    if not others:  # Those that are missing have just ended.
+        return not_due, 0, 0
+    retrying = (not_due - running) * examined.retrying // others
+    return running, retrying, not_due - running - retrying

@@ -108,6 +108,7 @@ def _wait_list_keys_as_sql_table(
     return table, sa.func.replace(table.c.value, "-", "", type_=sa.Uuid)
 
 
+@cache
 def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
     """Build a SELECT of those of the given aggregate ids that have commands in a wait list."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)

@@ -40,7 +40,7 @@ def settle_some(database, number=20):
     with UnitOfWork(database, "plans") as unit:
         ids = unit.session.execute(text(query), {"n": number}).scalars().all()
         before = unit.session.execute(text(READ)).scalar_one()
-        unit.inbox.read_with_wait_lists(ids, [uuid4()], unit.now())
+        unit.waiting.find_lists_and_read_inbox([uuid4()], unit.now(), unit.inbox, ids)
         for command_id in ids:
             unit.waiting.delete_rows_of_command(command_id)
             unit.inbox.record(InboxEntry(command_id, "", APPLIED, 1))

@@ -24,7 +24,7 @@ from worker.relay.publisher import BatchPublisher
 
 CONSUMER_POINTS = {
     "after receive": (BatchProcessor, "apply", "before"),
-    "after inbox read": (Inbox, "read_with_wait_lists", "after"),
+    "after inbox read": (Inbox, "read_together_with", "after"),
     "before flush": (UnitOfWork, "write", "before"),
     "before commit": (UnitOfWork, "write", "after"),
     "after commit before ack": (Intake, "acknowledge", "before"),

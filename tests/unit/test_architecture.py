@@ -5,10 +5,13 @@ import pkgutil
 import subprocess
 import sys
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
+from persistence.tables import WORKER_TABLES
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
+from tools.table_owners import OWNER_BY_TABLE, find_foreign_tables
 
 STANDARD_LIBRARY = sys.stdlib_module_names | {"annotationlib"}  # which is new in Python 3.14
 KNOWS = {
@@ -74,6 +77,31 @@ def test_a_layer_imports_only_what_it_may_know(package):
     allowed = KNOWS[package] | STANDARD_LIBRARY
     strangers = [(path, name) for path, name in imports(package) if name not in allowed]
     assert strangers == []
+
+
+def test_every_table_of_the_worker_has_an_owner():
+    assert OWNER_BY_TABLE.keys() == {table.name for table in WORKER_TABLES}
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "from persistence.tables import retries as rows",
+        "from persistence import tables; tables.retries.select()",
+        "import persistence.tables as schema; schema.retries.select()",
+        "persistence.tables.retries.select()",
+        "metadata.tables['retries'].select()",
+        "sa.table('retries').select()",
+        "sa.text('select count(*) from retries')",
+        "sa.text(f'SELECT {column} FROM retries')",
+        "sa.text('UPDATE retries SET starts = 0')",
+    ],
+)
+def test_only_its_owner_may_build_sql_on_a_table(source):
+    assert list(find_foreign_tables(Path("persistence/waiting/new.py"), source)) == []
+    for path in ("persistence/inbox/new.py", "worker/new.py"):
+        (error,) = find_foreign_tables(Path(path), source)
+        assert error.startswith(f"{path}:1: Only persistence/waiting may use the table `retries`.")
 
 
 def test_the_first_line_of_every_module_says_what_it_is():

@@ -9,6 +9,7 @@ from uuid import UUID
 import click
 
 from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.rescheduling import count_planned
 from worker.cli import printing
 from worker.cli.actor import audit_message_content_access
 from worker.cli.aggregate_options import selected_aggregates
@@ -22,7 +23,7 @@ from worker.cli.shared_options import require_confirmation
 from worker.composition import compose
 from worker.operations import tasks, waiting
 from worker.operations.actions import OperatorActions
-from worker.operations.schedules import describe_next_runs
+from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun
 
@@ -120,8 +121,20 @@ def list_waiting_causes(
 def list_schedules() -> None:
     """Print each schedule with its next run."""
     component = compose(load_settings_and_logging())
-    with open_read_only_database(component.settings) as (database, _):
-        items = describe_next_runs(component, database)
+    with open_read_only_database(component.settings) as (database, component_name):
+        schedules = read_schedule_status(database, component_name, component.definition.schedules)
+    items = [
+        {
+            "id": schedule.command_id,
+            "schedule": schedule.name,
+            "cron": schedule.cron,
+            "zone": str(schedule.zone),
+            "planned_at": schedule.planned_at,
+            "state": schedule.command_state or schedule.state.value,
+            "due_at": schedule.due_at,
+        }
+        for schedule in sorted(schedules, key=lambda schedule: schedule.planned_at)
+    ]
     printing.print_items_as_table_or_json(items, _SCHEDULE_LIST_COLUMNS, "No schedules.")
 
 
@@ -211,7 +224,7 @@ def _report_planned_commands(
     """Say how many of the selected commands are only planned, unless the user has named one."""
     if len(selection.ids) == 1:
         return
-    count = actions.waiting.count_planned(ids)
+    count = count_planned(*actions.scope, ids)
     if count:
         hint = "" if selection.ids else " --failed leaves them out."
         click.echo(waiting.planned_commands_notice(count) + hint)

@@ -6,12 +6,9 @@ from persistence.config.masking import mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.operations.activity import (
-    COMMAND_TIME_AND_STATUS_COLUMNS,
-    count_per_interval,
-)
-from persistence.operations.backlog import read_longest_wait_seconds
-from persistence.operations.status import read_work_status
+from persistence.engine.time_series import count_per_interval
+from persistence.operations.status import COMMAND_SERIES, read_work_status
+from persistence.waiting.status import read_longest_wait_seconds
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
 from worker.operations.aggregate_lookup import find_aggregate
@@ -41,9 +38,7 @@ class DatabaseProbe:
         name = self._settings.component_name
         groups = DeadLetterGroups(self._database, name)
         try:
-            result_counts = count_per_interval(
-                self._database, name, COMMAND_TIME_AND_STATUS_COLUMNS, interval, 1
-            )[0]
+            result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
             report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
             work = read_work_status(self._database, name, self._find_aggregate)
             report.add_findings(

@@ -4,13 +4,15 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
 from persistence.config.project import cli_program_name
-from persistence.operations.backlog import MAX_COUNTED_ROWS
+from persistence.engine.queries import MAX_COUNTED_ROWS
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
+from persistence.waiting.states import WaitState
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
 from worker.operations.doctor.findings import FINDING_WRONG
 from worker.operations.doctor.processes import describe_consumer_states
+from worker.operations.waiting import describe_states
 from worker.runtime.units import format_duration
 
 UNKNOWN = "unknown"
@@ -96,12 +98,14 @@ def _waiting_tile(work: WorkStatus, oldest_seconds: float | None) -> Tile:
     is_overdue = overdue_seconds >= MAX_NORMAL_DELAY_SECONDS
     if overdue_seconds >= MIN_MENTIONED_DELAY_SECONDS:
         sentences.append(f"A command is overdue by {format_duration(overdue_seconds)}.")
-    sentences.append("Not counted: tasks, and commands that are only scheduled or due.")
+    if states := describe_states(work.commands):
+        sentences.append(f"Waiting commands: {states}.")
+    sentences.append("Tasks are not counted.")
     colour = _colour(
         is_bad=is_overdue or work.failing > MAX_FAILING_COMMANDS_FOR_WARNING,
         is_warning=bool(work.failing or work.locked),
     )
-    count = _format_count(work.retries)
+    count = _format_count(work.commands[WaitState.RETRYING] + work.commands[WaitState.BLOCKED])
     return Tile("Retrying or blocked", count, " ".join(sentences), colour, "/waiting")
 
 
@@ -120,16 +124,15 @@ def _task_tile(work: WorkStatus | None, findings: Findings) -> Tile:
     if work is None:
         return Tile("Tasks", UNKNOWN, _DATABASE_UNREADABLE)
     page = "/waiting#tasks"
-    total = sum(status.total for status in work.tasks)
-    due = sum(status.due for status in work.tasks)
-    running = sum(status.running for status in work.tasks)
+    counts = work.tasks_by_state
     failing = sum(status.failing for status in work.tasks)
     is_late = any((status.overdue or 0) >= MAX_NORMAL_DELAY_SECONDS for status in work.tasks)
     colour = _colour(
         is_bad=bool(_findings_for_page(findings, page)), is_warning=bool(failing) or is_late
     )
-    detail = f"{due:,} due, {running:,} running, {failing:,} retrying"
-    return Tile("Tasks", _format_count(total), detail, colour, page)
+    states = [state for state in WaitState if state is not WaitState.BLOCKED]
+    detail = ", ".join(f"{counts[state]:,} {state}" for state in states)
+    return Tile("Tasks", _format_count(counts.total()), detail, colour, page)
 
 
 def _database_tile(sample: MetricsSample) -> Tile:
@@ -200,11 +203,8 @@ def _consumer_tile(sample: MetricsSample, is_stalled: bool) -> Tile:
 def _relay_tile(work: WorkStatus | None) -> Tile:
     if work is None:
         return Tile("Relay", UNKNOWN, _DATABASE_UNREADABLE)
-    relays = _running_processes(work, "relay")
-    troubled = [relay for relay in relays if relay.trouble]
-    is_publishing = any(relay.is_active and not relay.trouble for relay in relays)
-    if troubled and not is_publishing:
-        return Tile("Relay", "blocked", _describe_trouble(troubled), "bad", "/processes")
+    if blocked := work.blocked_relays:
+        return Tile("Relay", "blocked", _describe_trouble(blocked), "bad", "/processes")
     if work.relay_works:
         return Tile("Relay", "running", "", "good", "/processes")
     return Tile("Relay", "not running", _how_to_start(), "bad", "/processes")

@@ -4,13 +4,10 @@ from collections import deque
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
+from persistence.dead_letters.status import DEAD_LETTER_SERIES
 from persistence.engine.database import Database
-from persistence.operations.activity import (
-    COMMAND_TIME_AND_STATUS_COLUMNS,
-    DEAD_LETTER_TIME_AND_KIND_COLUMNS,
-    MAX_CHARTED_ROWS,
-    count_per_interval,
-)
+from persistence.engine.time_series import MAX_CHARTED_ROWS, count_per_interval
+from persistence.operations.status import COMMAND_SERIES
 from worker.console.metrics_sample import MetricsSample
 
 POINTS_PER_PLOT = 720  # One hour of samples.
@@ -44,12 +41,12 @@ class SampleHistory:
         now = datetime.now(UTC)
         step_seconds = self.step_seconds
         results_by_step = count_per_interval(
-            database, component_name, COMMAND_TIME_AND_STATUS_COLUMNS, step_seconds, POINTS_PER_PLOT
+            database, component_name, COMMAND_SERIES, step_seconds, POINTS_PER_PLOT
         )
         dead_letters_by_step = count_per_interval(
             database,
             component_name,
-            DEAD_LETTER_TIME_AND_KIND_COLUMNS,
+            DEAD_LETTER_SERIES,
             step_seconds,
             POINTS_PER_PLOT,
         )

@@ -22,6 +22,7 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.processes import reports
+from persistence.processes.conditions import WAITING_FOR_QUEUE_TAKEOVER
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import QueueOrExchangeDeclaration, consumer_lock_queue_names
 from worker.amqp.token import ConsumerLockQueueClaim, claim_token
@@ -265,7 +266,7 @@ class QueueTakeover:
             log.warning("the table of processes cannot be used", error=str(error))
 
     def _report_wait_reason(self, verdict: QueueOccupancy) -> None:
-        self._health.not_ready_reason = f"{reports.WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
+        self._health.not_ready_reason = f"{WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue
-            log.warning(reports.WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)
+            log.warning(WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)

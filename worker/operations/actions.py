@@ -20,12 +20,16 @@ from persistence.dead_letters.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLette
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
-from persistence.operations.aggregate_erasure import AggregateDataEraser
 from persistence.operations.audit import add_audit_entry, os_user_name
-from persistence.operations.erasure import PENDING_MESSAGE_TABLES, PersonalDataEraser
+from persistence.operations.erasure import (
+    PENDING_MESSAGE_TABLES,
+    AggregateDataEraser,
+    PersonalDataEraser,
+)
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.rescheduling import reschedule
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER
@@ -224,7 +228,7 @@ class OperatorActions:
             to = self.component.database.now() + to
         action = "waiting move" if to else "waiting now"
         self.record(action, to=to, **filters, ids=ids, commands=len(ids))
-        moved_ids = self.waiting.reschedule(ids, to)
+        moved_ids = reschedule(*self.scope, ids, to)
         return [command_id for command_id in ids if command_id not in moved_ids]
 
     def cancel(self, ids: Sequence[UUID], **filters: object) -> list[UUID]:

@@ -13,10 +13,11 @@ from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelec
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementTimeout
 from persistence.inbox.reader import CommandReader
+from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import ROLE_TASKS
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.command import Reason
-from persistence.waiting.lock_waits import LockBlockedWaitList, find_lock_holders
+from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate

@@ -9,17 +9,14 @@ from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.operations.audit import AUDIT_ACTION_READ, AuditEntry, AuditLogReader
-from persistence.processes.releases import read_running_releases
+from persistence.operations.status import WorkStatus, read_work_status
 from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     ProcessStatus,
     list_processes,
 )
 from persistence.waiting.command import Reason
-from persistence.waiting.failing_commands import read_failing_commands
-from persistence.waiting.lock_waits import find_blocked_wait_lists
 from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.task_status import read_task_status
 from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
 from worker.operations.process_incidents import list_process_incidents
@@ -54,8 +51,8 @@ class HandoverIncident(NamedTuple):
 def list_incidents(database: Database, component: str, since: datetime) -> list[HandoverIncident]:
     """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
     recent_processes = list_processes(database, component, (database.now() - since).total_seconds())
-    wait_lists = find_blocked_wait_lists(database, component)
-    locked_since = min((wait_list.since for wait_list in wait_lists), default=None)
+    work = read_work_status(database, component)
+    locked_since = min((wait_list.since for wait_list in work.locked), default=None)
     process_incidents = list_process_incidents(recent_processes, since, locked_since)
     incidents = [HandoverIncident(*each) for each in process_incidents]
 
@@ -67,8 +64,8 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         details = f", {recent.kind} {recent.type or ''}".rstrip()
         incidents.append(_dead_letter_group_to_incident(recent, kind, details))
 
-    incidents += _failing_command_incidents(database, component)
-    incidents += _failing_task_incidents(database, component)
+    incidents += _failing_command_incidents(work, WaitingCommands(database, component))
+    incidents += _failing_task_incidents(work)
     incidents += _unbound_exchange_incidents(recent_processes)
 
     audit_log = AuditLogReader(database, component, since=since)
@@ -100,22 +97,22 @@ def list_next_runs(
     return sorted(entries)
 
 
-def _failing_command_incidents(database: Database, component: str) -> Iterator[HandoverIncident]:
+def _failing_command_incidents(
+    work: WorkStatus, waiting: WaitingCommands
+) -> Iterator[HandoverIncident]:
     """Yield one entry if commands are failing now, however long ago that began."""
-    failing = read_failing_commands(database, component)
-    if not failing.total:
+    if not work.failing:
         return
-    releases = read_running_releases(database, component, list_processes(database, component))
-    causes = WaitingCommands(database, component).causes()
+    causes = waiting.causes()
     first_attempts = [cause.since for cause in causes if cause.reason == Reason.ATTEMPT]
     yield HandoverIncident(
-        at=min(first_attempts, default=database.now()),
+        at=min(first_attempts, default=work.at),
         kind="failing commands",
         what=describe_failing_commands(
-            failing.count_by_type, failing.blocked, releases, failing.since
+            work.failing_by_type, work.blocked, work.releases, work.failing_since
         ),
         page="/waiting?failed=1",
-        reason=first_line_of_error(failing.error or ""),
+        reason=first_line_of_error(work.failure or ""),
     )
 
 
@@ -137,14 +134,14 @@ def _unbound_exchange_incidents(processes: Sequence[ProcessStatus]) -> Iterator[
         )
 
 
-def _failing_task_incidents(database: Database, component: str) -> Iterator[HandoverIncident]:
+def _failing_task_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
     """Yield an entry for each type of task that is failing now, however long ago that began."""
-    for tasks in read_task_status(database, component):
+    for tasks in work.tasks:
         if not tasks.failing:
             continue
         counted = format_count_with_noun(tasks.failing, "task")
         yield HandoverIncident(
-            at=tasks.failing_since or database.now(),
+            at=tasks.failing_since or work.at,
             kind="failing tasks",
             what=f"{counted} failed and will be retried. Type: {tasks.type}.",
             page=f"/waiting?{urlencode({'type': tasks.type})}&failed=1",

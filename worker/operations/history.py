@@ -6,14 +6,15 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.inbox.reader import (
-    CAUSATION_ID_HEADER,
     MAX_SEARCHED_ROWS,
     CommandReader,
     CommandStatus,
 )
 from persistence.inbox.results import FAILED
+from persistence.outbox.reader import find_unsent_events
 from persistence.waiting.reader import WaitingCommands
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import build_aggregate_report, is_known_aggregate
@@ -75,7 +76,8 @@ def look_up_command(component: Component, database: Database, id_text: str) -> d
     report["dead_letters"] = [summarize_dead_letter(letter) for letter in letters]
     command = commands.find(command_id)
     if command:
-        events = commands.unsent_events(CAUSATION_ID_HEADER, command_id, MAX_ITEMS_PER_REPORT_LIST)
+        cause = {CAUSATION_HEADER: str(command_id)}
+        events = find_unsent_events(database, component_name, cause, MAX_ITEMS_PER_REPORT_LIST)
         report["unsent_events"] = [describe_message(event) for event in events]
         if waiting := WaitingCommands(database, component_name).find(command_id):
             command = status_of_waiting_command(component, waiting)

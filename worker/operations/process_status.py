@@ -2,10 +2,9 @@
 
 from typing import Any
 
-from persistence.processes.conditions import describe_condition
+from persistence.processes.conditions import PROCESS_CONDITION_NOT_REPORTING, describe_condition
 from persistence.processes.releases import UNKNOWN_VERSION, has_unknown_version
 from persistence.processes.reports import (
-    PROCESS_CONDITION_NOT_REPORTING,
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,
     PROCESS_STATE_STOPPED,

@@ -1,4 +1,4 @@
-"""List each schedule with its next run, for `doctor`, the handover and the console."""
+"""List each schedule with its next run, for the command line, `doctor` and the console."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -31,6 +31,7 @@ class ScheduleStatus:
         planned_at: The next planned time.
         command_id: The id of the run for that time.
         state: The state of that run.
+        command_state: Its state as a command, such as `applied`, if it is stored.
         due_at: When the waiting run is due. An operator may have moved it from `planned_at`.
     """
 
@@ -40,6 +41,7 @@ class ScheduleStatus:
     planned_at: datetime
     command_id: UUID
     state: RunState
+    command_state: str | None
     due_at: datetime | None
 
 
@@ -50,9 +52,10 @@ def read_schedule_status(
     statuses = []
     for schedule, run in next_runs(schedules, database.now()):
         waiting_run = WaitingCommands(database, component).find(run.command_id)
+        command = CommandReader(database, component).find(run.command_id)
         if waiting_run:
             state = RunState.WAITING
-        elif CommandReader(database, component).find(run.command_id):
+        elif command:
             state = RunState.ENDED
         else:
             state = RunState.NOT_STORED
@@ -63,6 +66,7 @@ def read_schedule_status(
             planned_at=run.planned_at,
             command_id=run.command_id,
             state=state,
+            command_state=command.state if command else None,
             due_at=waiting_run.due_at if waiting_run else None,
         )
         statuses.append(status)

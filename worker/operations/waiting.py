@@ -1,9 +1,8 @@
 """Describe and cancel waiting commands, which are stored to be applied later."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
 from difflib import get_close_matches
 from typing import Any
 from uuid import UUID
@@ -11,10 +10,10 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
-from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
 from persistence.waiting.command import FromSchedule, Reason
 from persistence.waiting.encoding import decode_attempt
 from persistence.waiting.reader import WaitingCommandGroup, WaitingCommands, WaitingCommandView
+from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.operations.foreign_events import event_origin_fields
@@ -85,19 +84,18 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
         return f"started {row.unfinished_starts} times without a result"
     if row.error == INTERRUPTED_COMMAND_ERROR:
         return "waits for a retry; not known to have caused the exit"
-    if row.reason == Reason.DATE and row.due_at and row.due_at <= datetime.now(UTC):
-        return _explain_due_command(datetime.now(UTC) - row.due_at)
+    if row.reason == Reason.DATE and row.wait_state is WaitState.DUE:
+        return _explain_due_command(row.overdue)
     if row.is_task and row.has_failed:
         return explain_wait_reason(Reason.ATTEMPT)
-    if row.is_task and row.due_at and row.due_at > datetime.now(UTC):
+    if row.wait_state is WaitState.PLANNED:
         return explain_wait_reason(Reason.DATE)
     if row.reason == Reason.TURN and row.due_at:
         return "waits for a consumer"  # The commands before it have ended.
     return explain_wait_reason(row.reason)
 
 
-def _explain_due_command(delay: timedelta) -> str:
-    seconds = delay.total_seconds()
+def _explain_due_command(seconds: float) -> str:
     if seconds < MIN_OVERDUE_SECONDS:
         return "due, waits for a consumer"
     return f"overdue by {format_duration(seconds)}, waits for a consumer"
@@ -186,3 +184,8 @@ def cancel_commands_in_one_transaction(
                 cancelled_ids.add(command_id)
         unit.commit()
     return cancelled_ids
+
+
+def describe_states(counts: Mapping[WaitState, int]) -> str:
+    """Return a phrase such as `3 due, 1 running`, which leaves out the states without a command."""
+    return ", ".join(f"{counts[state]:,} {state}" for state in WaitState if counts.get(state))

@@ -338,7 +338,9 @@ class BatchProcessor:
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
         rows = [item.row for item in batch if item.row]
         keys_with_list = {row.list_key for row in rows if row.list_key}
-        keys_with_list |= unit.inbox.read_with_wait_lists(command_ids, keys - keys_with_list, now)
+        keys_with_list |= unit.waiting.find_lists_and_read_inbox(
+            keys - keys_with_list, now, unit.inbox, command_ids
+        )
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         return BatchBlockingTracker(self._component, heads, locked_by_others, now)

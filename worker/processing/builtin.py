@@ -12,7 +12,6 @@ from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.command import TaskWait
 from persistence.waiting.encoding import decode_attempt
-from persistence.waiting.reader import may_task_have_run
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
@@ -91,7 +90,7 @@ class BuiltinCommandHandlers:
         assert target.row is not None
         reason = f"Cancelled while it waited for attempt {target.row.attempt}."
         is_task = isinstance(target.row.wait, TaskWait)
-        if is_task and may_task_have_run(self._unit.session, target.row.id):
+        if is_task and self._unit.tasks.may_have_run(target.row.id):
             reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"

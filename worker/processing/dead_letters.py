@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from persistence.dead_letters.store import DeadLetter
 from persistence.processes.reports import HandlerTimeouts
-from persistence.stored_messages import DeadLetter
 from schemas.errors import Undecodable
 from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
 from worker.processing.error_texts import masked_traceback

@@ -8,10 +8,11 @@ from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CommandFailed, CommandRejected, RunSchedule
 from domain.plain_errors import rejection_code
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
+from persistence.dead_letters.store import DeadLetter
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
-from persistence.stored_messages import DeadLetter, OutgoingMessage
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.command import (
     CommandAttempt,

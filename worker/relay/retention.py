@@ -5,7 +5,8 @@ from contextlib import suppress
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.purge_rules import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from persistence.engine.purge_rules import PurgeRule
+from persistence.inbox.purge import INBOX_PURGE_RULE, WrongClockSuspicion
 from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE

@@ -3,9 +3,9 @@
 import json
 from typing import Any
 
-from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
+from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE, DeadLetter
 from persistence.outbox.rows import OutboxRow
-from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
 from worker.amqp.storable import to_storable_text

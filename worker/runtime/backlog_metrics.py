@@ -4,16 +4,16 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import product
 from threading import Lock
-from typing import NamedTuple
 
 from prometheus_client import Metric
 from prometheus_client.registry import Collector
 
-from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KINDS
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementTimeout
-from persistence.operations.backlog import Backlog, read_backlog, read_overdue_seconds
+from persistence.operations.status import Backlog, read_backlog
 from persistence.processes.reports import PROCESS_ROLES, PROCESS_STATES
+from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.runtime.metric_family import build_metric_family
 
@@ -21,12 +21,7 @@ from worker.runtime.metric_family import build_metric_family
 BACKLOG_QUERY_TIMEOUT_SECONDS = 2.0
 CONCURRENT_SCRAPE_WAIT_SECONDS = 1.0
 
-
-class _BacklogReading(NamedTuple):
-    """The values that one scrape reads from the database."""
-
-    totals: Backlog
-    overdue_seconds: float
+_TASK_STATE_LABELS = {WaitState.PLANNED: "scheduled"}
 
 
 class BacklogMetrics(Collector):
@@ -54,58 +49,54 @@ class BacklogMetrics(Collector):
         self._query_lock = Lock()
 
     def collect(self) -> Iterator[Metric]:
-        reading, is_reachable = self._query_backlog()
+        backlog, is_reachable = self._query_backlog()
         is_usable = is_reachable and self._check_database() is None
         yield build_metric_family(
             "database_available", "1 if the database answers and accepts writes.", is_usable
         )
-        if reading:
-            yield from self._build_backlog_gauges(reading.totals)
-            yield from self._build_task_gauges(reading.totals.tasks)
+        if backlog:
+            yield from self._build_backlog_gauges(backlog)
+            yield from self._build_task_gauges(backlog.tasks)
             yield build_metric_family(
                 "overdue_command_seconds",
                 "Time for which the next waiting command has been due; 0 if none is due.",
-                reading.overdue_seconds,
+                backlog.overdue or 0.0,
             )
 
-    def _build_backlog_gauges(self, totals: Backlog) -> Iterator[Metric]:
-        oldest_event_seconds = 0.0
-        now = self._database.now().timestamp()
-        if totals.oldest_event is not None:
-            oldest_event_seconds = max(0.0, now - totals.oldest_event)
+    def _build_backlog_gauges(self, backlog: Backlog) -> Iterator[Metric]:
         yield build_metric_family(
             "oldest_unsent_event_seconds",
             "Age of the oldest unsent event; 0 if there is none.",
-            oldest_event_seconds,
+            backlog.oldest_event or 0.0,
         )
         yield build_metric_family(
-            "outbox_messages", "Events and replies to be sent.", totals.outbox_messages
+            "outbox_messages", "Events and replies to be sent.", backlog.outbox
         )
         yield build_metric_family(
-            "retries_waiting", "Commands that wait, except tasks and deadlines.", totals.retries
+            "retries_waiting", "Commands that wait, except tasks and deadlines.", backlog.retries
         )
         yield build_metric_family(
-            "waiting_commands", "Commands that wait, by reason.", totals.waiting, "reason"
+            "waiting_commands", "Commands that wait, by reason.", backlog.waiting, "reason"
         )
         yield build_metric_family(
             "waiting_bytes",
             "Bytes of the bodies of commands that wait, by reason.",
-            totals.waiting_bytes,
+            backlog.waiting_bytes,
             "reason",
         )
         # A series must exist before its first dead letter, or no alert would see it rise.
-        no_letters = {DEAD_LETTER_KIND_REJECTED: 0}
+        no_letters = dict.fromkeys((*DEAD_LETTER_KINDS, DEAD_LETTER_KIND_REJECTED), 0)
         yield build_metric_family(
-            "dead_letters", "Dead letters, by kind.", no_letters | totals.dead_letters, "kind"
+            "dead_letters", "Dead letters, by kind.", no_letters | backlog.dead_letters, "kind"
         )
         yield build_metric_family(
             "dead_letters_alerting",
             "Dead letters that are in no group on hold, by kind.",
-            no_letters | totals.alerting,
+            no_letters | backlog.not_on_hold,
             "kind",
         )
         process_counts = dict.fromkeys(product(PROCESS_ROLES, PROCESS_STATES), 0)
-        process_counts |= Counter((process.role, process.state) for process in totals.processes)
+        process_counts |= Counter((process.role, process.state) for process in backlog.processes)
         yield build_metric_family(
             "processes",
             "Processes by role and state; gone: ended without a clean stop in the last hour.",
@@ -118,7 +109,7 @@ class BacklogMetrics(Collector):
         if not statuses:
             return
         counts = {
-            (name, state): count
+            (name, _TASK_STATE_LABELS.get(state, state.value)): count
             for name, tasks in statuses.items()
             for state, count in tasks.count_by_state.items()
         }
@@ -138,14 +129,12 @@ class BacklogMetrics(Collector):
             "type",
         )
 
-    def _query_backlog(self) -> tuple[_BacklogReading | None, bool]:
+    def _query_backlog(self) -> tuple[Backlog | None, bool]:
         """Return the backlog, or None if it cannot be read, and whether the database responds."""
         if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
             return None, False
         try:
-            totals = read_backlog(self._database, self._component)
-            overdue_seconds = read_overdue_seconds(self._database, self._component)
-            return _BacklogReading(totals, overdue_seconds), True
+            return read_backlog(self._database, self._component), True
         except StatementTimeout:
             # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
             # being vacuumed. That must not trigger an alert.

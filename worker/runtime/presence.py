@@ -12,8 +12,11 @@ from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
-from persistence.processes import reports
-from persistence.processes.conditions import PROCESS_CONDITION_LOCK_WAITS
+from persistence.processes.conditions import (
+    PROCESS_CONDITION_FROZEN,
+    PROCESS_CONDITION_LOCK_WAITS,
+    PROCESS_CONDITION_NO_DATABASE,
+)
 from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     STATUS_INTERVAL_SECONDS,
@@ -196,11 +199,9 @@ class ProcessStatusReporter(Thread):
         if now - self._last_report_at <= STATUS_OVERDUE_SECONDS:
             return []
         if isinstance(self._last_write_error, DatabaseUnavailable):
-            return [
-                _PastProcessState(reports.PROCESS_CONDITION_NO_DATABASE, self._last_report_at, now)
-            ]
+            return [_PastProcessState(PROCESS_CONDITION_NO_DATABASE, self._last_report_at, now)]
         if self._last_write_error is None:
-            return [_PastProcessState(reports.PROCESS_CONDITION_FROZEN, self._last_report_at, now)]
+            return [_PastProcessState(PROCESS_CONDITION_FROZEN, self._last_report_at, now)]
         return []  # Other errors, such as a locked table, say nothing about this process.
 
     def _run_db_write_and_log_errors(self, write: Callable[[], None]) -> None:

@@ -7,10 +7,10 @@ from typing import NamedTuple
 from uuid import UUID
 
 from domain.messages import CommandAccepted, CommandID
+from persistence.dead_letters.store import DeadLetter
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
-from persistence.stored_messages import DeadLetter
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.command import TaskWait, WaitingCommand
 from persistence.waiting.encoding import LAST_TASK_ATTEMPT_HEADER, encode_attempt

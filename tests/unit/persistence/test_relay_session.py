@@ -10,11 +10,14 @@ import pytest
 from sqlalchemy import Select, func, select, text
 
 from persistence.engine import locks, marks
-from persistence.engine import purge_rules as retention
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
-from persistence.engine.purge_rules import INBOX_PURGE_RULE
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
+from persistence.inbox.purge import (
+    DELETE_EXPIRED_COMMANDS,
+    INBOX_PURGE_RULE,
+    SELECT_INBOX_TIME_SPAN,
+)
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox import rows as outbox_rows
@@ -386,14 +389,14 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
         while session.purge(INBOX_PURGE_RULE, 10) == INBOX_PURGE_RULE.limit:
             pass
         border = datetime.now(UTC) - timedelta(days=10)
-        for query in (retention.SELECT_INBOX_TIME_SPAN, retention.DELETE_EXPIRED_COMMANDS):
+        for query in (SELECT_INBOX_TIME_SPAN, DELETE_EXPIRED_COMMANDS):
             everything = pages(session, query, since=marks.EARLIEST_TIME, border=border)
             assert everything > 250, "the dead rows are in the way"
             assert (
                 pages(
                     session,
                     query,
-                    since=session._purge_marks[retention.INBOX_PURGE_RULE].value,
+                    since=session._purge_marks[INBOX_PURGE_RULE].value,
                     border=border,
                 )
                 < 50

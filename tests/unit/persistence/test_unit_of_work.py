@@ -11,7 +11,7 @@ from sqlalchemy import event, exc
 
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
+from persistence.dead_letters.store import TRUNCATED_BODY_BYTES, DeadLetter
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
 from persistence.engine.errors import (
@@ -23,7 +23,7 @@ from persistence.engine.errors import (
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.relay_session import RelayDatabaseSession
-from persistence.stored_messages import DeadLetter, OutgoingMessage, StoredCommand
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.command import NewWaitingCommand, Reason

@@ -1,5 +1,6 @@
 """The page of waiting commands, and the handlers that reschedule or cancel them."""
 
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -9,8 +10,8 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
-from persistence.waiting.command import Reason
-from persistence.waiting.reader import WaitingCommandGroup
+from persistence.waiting.rescheduling import count_planned
+from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
@@ -55,6 +56,9 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     request.audit_body_access(commands=ids_with_error)
     commands = [_row_with_redacted_error(request, command) for command in commands]
     causes = waiting.causes()
+    # One reading, so that the heading, the states and the table of tasks add up.
+    counts_by_task_type = waiting.count_by_state()
+    counts = sum(counts_by_task_type.values(), Counter[WaitState]())
     data = {
         "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
         "causes": [
@@ -63,7 +67,8 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
             )
             for cause in causes[:MAX_WAIT_CAUSES_LISTED]
         ],
-        "count": waiting.count(),
+        "count": counts.total(),
+        "states": {state: counts[state] for state in WaitState},
         "failed": sum(cause.failed for cause in causes),
         "planned": sum(cause.planned for cause in causes),
         "skip": offset,
@@ -83,24 +88,9 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         next=next_offset,
         only_failed=only_failed,
         planned_notice=planned_commands_notice,
-        count_by_state=_count_by_state(causes),
+        counts_by_task_type=counts_by_task_type,
         similar_types=[] if rows else suggest_command_types(waiting),
     )
-
-
-def _count_by_state(causes: list[WaitingCommandGroup]) -> dict[str, int]:
-    """Split the number of waiting commands, under the names that the overview's tiles have."""
-    dated = [cause for cause in causes if cause.reason == Reason.DATE]
-    dated_count = sum(cause.commands for cause in dated)
-    due_count = sum(cause.due for cause in dated)
-    task_count = sum(cause.commands for cause in causes if cause.reason == Reason.TASK)
-    total = sum(cause.commands for cause in causes)
-    return {
-        "Retrying or blocked": total - dated_count - task_count,
-        "Due": due_count,
-        "Scheduled for later": dated_count - due_count,
-        "Tasks": task_count,
-    }
 
 
 def _row_with_redacted_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
@@ -167,7 +157,9 @@ def _change_selected_commands(
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = matching.ids(filters["cause"])
         request.require_confirmed_count(len(command_ids))
-    planned_count = 0 if len(requested_ids) == 1 else waiting.count_planned(command_ids)
+    planned_count = 0
+    if len(requested_ids) != 1:
+        planned_count = count_planned(waiting.database, waiting.component, command_ids)
     unchanged_ids = change(command_ids, **filters) if command_ids else []
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.

@@ -1,7 +1,7 @@
 """Builds the `worker doctor` warning about commands that are blocked by database locks."""
 
+from persistence.operations.lock_holders import LockHolder
 from persistence.operations.status import WorkStatus
-from persistence.waiting.lock_waits import LockHolder
 from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding
 from worker.runtime.units import format_count_with_noun, format_duration
 

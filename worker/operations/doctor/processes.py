@@ -5,16 +5,14 @@ from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
+from persistence.processes.conditions import WAITING_FOR_QUEUE_TAKEOVER
 from persistence.processes.reports import (
-    PROCESS_CONDITION_NO_BROKER,
     PROCESS_STATE_ACTIVE,
     PROCESS_STATE_GONE,
     PROCESS_STATE_STANDBY,
     ROLE_CONSUMER,
-    ROLE_RELAY,
     ROLE_TASKS,
     STATUS_OVERDUE_SECONDS,
-    WAITING_FOR_QUEUE_TAKEOVER,
     ProcessStatus,
 )
 from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
@@ -94,21 +92,13 @@ def describe_process_problem(process: ProcessStatus) -> str:
 
 def check_outbox_relay(work: WorkStatus) -> CheckFinding:
     """Check that a relay is running and able to publish the messages of the outbox."""
-    relays = [process for process in work.processes if process.role == ROLE_RELAY]
     backlog = f" Messages in the outbox: {work.outbox:,}." if work.outbox else ""
-    has_healthy_relay = any(relay.is_active and not relay.trouble for relay in relays)
-    is_outbox_overdue = (work.oldest_event or 0) > STATUS_OVERDUE_SECONDS
-    for relay in relays:
-        if has_healthy_relay or not relay.trouble:
-            continue
-        blocks_outbox = relay.is_active and work.relay_works and is_outbox_overdue
-        if relay.trouble.what == PROCESS_CONDITION_NO_BROKER or blocks_outbox:
-            sentence = (
-                f"Events are not being published. {describe_process_problem(relay)}.{backlog}"
-            )
-            return PROCESSES_CHECK_SUBJECT.wrong(
-                sentence, "Read its log for the cause.", page="/processes"
-            )
+    if blocked := work.blocked_relays:
+        return PROCESSES_CHECK_SUBJECT.wrong(
+            f"Events are not being published. {describe_process_problem(blocked[0])}.{backlog}",
+            "Read its log for the cause.",
+            page="/processes",
+        )
     if work.relay_works:
         return PROCESSES_CHECK_SUBJECT.ok("A relay is active.")
     return PROCESSES_CHECK_SUBJECT.wrong(

@@ -20,6 +20,7 @@ from worker.operations.doctor.findings import (
     FindingIterator,
 )
 from worker.operations.doctor.processes import describe_process_problem
+from worker.operations.waiting import describe_states
 from worker.runtime.units import format_count_with_noun, format_duration
 
 MAX_TASK_DELAY_SECONDS = 60
@@ -66,10 +67,7 @@ def check_tasks(
 
 def _summarize_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
     """Return a sentence with the number of tasks of each type in each state."""
-    parts = []
-    for tasks in statuses:
-        counts = [f"{count:,} {state}" for state, count in tasks.count_by_state.items() if count]
-        parts.append(f"{tasks.type}: {', '.join(counts)}")
+    parts = [f"{tasks.type}: {describe_states(tasks.count_by_state)}" for tasks in statuses]
     return f"Tasks of {'; '.join(parts)}." if parts else "No tasks are waiting or running."
 
 

@@ -1,8 +1,9 @@
 """Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
 from persistence.dead_letters.grouping import DeadLetterGroups
-from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR, read_consumer_progress
+from persistence.operations.hangs import read_consumer_progress
 from persistence.operations.status import WorkStatus
+from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 from worker.operations.doctor.dead_letters import (
     build_dead_letter_group_warning,
     check_dead_letters,
@@ -17,6 +18,7 @@ from worker.operations.doctor.processes import (
 )
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.operations.doctor.stalls import report_broker_nodes_down, report_stalled_consumer
+from worker.operations.waiting import describe_states
 from worker.runtime.units import format_duration
 from worker.settings import Settings
 
@@ -47,7 +49,7 @@ def check_processes_and_backlogs(
         process_role="relay",
     )
     yield _check_backlog_delay(
-        summary=f"Waiting commands in the database: {work.retries:,}",
+        summary=_summarize_waiting(work),
         delay_label="The next one is overdue by",
         delay_seconds=work.overdue,
         headline="Waiting commands are overdue.",
@@ -61,6 +63,12 @@ def check_processes_and_backlogs(
     yield check_dead_letters(work)
     yield _check_inbox_retention(work, settings)
     yield from warn_if_held_dead_letter_groups_grew(groups, work)
+
+
+def _summarize_waiting(work: WorkStatus) -> str:
+    counts = work.waiting_by_state
+    summary = f"Waiting commands in the database: {counts.total():,}"
+    return f"{summary} ({describe_states(counts)})" if counts else summary
 
 
 def _check_backlog_delay(

@@ -4,9 +4,11 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
 
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.reader import stored_messages_to_decode
+from persistence.waiting.reader import walk_waiting_messages
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -54,15 +56,11 @@ def _stored_commands(
     component: Component, database: Database
 ) -> Iterator[tuple[str, ReceivedMessage]]:
     """Yield each stored command that was once readable, after the name of its place."""
-    for row in stored_messages_to_decode(database, component.settings.component_name):
-        is_truncated = row.body_bytes is not None and row.body_bytes != len(row.body)
-        if (
-            is_truncated
-            or row.kind in _FAILURE_KINDS_REFUSED_ON_ARRIVAL
-            or DEAD_LETTER_SENT_AS_KEY in row.properties
-        ):
-            continue
-        message = message_from_stored_command(StoredCommand(row.body, row.properties))
-        if message.is_foreign_event:  # It was unusable when it arrived, and is no command.
-            continue
-        yield "retries" if row.kind is None else "dead letters", message
+    name = component.settings.component_name
+    for stored in walk_waiting_messages(database, name):
+        yield "retries", message_from_stored_command(stored)
+    for letter in DeadLetterReader(database, name).walk(ALL_DEAD_LETTERS):
+        message = message_from_stored_command(StoredCommand(letter.body, letter.properties))
+        is_command = not (message.is_foreign_event or DEAD_LETTER_SENT_AS_KEY in letter.properties)
+        if is_command and letter.is_whole and letter.kind not in _FAILURE_KINDS_REFUSED_ON_ARRIVAL:
+            yield "dead letters", message

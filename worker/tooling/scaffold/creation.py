@@ -5,6 +5,7 @@ from dataclasses import make_dataclass
 from importlib import import_module
 from uuid import UUID
 
+from domain._old_paths import HOOK
 from persistence.columns import metadata
 from persistence.mapping import Mapping, table
 from persistence.schema import history, writing
@@ -57,6 +58,9 @@ def find_aggregate_name_conflicts(name: NameSpellings, id_type: type = UUID) -> 
         for candidate in (path, alternative):
             if list_project_files_at(candidate):
                 yield f"{candidate} already exists"
+        module = path.removesuffix(".py").replace("/", ".")
+        if module in HOOK.modules:
+            yield f"it would hide {module}, which earlier releases offered"
 
     load_aggregates_module()
     history.import_all_table_modules()

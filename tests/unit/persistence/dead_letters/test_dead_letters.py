@@ -20,11 +20,15 @@ from persistence.dead_letters.importer import import_dead_letters
 from persistence.dead_letters.purge import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
-from persistence.dead_letters.store import DeadLetterView, backfill_dead_letter_cause_hashes
+from persistence.dead_letters.store import (
+    DeadLetter,
+    DeadLetterView,
+    backfill_dead_letter_cause_hashes,
+)
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
-from persistence.stored_messages import DeadLetter, StoredCommand
+from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER

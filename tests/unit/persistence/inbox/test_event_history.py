@@ -52,6 +52,7 @@ def test_commands_of_long_ago_are_not_searched(database: Database, thing: UUID, 
     with database.engine.begin() as connection:
         connection.execute(delete(outbox))
     monkeypatch.setattr(commands, "MAX_SEARCHED_ROWS", 1)
+    monkeypatch.setattr("persistence.outbox.reader.MAX_SEARCHED_EVENTS", 1)
     assert versions(database, thing) == [(3, False)]
 
 

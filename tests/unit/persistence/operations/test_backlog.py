@@ -6,11 +6,8 @@ from typing import Any
 from sqlalchemy import Table
 
 from persistence.dead_letters.grouping import DeadLetterGroups
-from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from persistence.engine.database import Database
-from persistence.operations import backlog as module
-from persistence.operations.backlog import read_backlog
-from persistence.operations.status import read_work_status
+from persistence.operations.status import Backlog, read_backlog, read_work_status
 from persistence.tables import dead_letters, outbox, retries
 from persistence.waiting.command import Reason
 
@@ -40,15 +37,26 @@ RETRY = {"due_at": NOW, "body": b"", "properties": {}, "reason": Reason.ATTEMPT}
 NOBODY = dict.fromkeys((Reason.LOCK, Reason.ATTEMPT, Reason.DATE, Reason.TURN, Reason.TASK), 0)
 
 
+def assert_is_empty(found: Backlog) -> None:
+    assert (found.outbox, found.oldest_event, found.retries, found.overdue) == (0, None, 0, None)
+    assert (found.dead_letters, found.not_on_hold, found.processes, found.tasks) == ({}, {}, [], [])
+    assert (found.waiting, found.waiting_bytes, found.waiting_by_state) == (NOBODY, NOBODY, {})
+
+
 def test_where_nothing_waits_all_is_0_and_no_event_is_the_oldest(database):
-    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
-    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY, [])
+    assert_is_empty(read_backlog(database, "tests"))
 
 
-def test_events_and_replies_wait_but_only_events_grow_old(database):
+def test_events_and_replies_wait_but_only_events_grow_old(database, monkeypatch):
+    monkeypatch.setattr(database, "now", lambda: datetime.fromtimestamp(260, UTC))
     store(database, outbox, message(100, "q"), message(200), message(150), message(300, "q"))
     found = read_backlog(database, "tests")
-    assert (found.outbox_messages, found.oldest_event) == (4, 200)
+    assert (found.outbox, found.oldest_event) == (4, 60)
+
+
+def test_the_age_of_an_event_from_the_future_is_not_negative(database):
+    store(database, outbox, message(int(database.now().timestamp()) + 60))
+    assert read_backlog(database, "tests").oldest_event == 0
 
 
 def test_waiting_commands_are_counted_except_those_that_wait_for_a_date(database):
@@ -92,34 +100,33 @@ def test_dead_letters_of_a_group_on_hold_do_not_alert(database):
     store(database, dead_letters, held, own, letter("crash"))
     DeadLetterGroups(database, "tests").say("held", on_hold=True)
     found = read_backlog(database, "tests")
-    assert (found.dead_letters["crash"], found.alerting["crash"]) == (3, 2)
+    assert (found.dead_letters["crash"], found.not_on_hold["crash"]) == (3, 2)
 
 
 def test_dead_letters_are_counted_by_kind_a_new_one_too(database):
     store(database, dead_letters, letter("crash"), letter("crash"), letter("novel"))
     counts = read_backlog(database, "tests").dead_letters
-    assert (counts["crash"], counts["novel"], counts["failed"]) == (2, 1, 0)
+    assert list(counts.items()) == [("crash", 2), ("novel", 1)]
 
 
 def test_what_another_component_has_is_not_ours(database):
     for table, row in ((outbox, message(1)), (retries, RETRY), (dead_letters, letter("crash"))):
         store(database, table, row, component="shipping")
-    none = dict.fromkeys(DEAD_LETTER_KINDS, 0)
-    assert read_backlog(database, "tests") == (0, None, 0, none, none, [], NOBODY, NOBODY, [])
+    assert_is_empty(read_backlog(database, "tests"))
 
 
 def test_a_look_ends_at_so_many_rows(database, monkeypatch):
-    monkeypatch.setattr(module, "MAX_COUNTED_ROWS", 2)
+    monkeypatch.setattr("persistence.engine.queries.MAX_COUNTED_ROWS", 2)
     store(database, outbox, *[message(1)] * 3)
     store(database, retries, *[RETRY] * 3)
     store(database, dead_letters, *[letter("crash")] * 3)
     found = read_backlog(database, "tests")
-    assert (found.outbox_messages, found.retries, found.dead_letters["crash"]) == (2, 2, 2)
+    assert (found.outbox, found.retries, found.dead_letters["crash"]) == (2, 2, 2)
     assert found.waiting[Reason.ATTEMPT] == 2
 
 
 def test_the_size_of_many_deadlines_is_extrapolated_from_the_first(database, monkeypatch):
-    monkeypatch.setattr(module, "MAX_MEASURED_DEADLINES", 2)
+    monkeypatch.setattr("persistence.waiting.status.MAX_MEASURED_DEADLINES", 2)
     store(database, retries, RETRY, *[{**RETRY, "reason": Reason.DATE, "body": b"123"}] * 5)
     found = read_backlog(database, "tests")
     assert (found.waiting[Reason.DATE], found.waiting_bytes[Reason.DATE]) == (5, 15)

@@ -256,7 +256,9 @@ def test_no_statement_reads_a_whole_list(with_old_snapshot, is_analyzed):
         commands.place_dated_rows(keys, 10, now)
         assert len(commands.first_in_lines(keys, 10, now)) == 2
         with UnitOfWork(database, COMPONENT) as unit:
-            assert unit.inbox.read_with_wait_lists([], keys, now) == set(keys[:2])
+            assert unit.waiting.find_lists_and_read_inbox(keys, now, unit.inbox, []) == set(
+                keys[:2]
+            )
             assert unit.list_heads(keys, [1, 2], now).keys() == set(keys[:2])
 
     ((pages_of_one_list,),) = database.read(text("SELECT pg_relation_size('retries') / 8192 / 3"))

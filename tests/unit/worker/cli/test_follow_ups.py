@@ -9,9 +9,8 @@ from uuid import uuid4
 import pytest
 
 from domain.ids import derive_command_id
-from persistence.operations import backlog
-from persistence.operations.activity import COMMAND_TIME_AND_STATUS_COLUMNS, count_per_interval
-from persistence.operations.status import read_work_status
+from persistence.engine.time_series import count_per_interval
+from persistence.operations.status import COMMAND_SERIES, read_work_status
 from persistence.tables import outbox, retries
 from tests.sample.loans import LOAN
 from tests.support.command_line import worker
@@ -178,12 +177,12 @@ def test_deadlines_are_neither_backlog_nor_failures_nor_retries(library):
     status = read_work_status(library.database, "tests")
     assert (status.retries, status.overdue, status.failing, status.locked) == (0, 0, 0, [])
     defer(library.processor, library.decode("loan.Settle", loan_id=8))
-    counts = count_per_interval(library.database, "tests", COMMAND_TIME_AND_STATUS_COLUMNS, 600, 1)
+    counts = count_per_interval(library.database, "tests", COMMAND_SERIES, 600, 1)
     assert counts[0] == Counter(applied=1, scheduled=2, retrying=1)
 
 
 def test_more_deadlines_than_are_counted_hide_no_blocked_command(library, monkeypatch):
-    monkeypatch.setattr(backlog, "MAX_COUNTED_ROWS", 2)
+    monkeypatch.setattr("persistence.engine.queries.MAX_COUNTED_ROWS", 2)
     for loan_id in range(3):
         library.deliver("loan.Lend", loan_id=loan_id)
     defer(library.processor, library.decode("loan.Settle", loan_id=8))

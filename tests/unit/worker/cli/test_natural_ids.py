@@ -10,11 +10,11 @@ from domain.ids import aggregate_uuid
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.inbox.reader import CommandReader
+from persistence.operations.lock_holders import find_lock_holders
 from persistence.operations.status import read_work_status
 from persistence.outbox.rows import OutboxRow
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
-from persistence.waiting.lock_waits import find_lock_holders
 from tests.sample.natural_ids import INVOICE, PARCEL
 from tests.support.command_line import worker
 from tests.support.component import rows

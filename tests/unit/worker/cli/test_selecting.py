@@ -15,8 +15,9 @@ from persistence.inbox.store import InboxEntry
 from persistence.operations.status import read_work_status
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.waiting import reader as waiting
+from persistence.waiting import rescheduling
 from persistence.waiting.command import NewWaitingCommand
+from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import same_ids
 from tests.support.component import rows
@@ -218,16 +219,17 @@ def test_commands_and_tasks_that_are_moved_together_keep_their_order(firm, first
 def test_no_command_has_overtaken_another_between_two_transactions(firm, monkeypatch, action):
     firm.register(30, 10, 0, 40, 20)
     order = waiting_ids("--type", REMIND)
-    commit = waiting.WaitingCommands._move_in_one_transaction
+    commit = rescheduling._move_in_one_transaction
     seen_orders = []
 
-    def commit_and_look(commands: waiting.WaitingCommands, *arguments: Any) -> Any:
-        moved = commit(commands, *arguments)
+    def commit_and_look(*arguments: Any) -> Any:
+        moved = commit(*arguments)
+        commands = WaitingCommands(firm.database, "tests")
         seen_orders.append([str(row.id) for row in commands.due_next(20) if not row.is_task])
         return moved
 
-    monkeypatch.setattr(waiting, "COMMANDS_PER_RESCHEDULE_TRANSACTION", 1)
-    monkeypatch.setattr(waiting.WaitingCommands, "_move_in_one_transaction", commit_and_look)
+    monkeypatch.setattr(rescheduling, "COMMANDS_PER_RESCHEDULE_TRANSACTION", 1)
+    monkeypatch.setattr(rescheduling, "_move_in_one_transaction", commit_and_look)
     run("waiting", *action, "--all", "--type", REMIND, "--yes")
     assert seen_orders == [order] * 5
 

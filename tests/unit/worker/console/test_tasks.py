@@ -1,5 +1,6 @@
 """Tasks and schedules in the console, the doctor's findings, the handover and the metrics."""
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -10,16 +11,25 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
-from persistence.processes.reports import ROLE_TASKS, store_status_report
-from persistence.tables import retries
+from persistence.processes.conditions import PROCESS_CONDITION_FROZEN
+from persistence.processes.reports import (
+    ROLE_RELAY,
+    ROLE_TASKS,
+    ProcessConditionPeriod,
+    store_status_report,
+)
+from persistence.tables import inbox, retries
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import bookings
+from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.messages import message
 from tests.support.processes import SIGN
 from worker import Schedule
 from worker.component import Component
 from worker.console.tokens import ConsoleAccessToken
+from worker.operations.doctor.processes import check_outbox_relay
 from worker.operations.doctor.schedules import report_next_run
 from worker.operations.doctor.tasks import check_tasks
 from worker.operations.schedule_status import read_schedule_status
@@ -46,10 +56,10 @@ class Shop:
         self.component: Component = client.app.state.console.component
         self.database = self.component.database
 
-    def book(self, count: int) -> None:
+    def book(self, count: int, **properties: Any) -> None:
         decoder = CommandMessageDecoder(self.component.codec, 10_000)
         bodies = [{"command_id": str(uuid4()), "booking_id": number} for number in range(count)]
-        commands = [decoder.decode(message("booking.Book", body)) for body in bodies]
+        commands = [decoder.decode(message("booking.Book", body, **properties)) for body in bodies]
         BatchProcessor(self.component).apply(commands)
 
     def change_tasks(self, *, due_in_seconds: float, **values: Any) -> None:
@@ -73,6 +83,12 @@ class Shop:
             if finding["state"] != "ok"
             and (finding["subject"] == "work" or "task process" in finding["sentence"])
         ]
+
+    def metric(self, name: str, **labels: str) -> float | None:
+        metrics = Metrics("tests", [])
+        metrics.add_collector(BacklogMetrics(self.database, "tests", lambda: None))
+        labels["component"] = "tests"
+        return metrics.registry.get_sample_value(f"component_{name}", labels)
 
     def page(self, url: str) -> str:
         answer = self.client.get(url, headers={"accept": "text/html"})
@@ -213,3 +229,66 @@ def test_the_doctor_counts_the_tasks_and_names_the_next_run(shop):
     sentences = [each["sentence"] for each in shop.client.get("/doctor").json()["findings"]]
     assert "Tasks of task.Charge: 2 due." in sentences
     assert any(each.startswith("The next run of the schedule yearly") for each in sentences)
+
+
+def test_every_tool_counts_each_waiting_command_in_one_state(shop):
+    shop.book(10)
+    shop.book(10, headers={"x-delay": 60_000})
+    now = shop.database.now()
+    tasks = [row["id"] for row in rows(shop.database, retries) if row["task_type"]]
+    deadlines = [row["id"] for row in rows(shop.database, retries) if not row["task_type"]]
+    past, future = now - timedelta(minutes=10), now + timedelta(hours=1)
+    in_list = {"line": uuid4(), "joins": None}
+    changes = [
+        (tasks[:4], {"error": ERROR, "task_due_at": past}),
+        (tasks[4:7], {"error": ERROR, "task_due_at": future, "task_lease": uuid4(), "starts": 1}),
+        (tasks[7:9], {"error": ERROR, "task_due_at": future}),
+        (tasks[9:], {"task_due_at": future}),
+        (deadlines, {"due_at": future}),
+        (deadlines[:1], {"due_at": past}),
+        (deadlines[1:2], {"reason": "attempt", "error": ERROR, "due_at": now}),
+        (deadlines[2:3], {"reason": "attempt", "error": ERROR}),
+        (deadlines[3:4], {"starts": 2}),
+        (deadlines[4:5], {"reason": "lock", "due_at": now, **in_list}),
+        (deadlines[5:6], {"reason": "turn", "due_at": NEVER_DUE_TIMESTAMP, **in_list}),
+    ]
+    for ids, values in changes:
+        shop.database.write(retries.update().where(retries.c.id.in_(ids)).values(values))
+    shop.client.app.state.console.sampler.take_sample()
+
+    assert "4 due, 3 running, 2 retrying, 1 planned" in shop.page("/")
+    assert "Due: 6. Running: 3. Retrying: 4. Blocked: 2. Planned: 5." in shop.page("/waiting")
+    summary = (
+        "20 (6 due, 3 running, 4 retrying, 2 blocked, 5 planned). The next one is overdue by 10"
+    )
+    assert any(summary in problem for problem in shop.problems())
+    listed = shop.client.get("/waiting").json()
+    assert Counter(command["wait_state"] for command in listed["commands"]) == listed["states"]
+    states = ("due", "running", "retrying", "scheduled")
+    assert [shop.metric("tasks", type=CHARGE, state=state) for state in states] == [4, 3, 2, 1]
+    assert shop.metric("failing_tasks", type=CHARGE) == 9
+
+
+def test_a_row_that_the_inbox_lacks_is_overdue_for_the_doctor_and_for_the_metric(shop):
+    shop.book(1, headers={"x-delay": 60_000})
+    past = shop.database.now() - timedelta(minutes=10)
+    shop.database.write(retries.update().where(retries.c.reason == "date").values(due_at=past))
+    shop.database.write(inbox.delete())
+    assert any("overdue by 10 min" in problem for problem in shop.problems())
+    assert shop.metric("overdue_command_seconds") >= 600
+
+
+def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
+    monkeypatch.setattr("persistence.waiting.task_status.MAX_EXAMINED_TASKS", 3)
+    shop.book(10)
+    shop.change_tasks(due_in_seconds=600, error=ERROR)
+    assert shop.metric("tasks", type=CHARGE, state="retrying") == 10
+
+
+def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
+    frozen = [ProcessConditionPeriod(PROCESS_CONDITION_FROZEN, 10)]
+    store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_RELAY, spans=frozen))
+    shop.client.app.state.console.sampler.take_sample()
+    finding = check_outbox_relay(read_work_status(shop.database, "tests"))
+    assert finding.sentence == "No relay is active."
+    assert '<h2>Relay</h2><p class="big">not running</p>' in shop.page("/")

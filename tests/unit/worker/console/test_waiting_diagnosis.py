@@ -4,10 +4,10 @@ from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 
-from persistence.operations.backlog import read_longest_wait_seconds
-from persistence.operations.hangs import INTERRUPTED_COMMAND_ERROR
 from persistence.tables import inbox, retries
 from persistence.waiting.reader import POISON_MESSAGE_ERROR, WaitingCommands
+from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.status import read_longest_wait_seconds
 from tests.support.component import component
 from tests.support.console import console
 from tests.support.messages import CREATE, create, read
@@ -71,7 +71,7 @@ def test_problems_come_first_and_overdue_commands_say_so(sqlite):
     for command_id in deadline_ids:
         change(sqlite, command_id, reason="date", error=None, due_at=now + timedelta(days=1))
     html = page(sqlite, "/waiting")
-    assert "Retrying or blocked: 1. Due: 1. Scheduled for later: 2. Tasks: 0." in html
+    assert "Due: 1. Running: 0. Retrying: 1. Blocked: 0. Planned: 2." in html
     causes = ("no price for", "due, waits for a consumer", "waits for its due time")
     assert sorted(causes, key=html.index) == list(causes)
     assert "overdue by 2" in html

@@ -12,13 +12,13 @@ from rich.console import Console
 from sqlalchemy import func, select, text
 
 from persistence.engine.database import Database
+from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import (
     ProcessConditionPeriod,
     record_hung_command,
     store_status_report,
 )
 from persistence.tables import inbox, retries
-from persistence.waiting.lock_waits import find_lock_holders
 from tests.sample.things import THING
 from tests.support.command_line import worker
 from tests.support.component import component, rows

@@ -20,7 +20,8 @@ from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.inbox.store import Inbox
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.reader import COMMANDS_PER_RESCHEDULE_TRANSACTION, WaitingCommands
+from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.rescheduling import COMMANDS_PER_RESCHEDULE_TRANSACTION, reschedule
 from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
@@ -124,27 +125,29 @@ def test_what_has_ended_waits_no_more_though_its_row_is_left(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(inbox.update().values(status="applied"))
     assert (scenario.listed(), scenario.waiting.ids()) == ([], [])
-    assert scenario.waiting.reschedule([received.command_id]) == set()
+    assert reschedule(scenario.database, "tests", [received.command_id]) == set()
 
 
 def test_the_commands_of_another_component_are_not_seen(scenario):
     received = scenario.failed()
     other = WaitingCommands(scenario.database, "another")
     assert (other.due_next(10), other.ids()) == ([], [])
-    assert other.reschedule([received.command_id]) == set()
+    assert reschedule(other.database, other.component, [received.command_id]) == set()
 
 
 def test_a_hurried_command_is_due_at_once(scenario):
     received, patient = scenario.failed(), scenario.failed()
     assert scenario.due() == []
-    assert scenario.waiting.reschedule([received.command_id, uuid4()]) == {received.command_id}
+    assert reschedule(scenario.database, "tests", [received.command_id, uuid4()]) == {
+        received.command_id
+    }
     assert [sent.command_id for sent in scenario.due()] == [received.command_id]
     assert patient.command_id in scenario.listed()
 
 
 def test_a_hurried_command_is_applied_as_its_next_attempt(scenario):
     received = scenario.failed()
-    scenario.waiting.reschedule([received.command_id])
+    reschedule(scenario.database, "tests", [received.command_id])
     scenario.bug = False
     assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
@@ -170,13 +173,15 @@ def test_each_is_listed_with_its_reason_and_who_waits_for_a_turn_without_a_time(
 
 
 def test_who_waits_for_a_turn_keeps_it(scenario, kinds):
-    assert scenario.waiting.reschedule([*kinds.values()]) == {*kinds.values()} - {kinds["turn"]}
+    assert reschedule(scenario.database, "tests", [*kinds.values()]) == {*kinds.values()} - {
+        kinds["turn"]
+    }
     assert kinds["turn"] not in {sent.command_id for sent in scenario.due()}
 
 
 def test_a_date_and_an_attempt_can_be_moved_and_a_lock_cannot(scenario, kinds):
     later = scenario.database.now() + timedelta(days=400)
-    assert scenario.waiting.reschedule([*kinds.values()], later) == {
+    assert reschedule(scenario.database, "tests", [*kinds.values()], later) == {
         kinds["date"],
         kinds["attempt"],
     }
@@ -185,7 +190,7 @@ def test_a_date_and_an_attempt_can_be_moved_and_a_lock_cannot(scenario, kinds):
 
 
 def test_a_time_in_the_past_is_now(scenario, kinds):
-    scenario.waiting.reschedule([kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
+    reschedule(scenario.database, "tests", [kinds["date"]], datetime(2000, 1, 1, tzinfo=UTC))
     assert (found := scenario.waiting.find(kinds["date"])) is not None
     assert found.due_at is not None
     assert found.due_at.year > 2000
@@ -197,13 +202,15 @@ def test_what_an_older_release_has_sent_can_be_moved(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(sends=1))
     later = datetime(2100, 1, 1, tzinfo=UTC)
-    assert scenario.waiting.reschedule([received.command_id], later) == {received.command_id}
+    assert reschedule(scenario.database, "tests", [received.command_id], later) == {
+        received.command_id
+    }
 
 
 def test_more_than_a_bite_are_hurried(scenario):
     received = scenario.failed()
     ids = [uuid4() for _ in range(COMMANDS_PER_RESCHEDULE_TRANSACTION)] + [received.command_id]
-    assert scenario.waiting.reschedule(ids) == {received.command_id}
+    assert reschedule(scenario.database, "tests", ids) == {received.command_id}
 
 
 def test_what_somebody_settles_is_not_waited_for(postgresql):
@@ -214,7 +221,7 @@ def test_what_somebody_settles_is_not_waited_for(postgresql):
         other.engine.begin() as connection,
     ):
         connection.execute(text("SELECT 1 FROM retries FOR UPDATE"))
-        assert scenario.waiting.reschedule([received.command_id]) == set()
+        assert reschedule(scenario.database, "tests", [received.command_id]) == set()
 
 
 def test_a_cancelled_command_ends_as_failed(scenario):
@@ -270,7 +277,7 @@ def test_a_sender_that_asks_again_gets_the_outcome(scenario):
 
 def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(scenario):
     received = scenario.failed()
-    scenario.waiting.reschedule([received.command_id])
+    reschedule(scenario.database, "tests", [received.command_id])
     (in_queue,) = scenario.due()
     scenario.cancel(received)
     scenario.bug = False
@@ -369,7 +376,7 @@ def test_one_that_ends_meanwhile_costs_the_others_nothing(postgresql):
 def test_a_consumer_that_has_it_first_wins(postgresql):
     scenario = WaitingScenario(postgresql)
     received = scenario.failed()
-    scenario.waiting.reschedule([received.command_id])
+    reschedule(scenario.database, "tests", [received.command_id])
     scenario.bug = False
     write, cancelled = UnitOfWork.write, []
     elsewhere = component(Database(postgresql.url.render_as_string(hide_password=False)))

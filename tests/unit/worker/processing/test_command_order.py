@@ -12,7 +12,7 @@ from marshmallow import pre_load
 
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, outbox, retries
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.rescheduling import reschedule
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
 from tests.sample.things import THING
@@ -221,7 +221,7 @@ def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(harness
     harness.deliver(set_to("second"), set_to("third"))
     command_ids = [row["command_id"] for row in rows(harness.database, retries)]
     for command_id in reversed(command_ids):
-        assert WaitingCommands(harness.database, "tests").reschedule([command_id]) == {command_id}
+        assert reschedule(harness.database, "tests", [command_id]) == {command_id}
     harness.deploy(harness.component)
     harness.pass_time(0)
     assert harness.values() == ["dated", "second", "third"]

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from domain.follow_ups import FollowUp
-from persistence.engine.purge_rules import DELETE_EXPIRED_COMMANDS
+from persistence.inbox.purge import DELETE_EXPIRED_COMMANDS
 from persistence.inbox.store import Inbox
 from persistence.tables import inbox, retries
 from tests.sample import bookings, scripted

@@ -6,7 +6,8 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.engine.errors import StatementRefused
-from persistence.engine.purge_rules import INBOX_PURGE_RULE, PurgeRule, WrongClockSuspicion
+from persistence.engine.purge_rules import PurgeRule
+from persistence.inbox.purge import INBOX_PURGE_RULE, WrongClockSuspicion
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE

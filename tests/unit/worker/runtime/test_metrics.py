@@ -7,10 +7,11 @@ from uuid import UUID
 import pytest
 from prometheus_client import generate_latest
 
+from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementTimeout
 from persistence.inbox.results import COMMAND_RESULTS
-from persistence.operations.backlog import Backlog
+from persistence.operations.status import Backlog, read_backlog
 from persistence.processes.reports import list_processes, store_status_report
 from tests.support.processes import SIGN
 from worker.runtime import backlog_metrics as module
@@ -95,9 +96,14 @@ def test_many_of_one_age_are_counted_at_once():
 
 class BacklogHarness:
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.found: Backlog | Exception = Backlog(
-            *(7, None, 3, {"crash": 2}, {"crash": 1}, []),
-            *({"date": 5}, {"date": 600}),
+        self.found: Backlog | Exception = replace(
+            read_backlog(database, "tests"),
+            outbox=7,
+            retries=3,
+            dead_letters={"crash": 2},
+            not_on_hold={"crash": 1},
+            waiting={"date": 5},
+            waiting_bytes={"date": 600},
         )
         self.trouble: str | None = None
         self.database = database
@@ -131,6 +137,8 @@ def test_what_waits_is_shown(harness):
         "retries_waiting": 3,
         "waiting_commands/date": 5,
         "waiting_bytes/date": 600,
+        **{f"dead_letters/{kind}": 0 for kind in DEAD_LETTER_KINDS},
+        **{f"dead_letters_alerting/{kind}": 0 for kind in DEAD_LETTER_KINDS},
         "dead_letters/crash": 2,
         "dead_letters/rejected": 0,
         "dead_letters_alerting/crash": 1,
@@ -145,7 +153,7 @@ def test_processes_are_counted_by_what_they_do(harness):
         store_status_report(
             harness.database, "tests", replace(SIGN, id=UUID(int=number), **changes)
         )
-    harness.found = harness.found._replace(processes=list_processes(harness.database, "tests"))
+    harness.found = replace(harness.found, processes=list_processes(harness.database, "tests"))
     counts = {name: n for name, n in harness.shown().items() if name.startswith("processes/")}
     assert counts == {
         "processes/consumer/active": 1,
@@ -154,14 +162,9 @@ def test_processes_are_counted_by_what_they_do(harness):
     }
 
 
-def test_the_age_of_an_event_is_counted_by_the_database_s_clock(harness):
-    harness.found = Backlog(7, int(harness.database.now().timestamp()) - 60, 3, {}, {}, [], {}, {})
-    assert 60 <= harness.shown()["oldest_unsent_event_seconds"] < 90
-
-
-def test_an_event_from_the_future_is_not_negative(harness):
-    harness.found = Backlog(7, int(harness.database.now().timestamp()) + 60, 3, {}, {}, [], {}, {})
-    assert harness.shown()["oldest_unsent_event_seconds"] == 0
+def test_the_age_of_the_oldest_event_is_shown(harness):
+    harness.found = replace(harness.found, oldest_event=60.0)
+    assert harness.shown()["oldest_unsent_event_seconds"] == 60
 
 
 def test_what_an_absent_database_would_tell_is_not_shown(harness):

@@ -1,0 +1,57 @@
+"""Finds personal data in the tables of aggregates. `worker forget` counts it, but erases none."""
+
+from collections import Counter
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence.aggregates.reference import AggregateReference
+from persistence.columns import metadata
+from persistence.engine.database import Database
+from persistence.engine.errors import translate_driver_errors
+from persistence.engine.personal_data import PersonalData
+from persistence.tables import WORKER_TABLES, removed
+
+
+class _AggregateData(PersonalData):
+    """A project's table, in which every row and every column can hold personal data."""
+
+    def __init__(self, table: sa.Table) -> None:
+        super().__init__(table)
+        self._columns = list(table.c)
+        self._keys = list(table.primary_key)
+
+    def _is_searched(self, component: str) -> sa.ColumnElement[bool]:
+        return sa.true()
+
+
+def aggregate_personal_data(database: Database) -> list[PersonalData]:
+    """Return the data of the project's existing tables, and of the removed aggregates."""
+    with translate_driver_errors(), database.engine.connect() as connection:
+        existing_names = sa.inspect(connection).get_table_names()
+    tables = [
+        table
+        for table in metadata.sorted_tables
+        if table not in WORKER_TABLES and table.name in existing_names
+    ]
+    return [*map(_AggregateData, tables), PersonalData(removed)]
+
+
+def count_rows_of_aggregate(
+    database: Database, component: str, aggregate: AggregateReference, table: sa.Table
+) -> Counter[str]:
+    """Count an aggregate's own row, or the record of its removal, by table name."""
+    id_column = table.c.get("id", next(iter(table.primary_key), None))
+    conditions: dict[sa.Table, list[Any]] = {
+        table: [id_column == aggregate.id],
+        removed: [
+            removed.c.component == component,
+            removed.c.aggregate_type == aggregate.type,
+            removed.c.aggregate_id == aggregate.key,
+        ],
+    }
+    counts = Counter[str]()
+    for searched, is_match in conditions.items():
+        query = sa.select(sa.func.count()).select_from(searched).where(*is_match)
+        counts[searched.name] = database.read(query)[0][0]
+    return +counts  # without the zeros

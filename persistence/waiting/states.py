@@ -1,0 +1,94 @@
+"""The states of a waiting command, and what "overdue" means. All figures use these definitions."""
+
+from datetime import datetime
+from enum import StrEnum
+
+import sqlalchemy as sa
+from sqlalchemy import or_
+
+from persistence.tables import retries
+from persistence.waiting.command import Reason
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
+
+# The error of a waiting command that was stored because its consumer exited.
+INTERRUPTED_COMMAND_ERROR = "a consumer exited while this command was unacknowledged"
+# The first start without a result may be the fault of another command in the same batch.
+MIN_STARTS_OF_POISON_MESSAGE = 2
+IS_POISON_MESSAGE = ~IS_TASK & (retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE)
+# A replay stores a new row, which does not know the earlier claims. So it counts as one.
+MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
+    retries.c.task_began_at.is_not(None),
+    retries.c.attempt > 1,
+    IS_REPLAYED,
+)
+
+_Time = datetime | sa.BindParameter[datetime]
+
+
+class WaitState(StrEnum):
+    """The one state that a waiting command or task is in.
+
+    Attributes:
+        DUE: Its time has come, also that of a retry. It waits for a consumer or a free thread.
+        RUNNING: It is a task that a process has claimed, and whose lease has not ended.
+        RETRYING: It has failed, and the time of its next attempt has not come.
+        BLOCKED: It waits for a lock, or for an earlier command of its aggregate.
+        PLANNED: It only waits for its date.
+    """
+
+    DUE = "due"
+    RUNNING = "running"
+    RETRYING = "retrying"
+    BLOCKED = "blocked"
+    PLANNED = "planned"
+
+
+def state_at(now: _Time) -> sa.ColumnElement[str]:
+    """Build the SQL expression for the `WaitState` of a row. The first case that fits wins."""
+    has_date = sa.or_(retries.c.reason == Reason.DATE, retries.c.reason == Reason.TASK)
+    return sa.case(
+        (is_running_task(now), WaitState.RUNNING.value),
+        (retries.c.reason == Reason.LOCK, WaitState.BLOCKED.value),
+        (now >= NEXT_TIME, WaitState.DUE.value),
+        (retries.c.reason == Reason.TURN, WaitState.BLOCKED.value),
+        (has_failed(now), WaitState.RETRYING.value),
+        (has_date, WaitState.PLANNED.value),
+        else_=WaitState.BLOCKED.value,  # for a reason that only another release knows
+    )
+
+
+def overdue_seconds(due_at: datetime | None, now: datetime) -> float:
+    """Return how long a command is overdue: the time since it was due, by the database's clock.
+
+    Several commands are as overdue as the earliest. One that waits for its turn has no due time.
+    """
+    return max(0.0, (now - due_at).total_seconds()) if due_at else 0.0
+
+
+def is_running_task(now: _Time) -> sa.ColumnElement[bool]:
+    """Build the condition that a row is a task whose lease has not ended."""
+    return IS_TASK & retries.c.task_lease.is_not(None) & (retries.c.task_due_at > now)
+
+
+def has_failed(now: _Time) -> sa.ColumnElement[bool]:
+    """Build the condition that an earlier attempt has failed, whatever the state is now."""
+    # A claim raises the crash count, and each result resets it. So a count beyond that of the
+    # running attempt shows that a process has died, or that a lease has run out.
+    has_lost_attempt = retries.c.starts > sa.case((is_running_task(now), 1), else_=0)
+    # These headers remain when a lock or an earlier command blocks the next attempt.
+    has_earlier_attempts = ATTEMPT_TIMES.is_not(None) | IS_REPLAYED
+    return sa.or_(
+        retries.c.reason == Reason.ATTEMPT,
+        IS_POISON_MESSAGE,
+        IS_TASK & (retries.c.error.is_not(None) | has_lost_attempt),
+        (retries.c.reason != Reason.DATE) & has_earlier_attempts,
+    )
+
+
+def start_of_wait(recorded_at: datetime, attempt_times: str | None) -> datetime:
+    """Return the time of the first failed attempt or, without one, when the command was stored."""
+    first_time = (attempt_times or "").partition(" ")[0]
+    try:
+        return min(recorded_at, datetime.fromisoformat(first_time))
+    except (ValueError, TypeError):  # No attempt has failed, or the header is not a time in UTC.
+        return recorded_at

@@ -1,0 +1,125 @@
+"""Counts the waiting commands by reason and by state, without reading all deadlines."""
+
+from collections import Counter
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+
+from persistence.engine.database import Database
+from persistence.engine.queries import (
+    MAX_ROWS_PARAMETER,
+    count_parameters,
+    select_counted_rows,
+    select_filtered_by_component,
+    select_in_one_row,
+)
+from persistence.inbox.joins import awaited_since, awaits_attempt
+from persistence.tables import retries
+from persistence.waiting.command import Reason
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_TASK, IS_UNDATED
+from persistence.waiting.states import WaitState, overdue_seconds, start_of_wait, state_at
+from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
+
+MAX_MEASURED_DEADLINES = 10_000  # the size of the bodies of further ones is extrapolated
+
+SELECT_AWAITED_DEADLINE_OR_TASK = sa.select(retries.c.id).where(
+    awaits_attempt(retries), retries.c.reason.in_((Reason.DATE, Reason.TASK))
+)
+
+_select_rows = select_counted_rows(
+    retries,
+    retries.c.reason,
+    state_at(NOW_BIND_PARAMETER).label("state"),
+    sa.func.length(retries.c.body).label("body_size"),
+)
+_undated = _select_rows.where(IS_UNDATED).subquery()
+_SELECT_UNDATED = sa.select(
+    _undated.c.reason, _undated.c.state, sa.func.count(), sa.func.sum(_undated.c.body_size)
+).group_by(_undated.c.reason, _undated.c.state)
+
+
+def _count(*conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
+    query = select_filtered_by_component(retries, sa.func.count()).where(*conditions)
+    return query.correlate(None).scalar_subquery()
+
+
+def _select_count_without(
+    others: sa.ColumnElement[int], *conditions: sa.ColumnElement[bool]
+) -> sa.Select[Any]:
+    rows = select_filtered_by_component(retries, retries.c.component).where(*conditions)
+    counted = rows.limit(others + MAX_ROWS_PARAMETER).subquery()
+    return sa.select(sa.func.count() - others).select_from(counted)
+
+
+# There may be millions of deadlines, and no index has their reason. Reading their rows takes
+# seconds, so they are counted as the difference of counts that indexes answer. `IS TRUE` keeps the
+# count of the undated rows on their own index.
+_HAS_PASSED = retries.c.due_at <= NOW_BIND_PARAMETER
+_SELECT_DEADLINE_COUNTS = select_in_one_row(
+    _select_count_without(_count(IS_UNDATED) + _count(IS_TASK)),
+    _select_count_without(_count(IS_UNDATED, _HAS_PASSED.is_(sa.true())), _HAS_PASSED),
+)
+_deadlines = (
+    _select_rows.where(retries.c.reason == Reason.DATE).order_by(retries.c.due_at).subquery()
+)
+_SELECT_DEADLINE_SAMPLE = sa.select(
+    sa.func.count().label("rows"),
+    sa.func.sum(_deadlines.c.body_size).label("body_bytes"),
+    sa.func.count().filter(_deadlines.c.state == WaitState.RETRYING).label("retrying"),
+)
+_SELECT_FIRST_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at))
+_SELECT_EARLIEST_WAIT = select_filtered_by_component(
+    retries, sa.func.min(awaited_since(retries)), sa.func.min(ATTEMPT_TIMES)
+).where(IS_UNDATED)
+
+
+class WaitingCounts(NamedTuple):
+    """The number of waiting commands by reason and by state, and the size of their bodies."""
+
+    by_reason: Counter[str]
+    by_state: Counter[WaitState]
+    bytes_by_reason: Counter[str]
+
+
+def count_waiting_commands(database: Database, component: str) -> WaitingCounts:
+    """Count the commands that wait for a consumer. `read_task_status` counts the tasks."""
+    parameters = count_parameters(component) | {"now": database.now()}
+    counts = _count_deadlines(database, parameters)
+    for reason, state, count, body_bytes in database.read(_SELECT_UNDATED, parameters):
+        counts.by_reason[reason] += count
+        counts.by_state[WaitState(state)] += count
+        counts.bytes_by_reason[reason] += int(body_bytes)
+    return counts
+
+
+def _count_deadlines(database: Database, parameters: dict[str, Any]) -> WaitingCounts:
+    counts = WaitingCounts(Counter(), Counter(), Counter())
+    ((total, due),) = database.read(_SELECT_DEADLINE_COUNTS, parameters)
+    if total <= 0:
+        return counts
+    sample_size = min(total, MAX_MEASURED_DEADLINES)
+    (sample,) = database.read(_SELECT_DEADLINE_SAMPLE, parameters | {"max_rows": sample_size})
+    if not sample.rows:
+        return counts  # The last one has ended between the two queries.
+    counts.by_reason[Reason.DATE] = total
+    counts.bytes_by_reason[Reason.DATE] = int(sample.body_bytes) * total // sample.rows
+    # A run of a schedule keeps this reason after it has crashed its process.
+    retrying = min(sample.retrying, total - due)
+    counts.by_state[WaitState.DUE] = due
+    counts.by_state[WaitState.RETRYING] = retrying
+    counts.by_state[WaitState.PLANNED] = total - due - retrying
+    return counts
+
+
+def read_overdue_seconds(database: Database, component: str) -> float | None:
+    """Return how long the next command for a consumer is overdue; None if nothing waits."""
+    ((due_at,),) = database.read(_SELECT_FIRST_DUE_TIME, {"component": component})
+    return overdue_seconds(due_at, database.now()) if due_at else None
+
+
+def read_longest_wait_seconds(database: Database, component: str) -> float | None:
+    """Return the seconds that the oldest command has waited. Deadlines and tasks do not count."""
+    ((recorded_at, attempt_times),) = database.read(_SELECT_EARLIEST_WAIT, {"component": component})
+    if recorded_at is None:
+        return None
+    return (database.now() - start_of_wait(recorded_at, attempt_times)).total_seconds()
