@@ -8,9 +8,9 @@ from domain._old_paths import OldModule, moved_to
 
 def _sample_table() -> dict[str, object]:
     """Return the sample aggregate's table and mapping. A project may have removed the sample."""
-    from persistence import mapping  # noqa: PLC0415 - importing `persistence` stays cheap
+    from persistence import mapping, table_derivation  # noqa: PLC0415 - importing `persistence` stays cheap
 
-    entities = mapping.get_or_create_aggregate_table("entities")
+    entities = table_derivation.get_or_create_aggregate_table("entities")
     dto = import_module("domain.entity").EntityDTO
     return {"entities": entities, "MAPPING": mapping.Mapping(dto, entities)}
 

@@ -1,4 +1,4 @@
-"""Stores dead letters, and reads them back without secrets."""
+"""A dead letter, its kinds, and how a transaction stores or locks it. Secrets are masked."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field

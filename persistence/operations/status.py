@@ -30,15 +30,15 @@ from persistence.processes.reports import (
     ProcessStatus,
     list_processes,
 )
-from persistence.waiting.command import Reason
-from persistence.waiting.failing_commands import FailingCommands, read_failing_commands
-from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
-from persistence.waiting.states import WaitState
-from persistence.waiting.status import (
+from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
     count_waiting_commands,
     read_overdue_seconds,
 )
+from persistence.waiting.failing_commands import FailingCommands, read_failing_commands
+from persistence.waiting.kinds import Reason
+from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
+from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus, read_task_status
 
 COMMAND_SERIES = command_series(SELECT_AWAITED_DEADLINE_OR_TASK)

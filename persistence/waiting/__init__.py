@@ -1,1 +1,1 @@
-"""Waiting commands: retries, deadlines, follow-ups and tasks. Begin with `command.py`."""
+"""Waiting commands: retries, deadlines, follow-ups and tasks. Begin with `kinds.py`."""

@@ -15,8 +15,8 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import retries
-from persistence.waiting.command import Reason
 from persistence.waiting.encoding import LIST_KEY
+from persistence.waiting.kinds import Reason
 from persistence.waiting.wait_lists import row_id_in_subquery
 
 

@@ -18,13 +18,13 @@ from persistence.engine.queries import ColumnInListCondition, select_filtered_by
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.command import Reason, WaitingCommand
 from persistence.waiting.encoding import (
     LIST_KEY,
     NEVER_DUE_TIMESTAMP,
     WAITING_COMMAND_COLUMNS,
     decode_row,
 )
+from persistence.waiting.kinds import Reason, WaitingCommand
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     first_id_subquery,

@@ -19,7 +19,7 @@ import sqlalchemy as sa
 from persistence.config.masking import mask_secrets
 from persistence.engine.bulk import RowValuesByColumn
 from persistence.tables import UNDATED_COMMAND_SQL, retries
-from persistence.waiting.command import (
+from persistence.waiting.kinds import (
     FROM_SENDER,
     CommandAttempt,
     Dated,

@@ -13,8 +13,8 @@ from persistence.engine.queries import (
 )
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
-from persistence.waiting.command import Reason, place_at
 from persistence.waiting.encoding import IS_UNDATED, LIST_KEY, MESSAGE_TYPE
+from persistence.waiting.kinds import Reason, place_at
 
 _HAS_FAILED = sa.and_(retries.c.reason == Reason.ATTEMPT, retries.c.error.is_not(None))
 # A smaller `place` is not a time, but the id of a row that a migration has converted.

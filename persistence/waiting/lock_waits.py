@@ -13,7 +13,7 @@ from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import MAX_LISTED_BODY_BYTES
 
 MAX_LISTED_WAIT_LISTS = 1000

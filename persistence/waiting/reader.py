@@ -22,7 +22,6 @@ from persistence.inbox.joins import INBOX_RECORDED_AT, join_awaited
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.command import Reason, WaitingCommand
 from persistence.waiting.encoding import (
     ATTEMPT_TIMES,
     HAS_DUE_TIME,
@@ -34,6 +33,7 @@ from persistence.waiting.encoding import (
     WAITING_COMMAND_COLUMNS,
     decode_row,
 )
+from persistence.waiting.kinds import Reason, WaitingCommand
 from persistence.waiting.states import (
     IS_POISON_MESSAGE,
     MAY_HAVE_RUN_CONDITION,

@@ -13,12 +13,12 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.joins import is_awaited
 from persistence.tables import retries
-from persistence.waiting.command import Reason, place_at
 from persistence.waiting.encoding import (
     HAS_DUE_TIME,
     IS_TASK,
     NEXT_TIME,
 )
+from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.states import WaitState, is_running_task, state_at
 from persistence.waiting.store import (
     notify_consumer_of_due_command,

@@ -7,8 +7,8 @@ import sqlalchemy as sa
 from sqlalchemy import or_
 
 from persistence.tables import retries
-from persistence.waiting.command import Reason
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
+from persistence.waiting.kinds import Reason
 
 # The error of a waiting command that was stored because its consumer exited.
 INTERRUPTED_COMMAND_ERROR = "a consumer exited while this command was unacknowledged"

@@ -17,7 +17,15 @@ from persistence.engine.queries import ColumnInListCondition, select_filtered_by
 from persistence.inbox.store import Inbox
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.command import (
+from persistence.waiting.encoding import (
+    NEVER_DUE_TIMESTAMP,
+    WAITING_COMMAND_COLUMNS,
+    decode_reply_addresses,
+    decode_row,
+    encode_reply_addresses,
+    encode_row,
+)
+from persistence.waiting.kinds import (
     Dated,
     InList,
     NewWaitingCommand,
@@ -27,14 +35,6 @@ from persistence.waiting.command import (
     WaitingCommand,
     WaitKind,
     place_at,
-)
-from persistence.waiting.encoding import (
-    NEVER_DUE_TIMESTAMP,
-    WAITING_COMMAND_COLUMNS,
-    decode_reply_addresses,
-    decode_row,
-    encode_reply_addresses,
-    encode_row,
 )
 from persistence.waiting.wait_lists import (
     make_wait_list_heads_due,

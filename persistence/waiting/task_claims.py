@@ -20,8 +20,8 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.command import WaitingCommand
 from persistence.waiting.encoding import IS_TASK, WAITING_COMMAND_COLUMNS, decode_row
+from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,

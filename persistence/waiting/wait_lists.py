@@ -1,7 +1,7 @@
 """Reads the first commands of many wait lists, with one index lookup each.
 
 No statement here reads a whole list, so its cost does not depend on the number of waiting rows.
-`command.py` explains which rows form a list.
+`kinds.py` explains which rows form a list.
 """
 
 from collections import defaultdict
@@ -18,8 +18,8 @@ from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import JOINED_ROW_SQL, retries
-from persistence.waiting.command import Dated, WaitingCommand
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS, decode_row
+from persistence.waiting.kinds import Dated, WaitingCommand
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]

@@ -18,7 +18,8 @@ from domain.messages import Command
 from domain.meta import Meta
 from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
 from persistence.engine.errors import MappingError
-from persistence.mapping import Mapping, table
+from persistence.mapping import Mapping
+from persistence.table_derivation import table
 from schemas import fields
 from schemas.codec import MessageCodec
 from schemas.contract import build_message_contract

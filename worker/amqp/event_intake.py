@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from persistence.waiting.command import FromEvent
 from persistence.waiting.encoding import (
     FOREIGN_EVENT_HEADER,
     INTERNAL_COMMAND_HEADER,
     encode_origin,
 )
+from persistence.waiting.kinds import FromEvent
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import ReceivedMessage

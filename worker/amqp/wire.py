@@ -12,7 +12,6 @@ from uuid import UUID
 from pika import BasicProperties, DeliveryMode
 
 from persistence.stored_messages import OutgoingMessage, StoredCommand
-from persistence.waiting.command import FROM_SENDER, FromCommand, Origin
 from persistence.waiting.encoding import (
     ATTEMPT_NUMBER_HEADER,
     CAUSE_HEADER,
@@ -28,6 +27,7 @@ from persistence.waiting.encoding import (
     SCHEDULE_HEADER,
     decode_origin,
 )
+from persistence.waiting.kinds import FROM_SENDER, FromCommand, Origin
 from worker.amqp.storable import to_storable_scalar, to_storable_text
 
 SCHEMA_VERSION_HEADER = "schema-version"

@@ -8,7 +8,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.time_series import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
-from persistence.waiting.status import read_longest_wait_seconds
+from persistence.waiting.counts import read_longest_wait_seconds
 from worker.component import Component
 from worker.console.metrics_sample import MetricsSample
 from worker.operations.aggregate_lookup import find_aggregate

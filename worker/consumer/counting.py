@@ -10,7 +10,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.outbox.store import MESSAGE_KIND_RETRY
-from persistence.waiting.command import FROM_SENDER, Reason
+from persistence.waiting.kinds import FROM_SENDER, Reason
 from worker.amqp.storable import to_storable_text
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage

@@ -21,7 +21,7 @@ from domain.introspection.public_events import (
 from domain.introspection.reflection import dto_class_of, nested_classes
 from domain.messages import Command, Event, Snapshot, Task
 from persistence.mapping import Mapping as TableMapping
-from persistence.mapping import plural, table
+from persistence.table_derivation import plural, table
 from schemas.base import SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.runtime.exceptions import SettingsError

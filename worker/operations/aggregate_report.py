@@ -16,7 +16,7 @@ from persistence.inbox.reader import CommandReader
 from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import ROLE_TASKS
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component

@@ -7,8 +7,8 @@ from uuid import uuid4
 from domain.ids import derive_command_id
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetterView
-from persistence.waiting.command import FROM_SENDER
 from persistence.waiting.encoding import decode_origin
+from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER

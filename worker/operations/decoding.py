@@ -7,7 +7,7 @@ from domain.messages import CancelCommand
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import FROM_SENDER
+from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import message_from_stored_command

@@ -6,8 +6,8 @@ from persistence.dead_letters.store import DeadLetterView
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import FromEvent
 from persistence.waiting.encoding import encode_origin
+from persistence.waiting.kinds import FromEvent
 from schemas.errors import Undecodable
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command

@@ -15,7 +15,7 @@ from persistence.processes.reports import (
     ProcessStatus,
     list_processes,
 )
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error

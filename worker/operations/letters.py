@@ -14,7 +14,7 @@ from persistence.inbox.reader import CommandReader
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import FromSchedule
+from persistence.waiting.kinds import FromSchedule
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component

@@ -14,12 +14,12 @@ from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import CommandAttempt, NewWaitingCommand, Reason
 from persistence.waiting.encoding import (
     LAST_TASK_ATTEMPT_HEADER,
     REPLAY_ORIGIN_HEADER,
     encode_attempt,
 )
+from persistence.waiting.kinds import CommandAttempt, NewWaitingCommand, Reason
 from worker.component import Component
 from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import FromEvent
+from persistence.waiting.kinds import FromEvent
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.fields import Nested

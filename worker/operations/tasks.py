@@ -8,7 +8,7 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
 from persistence.processes import reports
-from persistence.waiting.command import FROM_SENDER
+from persistence.waiting.kinds import FROM_SENDER
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
 from worker.operations.foreign_events import stored_foreign_event

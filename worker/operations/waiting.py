@@ -10,8 +10,8 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
-from persistence.waiting.command import FromSchedule, Reason
 from persistence.waiting.encoding import decode_attempt
+from persistence.waiting.kinds import FromSchedule, Reason
 from persistence.waiting.reader import WaitingCommandGroup, WaitingCommands, WaitingCommandView
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command

@@ -5,10 +5,10 @@ from datetime import timedelta
 from random import uniform
 
 from persistence.inbox.store import InboxEntry
-from persistence.waiting.command import CommandAttempt
 from persistence.waiting.encoding import (
     decode_attempt,
 )
+from persistence.waiting.kinds import CommandAttempt
 from worker.amqp.wire import ReceivedMessage, utc_now_iso
 
 # The size of headers is limited, so only the times of the first and the latest attempts are kept.

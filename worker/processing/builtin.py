@@ -10,8 +10,8 @@ from persistence.inbox.results import RETRYING
 from persistence.operations import replays
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import TaskWait
 from persistence.waiting.encoding import decode_attempt
+from persistence.waiting.kinds import TaskWait
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE

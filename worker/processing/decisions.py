@@ -45,7 +45,7 @@ from domain.ids import is_derived_command_id
 from domain.messages import Task
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.waiting.command import FROM_SENDER, FromEvent, Reason
+from persistence.waiting.kinds import FROM_SENDER, FromEvent, Reason
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE

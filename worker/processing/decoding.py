@@ -9,7 +9,7 @@ from typing import Any, NamedTuple, Protocol
 
 from domain.messages import Command, CommandID
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import WaitingCommand
+from persistence.waiting.kinds import WaitingCommand
 from schemas.codec import MessageCodec, uuid_or_none
 from schemas.defaults import has_all_fields, remove_unknown_fields
 from schemas.digests import command_digest

@@ -15,19 +15,19 @@ from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import (
-    CommandAttempt,
-    FromCommand,
-    FromEvent,
-    NewWaitingCommand,
-    Origin,
-)
 from persistence.waiting.encoding import (
     DEFAULTS_HEADER,
     INTERNAL_COMMAND_HEADER,
     NEVER_DUE_TIMESTAMP,
     encode_attempt,
     encode_origin,
+)
+from persistence.waiting.kinds import (
+    CommandAttempt,
+    FromCommand,
+    FromEvent,
+    NewWaitingCommand,
+    Origin,
 )
 from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire

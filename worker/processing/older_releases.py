@@ -8,11 +8,11 @@ from uuid import UUID
 
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import FromEvent, NewWaitingCommand, Reason
 from persistence.waiting.encoding import (
     ATTEMPT_NUMBER_HEADER,
     without_origin,
 )
+from persistence.waiting.kinds import FromEvent, NewWaitingCommand, Reason
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage

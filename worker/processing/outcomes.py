@@ -7,7 +7,7 @@ from domain.messages import Event
 from persistence.aggregates.identity_map import EventWithAggregateVersion
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import ReplyAddress
+from persistence.waiting.kinds import ReplyAddress
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
 from worker.amqp.correlation import select_correlation_headers

@@ -14,14 +14,14 @@ from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import (
+from persistence.waiting.encoding import encode_attempt
+from persistence.waiting.kinds import (
     CommandAttempt,
     FromCommand,
     FromEvent,
     NewWaitingCommand,
     ReplyAddress,
 )
-from persistence.waiting.encoding import encode_attempt
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.storable import to_storable_text
 from worker.component import Aggregate, Component

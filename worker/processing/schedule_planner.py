@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import FromSchedule
 from persistence.waiting.encoding import encode_attempt, encode_origin
+from persistence.waiting.kinds import FromSchedule
 from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import SCHEMA_VERSION_HEADER

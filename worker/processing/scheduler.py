@@ -22,8 +22,8 @@ from uuid import UUID
 from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import RETRYING
-from persistence.waiting.command import InList, Reason, WaitingCommand
 from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
+from persistence.waiting.kinds import InList, Reason, WaitingCommand
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage, undecoded_row
 from worker.runtime.logger import log

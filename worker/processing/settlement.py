@@ -13,7 +13,7 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import (
+from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,
     InList,

@@ -11,7 +11,7 @@ from uuid import UUID
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
-from persistence.waiting.command import FromEvent
+from persistence.waiting.kinds import FromEvent
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component

@@ -12,8 +12,8 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import TaskWait, WaitingCommand
 from persistence.waiting.encoding import LAST_TASK_ATTEMPT_HEADER, encode_attempt
+from persistence.waiting.kinds import TaskWait, WaitingCommand
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.attempts import current_attempt

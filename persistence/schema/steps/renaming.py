@@ -4,13 +4,13 @@ import sqlalchemy as sa
 from alembic import op
 
 from domain.ids import aggregate_uuid
-from persistence.mapping import plural
 from persistence.schema.steps.rows import (
     MigrationStopped,
     count_rows,
     lock_table_against_writes,
     quote_sql_identifier,
 )
+from persistence.table_derivation import plural
 
 _removed_aggregates_table = sa.table("removed", sa.column("aggregate_type", sa.Text()))
 

@@ -26,7 +26,7 @@ from persistence.relay_session import RelayDatabaseSession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import NewWaitingCommand, Reason
+from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.component import rows
 from tests.support.retrying import LONG_AGO
 from tests.support.triggers import leave_out

@@ -26,8 +26,8 @@ from persistence.relay_session import RelayDatabaseSession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import NewWaitingCommand, Reason
 from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.backends import TEST_COMPONENT_NAME
 from tests.support.component import ping, rows
 from tests.support.retrying import LONG_AGO

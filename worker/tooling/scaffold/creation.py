@@ -7,8 +7,9 @@ from uuid import UUID
 
 from domain._old_paths import HOOK
 from persistence.columns import metadata
-from persistence.mapping import Mapping, table
+from persistence.mapping import Mapping
 from persistence.schema import history, writing
+from persistence.table_derivation import table
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample

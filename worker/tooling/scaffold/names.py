@@ -7,7 +7,7 @@ import token
 from io import StringIO
 from tokenize import generate_tokens
 
-from persistence.mapping import plural
+from persistence.table_derivation import plural
 from worker.runtime.exceptions import InvalidInput
 
 # PostgreSQL allows 63 characters. Constraint names add a prefix, the plural and a suffix.

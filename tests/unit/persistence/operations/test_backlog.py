@@ -9,7 +9,7 @@ from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.operations.status import Backlog, read_backlog, read_work_status
 from persistence.tables import dead_letters, outbox, retries
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 
 NOW = datetime.now(UTC)
 
@@ -126,7 +126,7 @@ def test_a_look_ends_at_so_many_rows(database, monkeypatch):
 
 
 def test_the_size_of_many_deadlines_is_extrapolated_from_the_first(database, monkeypatch):
-    monkeypatch.setattr("persistence.waiting.status.MAX_MEASURED_DEADLINES", 2)
+    monkeypatch.setattr("persistence.waiting.counts.MAX_MEASURED_DEADLINES", 2)
     store(database, retries, RETRY, *[{**RETRY, "reason": Reason.DATE, "body": b"123"}] * 5)
     found = read_backlog(database, "tests")
     assert (found.waiting[Reason.DATE], found.waiting_bytes[Reason.DATE]) == (5, 15)

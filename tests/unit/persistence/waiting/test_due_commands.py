@@ -13,14 +13,14 @@ from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import (
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.kinds import (
     InList,
     NewWaitingCommand,
     Reason,
     ReplyAddress,
     WaitingCommand,
 )
-from persistence.waiting.due_commands import DueCommands
 from tests.support.retrying import LONG_AGO
 from worker.processing.scheduler import WaitingCommandScheduler
 

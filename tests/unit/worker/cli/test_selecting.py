@@ -16,7 +16,7 @@ from persistence.operations.status import read_work_status
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting import rescheduling
-from persistence.waiting.command import NewWaitingCommand
+from persistence.waiting.kinds import NewWaitingCommand
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import same_ids

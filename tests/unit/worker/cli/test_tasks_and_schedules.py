@@ -13,9 +13,9 @@ from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, retries
-from persistence.waiting.command import FromCommand
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_origin
+from persistence.waiting.kinds import FromCommand
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import bookings, scheduled_bookings
 from tests.support.command_line import worker

@@ -12,7 +12,7 @@ import pytest
 
 from domain.ids import aggregate_uuid
 from persistence.engine.database import Database
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console.event_summary import summarise_event_body

@@ -5,9 +5,9 @@ from decimal import Decimal
 from enum import Enum
 
 from persistence.tables import inbox, retries
+from persistence.waiting.counts import read_longest_wait_seconds
 from persistence.waiting.reader import POISON_MESSAGE_ERROR, WaitingCommands
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
-from persistence.waiting.status import read_longest_wait_seconds
 from tests.support.component import component
 from tests.support.console import console
 from tests.support.messages import CREATE, create, read

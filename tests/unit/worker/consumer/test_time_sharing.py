@@ -11,7 +11,7 @@ from persistence.engine.errors import (
 )
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.command import NewWaitingCommand, Reason
+from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.sample.thing_table import things
 from tests.support.component import rows
 from tests.support.failing_batches import (

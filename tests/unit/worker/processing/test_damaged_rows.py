@@ -7,7 +7,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import NewWaitingCommand, Reason
+from persistence.waiting.kinds import NewWaitingCommand, Reason
 from tests.support.batch_harness import BatchHarness, copy, waiting
 from tests.support.component import rows
 from tests.support.messages import UPDATE, read, update

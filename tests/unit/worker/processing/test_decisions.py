@@ -8,7 +8,7 @@ import pytest
 
 from domain.exceptions import DomainError
 from persistence.inbox.store import InboxEntry
-from persistence.waiting.command import InList, Reason, WaitingCommand
+from persistence.waiting.kinds import InList, Reason, WaitingCommand
 from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.processing.decisions import (

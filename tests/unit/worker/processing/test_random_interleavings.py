@@ -27,7 +27,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import Reason
+from persistence.waiting.kinds import Reason
 from tests.sample.thing import Create
 from tests.sample.thing_table import things
 from tests.support.component import component, rows

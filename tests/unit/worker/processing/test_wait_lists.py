@@ -18,9 +18,9 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.command import Dated, WaitingCommand
 from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.kinds import Dated, WaitingCommand
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows

@@ -15,8 +15,8 @@ from persistence.engine.queries import (
 )
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
-from persistence.waiting.command import Reason
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_TASK, IS_UNDATED
+from persistence.waiting.kinds import Reason
 from persistence.waiting.states import WaitState, overdue_seconds, start_of_wait, state_at
 from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
