@@ -32,15 +32,17 @@ EXEMPT_PATHS = (
 )
 PACKAGES = ("domain", "schemas", "persistence", "worker")
 
-_SQL_PATTERN = re.compile(r"\s*(?i:select|insert|update|delete|truncate)\s|.*\b(FROM|JOIN)\s", re.S)
-_TABLE_IN_SQL_PATTERN = re.compile(r'\b(?:from|join|into|update|truncate|table)\s+"?(\w+)', re.I)
+_SQL_PATTERN = re.compile(r"\b(select|insert|update|delete|truncate|lock|alter)\s", re.I)
+_TABLE_IN_SQL_PATTERN = re.compile(
+    r'\b(?:from|join|into|update|truncate|table)\s+(?:\w+\.)?"?(\w+)', re.I
+)
 
 
 def find_foreign_tables(path: Path, source: str) -> Iterator[str]:
     """Yield an error for each use of another subject's table. `path` is relative to the root."""
     if any(path.is_relative_to(exempt) for exempt in EXEMPT_PATHS):
         return
-    for line, name in _possible_table_names(ast.parse(source)):
+    for line, name in sorted(set(_possible_table_names(ast.parse(source)))):
         owner = OWNER_BY_TABLE.get(name)
         if owner and not path.is_relative_to(owner):
             yield f"{path}:{line}: Only {owner} may use the table `{name}`. Move this SQL there."
@@ -63,8 +65,14 @@ def _possible_table_names(module: ast.Module) -> Iterator[tuple[int, str]]:
                 _name_of(node.func).lower() == "table"
             ):
                 yield node.lineno, name
-            case ast.Constant(str(text)) if node not in docstrings and _SQL_PATTERN.match(text):
-                yield from ((node.lineno, name) for name in _TABLE_IN_SQL_PATTERN.findall(text))
+            case ast.Constant(str()) | ast.JoinedStr() if node not in docstrings:
+                yield from ((node.lineno, name) for name in _names_in_sql(node))
+
+
+def _names_in_sql(string: ast.expr) -> list[str]:
+    parts = [str(node.value) for node in ast.walk(string) if isinstance(node, ast.Constant)]
+    text = "?".join(parts)
+    return _TABLE_IN_SQL_PATTERN.findall(text) if _SQL_PATTERN.search(text) else []
 
 
 def _name_of(node: ast.expr) -> str:

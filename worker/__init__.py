@@ -3,11 +3,10 @@
 Only this package imports pika.
 """
 
-import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from worker._old_paths import LateRegistration
+from worker import _old_paths
 
 __all__ = [
     "Aggregate",
@@ -28,7 +27,7 @@ __all__ = [
     "read_settings",
 ]
 
-sys.meta_path.append(LateRegistration())
+_old_paths.register()
 
 _MODULE_BY_LAZY_EXPORT = {
     "Aggregate": "worker.definition.aggregate",

@@ -98,7 +98,7 @@ class WorkStatus(Backlog):
     """A backlog with its causes: failures, locks, and the state of the relay.
 
     Attributes:
-        causes: The main groups of these: first those with new dead letters, then the largest.
+        causes: The main groups of alerting dead letters: first those that grow, then the largest.
         new_letters: The number of new dead letters, by the id of each group that has any.
         newest_dead_letter: The age of the newest dead letter.
         remembered: The age of the oldest ended command in the inbox.

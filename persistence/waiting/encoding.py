@@ -203,7 +203,9 @@ IS_TASK = retries.c.task_type.is_not(None)
 # It waits for a lock, its turn or another attempt. A partial index finds these rows.
 IS_UNDATED: sa.ColumnElement[bool] = sa.literal_column(f"({UNDATED_COMMAND_SQL})")
 IS_FOLLOW_UP = _header(CAUSE_HEADER).is_not(None)
-IS_REPLAYED = _header(REPLAY_ORIGIN_HEADER).is_not(None)
+# A search for the name is much faster than parsing the JSON, and rules out most rows.
+_MAY_BE_REPLAYED = sa.cast(retries.c.properties, sa.Text).contains(REPLAY_ORIGIN_HEADER)
+IS_REPLAYED = _MAY_BE_REPLAYED & _header(REPLAY_ORIGIN_HEADER).is_not(None)
 HAS_DUE_TIME = retries.c.due_at != NEVER_DUE_TIMESTAMP
 NEXT_TIME = sa.func.coalesce(retries.c.task_due_at, retries.c.due_at)
 LIST_KEY = sa.func.coalesce(retries.c.line, retries.c.joins)

@@ -76,7 +76,7 @@ def has_failed(now: _Time) -> sa.ColumnElement[bool]:
     # running attempt shows that a process has died, or that a lease has run out.
     has_lost_attempt = retries.c.starts > sa.case((is_running_task(now), 1), else_=0)
     # These headers remain when a lock or an earlier command blocks the next attempt.
-    has_earlier_attempts = ATTEMPT_TIMES.is_not(None) | IS_REPLAYED
+    has_earlier_attempts = ((retries.c.attempt > 1) & ATTEMPT_TIMES.is_not(None)) | IS_REPLAYED
     return sa.or_(
         retries.c.reason == Reason.ATTEMPT,
         IS_POISON_MESSAGE,

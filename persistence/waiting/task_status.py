@@ -18,7 +18,7 @@ from persistence.waiting.states import WaitState, overdue_seconds, state_at
 from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
 # An index counts all tasks and the due ones. Anything else is read from the rows themselves: from
-# this many due tasks of each type, and from as many that are not due.
+# this many due tasks of each type, and from as many that are not due. Later ones count as planned.
 MAX_EXAMINED_TASKS = 20_000
 
 _IS_DUE = retries.c.task_due_at <= NOW_BIND_PARAMETER
@@ -59,7 +59,6 @@ _SELECT_DETAILS = sa.select(
     sa.func.count().label("examined"),
     sa.func.count().filter(_examined.c.state == WaitState.RUNNING).label("running"),
     sa.func.count().filter(_examined.c.state == WaitState.RETRYING).label("retrying"),
-    sa.func.count().filter(_examined.c.state == WaitState.PLANNED).label("planned"),
     sa.func.count().filter(_HAS_FAILED).label("failing"),
     sa.func.min(sa.case((_HAS_FAILED, _examined.c.task_began_at))).label("failing_since"),
     sa.func.sum(_examined.c.body_size).label("body_bytes"),
@@ -119,14 +118,17 @@ def read_task_status(database: Database, component: str) -> list[TaskTypeStatus]
         if not details.examined:
             continue  # The last task has ended between the two queries.
         error_rows = database.read(_SELECT_ERRORS, type_parameters) if details.failing else []
-        running, retrying, planned = _divide(totals.total - totals.due, details)
+        # The details are a moment newer than the totals, and the states must still add up.
+        not_due = totals.total - totals.due
+        running = min(details.running, not_due)
+        retrying = min(details.retrying, not_due - running)
         status = TaskTypeStatus(
             type=totals.task_type,
             total=totals.total,
             due=totals.due,
             running=running,
             retrying=retrying,
-            scheduled=planned,
+            scheduled=not_due - running - retrying,
             overdue=overdue_seconds(totals.first_due_at, now),
             failing=details.failing,
             failing_since=details.failing_since,
@@ -135,16 +137,3 @@ def read_task_status(database: Database, component: str) -> list[TaskTypeStatus]
         )
         statuses.append(status)
     return statuses
-
-
-def _divide(not_due: int, examined: Any) -> tuple[int, int, int]:
-    """Divide the tasks that are not due into running, retrying and planned ones.
-
-    The examined tasks give the proportion. They may be fewer, and were read a moment later.
-    """
-    running = min(examined.running, not_due)
-    others = examined.retrying + examined.planned
-    if not others:  # Those that are missing have just ended.
-        return not_due, 0, 0
-    retrying = (not_due - running) * examined.retrying // others
-    return running, retrying, not_due - running - retrying

@@ -93,7 +93,9 @@ def test_every_table_of_the_worker_has_an_owner():
         "metadata.tables['retries'].select()",
         "sa.table('retries').select()",
         "sa.text('select count(*) from retries')",
-        "sa.text(f'SELECT {column} FROM retries')",
+        "sa.text(f'select {column} from retries')",
+        "sa.text('with a as (select 1) delete from public.retries')",
+        "sa.text('LOCK TABLE retries')",
         "sa.text('UPDATE retries SET starts = 0')",
     ],
 )

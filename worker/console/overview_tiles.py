@@ -205,6 +205,11 @@ def _relay_tile(work: WorkStatus | None) -> Tile:
         return Tile("Relay", UNKNOWN, _DATABASE_UNREADABLE)
     if blocked := work.blocked_relays:
         return Tile("Relay", "blocked", _describe_trouble(blocked), "bad", "/processes")
+    troubled = [
+        each for each in _running_processes(work, "relay") if each.is_active and each.trouble
+    ]
+    if work.relay_works and troubled:
+        return Tile("Relay", "running", _describe_trouble(troubled), "warm", "/processes")
     if work.relay_works:
         return Tile("Relay", "running", "", "good", "/processes")
     return Tile("Relay", "not running", _how_to_start(), "bad", "/processes")

@@ -281,8 +281,12 @@ def test_a_row_that_the_inbox_lacks_is_overdue_for_the_doctor_and_for_the_metric
 def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
     monkeypatch.setattr("persistence.waiting.task_status.MAX_EXAMINED_TASKS", 3)
     shop.book(10)
-    shop.change_tasks(due_in_seconds=600, error=ERROR)
-    assert shop.metric("tasks", type=CHARGE, state="retrying") == 10
+    shop.change_tasks(due_in_seconds=600)
+    soon = shop.database.now() + timedelta(minutes=1)
+    is_first = retries.c.id == rows(shop.database, retries)[0]["id"]
+    shop.database.write(retries.update().where(is_first).values(task_due_at=soon, error=ERROR))
+    assert shop.metric("tasks", type=CHARGE, state="retrying") == 1
+    assert shop.metric("tasks", type=CHARGE, state="scheduled") == 9
 
 
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
