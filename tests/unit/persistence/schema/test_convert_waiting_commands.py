@@ -235,8 +235,10 @@ def run_as_sql_script(database: Database, alembic: Config) -> None:
 def test_the_sql_script_converts_rows_that_need_no_decoding(database, alembic):
     store(database, known_command(database), sends=1, due_at=database.now() + timedelta(minutes=5))
     run_as_sql_script(database, alembic)
+    migrate(database)
     (item,) = read_due(database)
-    assert (item.row.reason, item.row.wait.place) == ("attempt", item.row.id)
+    (row,) = rows(database, retries)
+    assert (item.row.reason, row["place"]) == ("attempt", item.row.id)
 
 
 def test_the_sql_script_refuses_other_rows_and_names_the_remedy(database, alembic):
