@@ -9,10 +9,10 @@ from enum import Enum
 from typing import Annotated
 from uuid import UUID
 
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from sqlalchemy import MetaData, Table
 
 from domain.exceptions import DomainError
+from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from domain.meta import Meta
 from persistence.mapping import Mapping

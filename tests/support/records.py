@@ -9,8 +9,8 @@ from typing import Any
 from uuid import UUID, uuid4
 
 import sqlalchemy as sa
-from domain.handling import AggregateRoot, Change, CommandHandler, handles
 
+from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping

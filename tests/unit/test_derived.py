@@ -9,11 +9,10 @@ from typing import Annotated, ClassVar, NewType
 from uuid import UUID, uuid4
 
 import pytest
-from domain.handling import Change, CommandHandler, handles
-from schemas.message import CommandSchema, EventSchema
 from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, Text, Uuid
 from sqlalchemy.orm import registry
 
+from domain.handling import Change, CommandHandler, handles
 from domain.messages import Command
 from domain.meta import Meta
 from persistence.columns import ExactDecimal, Timestamp, ValueObject, metadata
@@ -24,6 +23,7 @@ from schemas import fields
 from schemas.codec import MessageCodec
 from schemas.contract import build_message_contract
 from schemas.errors import CatalogueError
+from schemas.message import CommandSchema, EventSchema
 from tests.sample.thing_schemas import SCHEMAS
 from tests.sample.things import THING
 from tests.support.component import settings

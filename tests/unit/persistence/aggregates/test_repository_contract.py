@@ -6,9 +6,9 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
-from domain.handling import Repository
 
 from domain.exceptions import AlreadyExists, NotFound
+from domain.handling import Repository
 from domain.messages import CommandID
 from tests.sample.thing import Created, Thing, ThingID, ThingView, Updated, new_thing_id
 from tests.sample.things import THING

@@ -9,13 +9,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 from marshmallow import pre_load
 from marshmallow.fields import Integer, Raw
-from schemas.message import CommandSchema
 
 from domain.messages import Command
 from schemas import fields
 from schemas.catalogue import MessageSchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.digests import command_digest
+from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage

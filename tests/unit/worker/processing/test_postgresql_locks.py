@@ -12,10 +12,10 @@ from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
-from domain.handling import Change, CommandHandler, handles
 from sqlalchemy import Executable, select, text
 from structlog.testing import capture_logs
 
+from domain.handling import Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout
