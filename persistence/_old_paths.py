@@ -45,11 +45,16 @@ OLD_PATHS: dict[str, OldModule] = {
 _OLD_NAMES = {
     "persistence.dead_letters": {
         "EVERY": "persistence.dead_letters.selection:ALL_DEAD_LETTERS",
+        "MAX_BODY_BYTES": "persistence.dead_letters.store:TRUNCATED_BODY_BYTES",
+        "PURGE_BITE": "persistence.dead_letters.purge:ROWS_PER_PURGE_TRANSACTION",
+        "UNSENDABLE": "persistence.dead_letters.store:DEAD_LETTER_KIND_UNSENDABLE",
+        "DeadLetters": "persistence.dead_letters.store:DeadLetterStore",
         "DeadLetterView": "persistence.dead_letters.store:DeadLetterView",
         "DeadLetterViews": "persistence.dead_letters.reader:DeadLetterReader",
         "Group": "persistence.dead_letters.grouping:DeadLetterGroup",
         "Groups": "persistence.dead_letters.grouping:DeadLetterGroups",
         "Selection": "persistence.dead_letters.selection:DeadLetterSelection",
+        "dead_letters": "persistence.tables:dead_letters",
         "groups": "persistence.dead_letters.groups:",
         "import_letters": "persistence.dead_letters.importer:import_dead_letters",
         "importing": "persistence.dead_letters.importing:",

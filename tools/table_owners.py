@@ -1,14 +1,21 @@
 """Checks that only a subject's package builds SQL on its tables. `make lint` runs this.
 
-A module uses a table if it imports it from `persistence.tables`, reaches it as an attribute of that
-module, looks it up by its name, or names it in a string of SQL.
+A module uses a table if it imports it, or a column or condition of it; if it reaches it as an
+attribute of `persistence.tables`; if it looks it up by its name; or if it names it in a string of
+SQL. SQL that is put together from several strings is not found.
+
+Others may combine the whole statements that a package offers, and the contents of its `joins.py`.
 """
 
 import ast
 import re
 import sys
 from collections.abc import Iterator
+from importlib import import_module
 from pathlib import Path
+
+import sqlalchemy as sa
+from sqlalchemy.sql import visitors
 
 OWNER_BY_TABLE = {
     "removed": "persistence/aggregates",
@@ -34,7 +41,8 @@ PACKAGES = ("domain", "schemas", "persistence", "worker")
 
 _SQL_PATTERN = re.compile(r"\b(select|insert|update|delete|truncate|lock|alter)\s", re.I)
 _TABLE_IN_SQL_PATTERN = re.compile(
-    r'\b(?:from|join|into|update|truncate|table)\s+(?:\w+\.)?"?(\w+)', re.I
+    r'(?:\b(?:from|join|into|update|truncate|table|using)\s|,)\s*(?:only\s+)?(?:\w+\.)?"?(\w+)',
+    re.I,
 )
 
 
@@ -57,16 +65,34 @@ def _possible_table_names(module: ast.Module) -> Iterator[tuple[int, str]]:
         match node:
             case ast.ImportFrom(module=str(source)) if _last_part(source) == "tables":
                 yield from ((each.lineno, each.name) for each in node.names)
+            case ast.ImportFrom(module=str(source)) if (
+                source.startswith("persistence.") and _last_part(source) != "joins"
+            ):
+                for each in node.names:
+                    imported = getattr(import_module(source), each.name, None)
+                    yield from ((each.lineno, name) for name in _tables_behind(imported))
             case ast.Attribute() if _name_of(node.value) in aliases:
                 yield node.lineno, node.attr
             case ast.Subscript(slice=ast.Constant(str(name))) if _name_of(node.value) == "tables":
                 yield node.lineno, name
-            case ast.Call(args=[ast.Constant(str(name)), *_]) if (
-                _name_of(node.func).lower() == "table"
-            ):
+            case ast.Call(args=[ast.Constant(str(name)), *_]) if _name_of(
+                node.func
+            ).lower() == "table" or ast.unparse(node.func).endswith("tables.get"):
                 yield node.lineno, name
             case ast.Constant(str()) | ast.JoinedStr() if node not in docstrings:
                 yield from ((node.lineno, name) for name in _names_in_sql(node))
+
+
+def _tables_behind(value: object) -> Iterator[str]:
+    """Yield the name of a table, or those of the tables whose columns an expression has."""
+    if type(value) is tuple:  # A named tuple is an offer of its package, like a statement.
+        for item in value:
+            yield from _tables_behind(item)
+    elif isinstance(value, sa.Table):
+        yield value.name
+    elif isinstance(value, sa.ColumnElement):
+        columns = (part for part in visitors.iterate(value) if isinstance(part, sa.Column))
+        yield from (column.table.name for column in columns)
 
 
 def _names_in_sql(string: ast.expr) -> list[str]:

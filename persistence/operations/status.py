@@ -32,6 +32,8 @@ from persistence.processes.reports import (
 )
 from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
+    WaitingCounts,
+    count_by_state,
     count_waiting_commands,
     read_overdue_seconds,
 )
@@ -55,8 +57,7 @@ class Backlog:
         waiting: The number of all waiting commands, by the reason for waiting.
         waiting_bytes: The total size of their bodies, by the reason for waiting.
         retries: The number of waiting commands, except tasks and those that wait for a date.
-        commands: The number of waiting commands in each state, except tasks.
-        overdue: How long the next of these has been due.
+        overdue: How long the next waiting command, other than a task, has been due.
         tasks: The unfinished tasks of each type that has any.
         dead_letters: The number of dead letters by kind, the most frequent kind first.
         not_on_hold: The number of dead letters whose group is not on hold, by kind.
@@ -70,7 +71,6 @@ class Backlog:
     waiting: dict[str, int]
     waiting_bytes: dict[str, int]
     retries: int
-    commands: dict[WaitState, int]
     overdue: float | None
     tasks: Sequence[TaskTypeStatus]
     dead_letters: dict[str, int]
@@ -83,11 +83,6 @@ class Backlog:
         """The number of tasks of all types in each state."""
         return sum((Counter(tasks.count_by_state) for tasks in self.tasks), Counter[WaitState]())
 
-    @property
-    def waiting_by_state(self) -> Counter[WaitState]:
-        """The number of all waiting commands and tasks in each state."""
-        return Counter(self.commands) + self.tasks_by_state
-
     def age(self, time: datetime) -> float:
         """Return the seconds from the given time until this status was read, at least 0."""
         return max(0.0, (self.at - time).total_seconds())
@@ -98,6 +93,7 @@ class WorkStatus(Backlog):
     """A backlog with its causes: failures, locks, and the state of the relay.
 
     Attributes:
+        commands: The number of waiting commands in each state, except tasks.
         causes: The main groups of alerting dead letters: first those that grow, then the largest.
         new_letters: The number of new dead letters, by the id of each group that has any.
         newest_dead_letter: The age of the newest dead letter.
@@ -115,6 +111,7 @@ class WorkStatus(Backlog):
         failing_since: When the oldest failing command began to wait.
     """
 
+    commands: dict[WaitState, int]
     causes: list[DeadLetterGroup]
     new_letters: dict[str, int]
     newest_dead_letter: float | None
@@ -130,6 +127,11 @@ class WorkStatus(Backlog):
     blocked: int
     releases: Sequence[RunningRelease]
     failing_since: datetime | None
+
+    @property
+    def waiting_by_state(self) -> Counter[WaitState]:
+        """The number of all waiting commands and tasks in each state."""
+        return Counter(self.commands) + self.tasks_by_state
 
     @property
     def blocked_relays(self) -> list[ProcessStatus]:
@@ -150,9 +152,12 @@ class WorkStatus(Backlog):
 
 def read_backlog(database: Database, component: str) -> Backlog:
     """Count the unfinished work of a component."""
+    return _read_backlog(database, component, count_waiting_commands(database, component))
+
+
+def _read_backlog(database: Database, component: str, commands: WaitingCounts) -> Backlog:
     unsent = read_outbox_status(database, component)
     letters, not_on_hold = count_dead_letters(database, component)
-    commands = count_waiting_commands(database, component)
     tasks = read_task_status(database, component)
     zeros = {reason.value: 0 for reason in Reason}
     waiting = zeros | commands.by_reason
@@ -166,7 +171,6 @@ def read_backlog(database: Database, component: str) -> Backlog:
         waiting=waiting,
         waiting_bytes=waiting_bytes,
         retries=commands.by_reason.total() - waiting[Reason.DATE],
-        commands={state: commands.by_state[state] for state in WaitState},
         overdue=read_overdue_seconds(database, component),
         tasks=tasks,
         dead_letters=letters,
@@ -183,7 +187,8 @@ def read_work_status(
 
     Without `find_aggregate`, the blocked wait lists of integer and text ids have no id.
     """
-    backlog = read_backlog(database, component)
+    commands = count_waiting_commands(database, component)
+    backlog = _read_backlog(database, component, commands)
     failing = FailingCommands({})
     if backlog.waiting[Reason.ATTEMPT]:
         failing = read_failing_commands(database, component)
@@ -198,6 +203,7 @@ def read_work_status(
     first_command_at, last_command_at = read_inbox_time_span(database, component)
     return WorkStatus(
         **vars(backlog),
+        commands=count_by_state(database, component, commands),
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,

@@ -11,7 +11,6 @@ from persistence.engine.queries import (
     count_parameters,
     select_counted_rows,
     select_filtered_by_component,
-    select_in_one_row,
 )
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
@@ -55,9 +54,9 @@ def _select_count_without(
 # seconds, so they are counted as the difference of counts that indexes answer. `IS TRUE` keeps the
 # count of the undated rows on their own index.
 _HAS_PASSED = retries.c.due_at <= NOW_BIND_PARAMETER
-_SELECT_DEADLINE_COUNTS = select_in_one_row(
-    _select_count_without(_count(IS_UNDATED) + _count(IS_TASK)),
-    _select_count_without(_count(IS_UNDATED, _HAS_PASSED.is_(sa.true())), _HAS_PASSED),
+_SELECT_DEADLINE_COUNT = _select_count_without(_count(IS_UNDATED) + _count(IS_TASK))
+_SELECT_DUE_DEADLINE_COUNT = _select_count_without(
+    _count(IS_UNDATED, _HAS_PASSED.is_(sa.true())), _HAS_PASSED
 )
 _deadlines = (
     _select_rows.where(retries.c.reason == Reason.DATE).order_by(retries.c.due_at).subquery()
@@ -74,15 +73,22 @@ _SELECT_EARLIEST_WAIT = select_filtered_by_component(
 
 
 class WaitingCounts(NamedTuple):
-    """The number of waiting commands by reason and by state, and the size of their bodies."""
+    """The commands that wait for a consumer. `read_task_status` counts the tasks.
+
+    Attributes:
+        by_reason: Their number, by the reason for waiting.
+        bytes_by_reason: The size of their bodies.
+        by_state: The number of those whose rows have told their state: all but the deadlines that
+            are planned or due.
+    """
 
     by_reason: Counter[str]
-    by_state: Counter[WaitState]
     bytes_by_reason: Counter[str]
+    by_state: Counter[WaitState]
 
 
 def count_waiting_commands(database: Database, component: str) -> WaitingCounts:
-    """Count the commands that wait for a consumer. `read_task_status` counts the tasks."""
+    """Count the commands that wait for a consumer."""
     parameters = count_parameters(component) | {"now": database.now()}
     counts = _count_deadlines(database, parameters)
     for reason, state, count, body_bytes in database.read(_SELECT_UNDATED, parameters):
@@ -94,7 +100,7 @@ def count_waiting_commands(database: Database, component: str) -> WaitingCounts:
 
 def _count_deadlines(database: Database, parameters: dict[str, Any]) -> WaitingCounts:
     counts = WaitingCounts(Counter(), Counter(), Counter())
-    ((total, due),) = database.read(_SELECT_DEADLINE_COUNTS, parameters)
+    ((total,),) = database.read(_SELECT_DEADLINE_COUNT, parameters)
     if total <= 0:
         return counts
     sample_size = min(total, MAX_MEASURED_DEADLINES)
@@ -104,11 +110,23 @@ def _count_deadlines(database: Database, parameters: dict[str, Any]) -> WaitingC
     counts.by_reason[Reason.DATE] = total
     counts.bytes_by_reason[Reason.DATE] = int(sample.body_bytes) * total // sample.rows
     # A run of a schedule keeps this reason after it has crashed its process.
-    retrying = min(sample.retrying, total - due)
-    counts.by_state[WaitState.DUE] = due
-    counts.by_state[WaitState.RETRYING] = retrying
-    counts.by_state[WaitState.PLANNED] = total - due - retrying
+    counts.by_state[WaitState.RETRYING] = sample.retrying
     return counts
+
+
+def count_by_state(
+    database: Database, component: str, counts: WaitingCounts
+) -> dict[WaitState, int]:
+    """Divide the counted commands among the states. This reads an index of the due deadlines."""
+    by_state = counts.by_state.copy()
+    deadlines = counts.by_reason.total() - by_state.total()
+    if deadlines:
+        parameters = count_parameters(component) | {"now": database.now()}
+        ((due,),) = database.read(_SELECT_DUE_DEADLINE_COUNT, parameters)
+        due = min(due, deadlines)  # It is a moment newer, and the states must still add up.
+        by_state[WaitState.DUE] += due
+        by_state[WaitState.PLANNED] += deadlines - due
+    return {state: by_state[state] for state in WaitState}
 
 
 def read_overdue_seconds(database: Database, component: str) -> float | None:

@@ -14,9 +14,9 @@ from persistence.engine.queries import (
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_UNDATED, LIST_KEY, MESSAGE_TYPE
-from persistence.waiting.kinds import Reason, place_at
+from persistence.waiting.kinds import place_at
+from persistence.waiting.states import IS_FAILING_COMMAND
 
-_HAS_FAILED = sa.and_(retries.c.reason == Reason.ATTEMPT, retries.c.error.is_not(None))
 # A smaller `place` is not a time, but the id of a row that a migration has converted.
 _MIN_PLACE_MICROSECONDS = 10**15
 
@@ -26,7 +26,7 @@ _failed_rows = (
         MESSAGE_TYPE.label("type"),
         retries.c.place,
     )
-    .where(IS_UNDATED, _HAS_FAILED)
+    .where(IS_UNDATED, IS_FAILING_COMMAND)
     .limit(MAX_ROWS_PARAMETER)
     .subquery()
 )
@@ -45,7 +45,7 @@ _undated_rows = (
     select_filtered_by_component(
         retries,
         LIST_KEY.label("wait_list"),
-        sa.case((_HAS_FAILED, 1), else_=0).label("has_failed"),
+        sa.case((IS_FAILING_COMMAND, 1), else_=0).label("has_failed"),
     )
     .where(IS_UNDATED)
     .limit(MAX_ROWS_PARAMETER)
@@ -63,7 +63,7 @@ _SELECT_BLOCKED_COUNT = sa.select(sa.func.sum(_blocked_wait_lists.c.blocked))
 
 _SELECT_LATEST_ERRORS = (
     select_filtered_by_component(retries, retries.c.error)
-    .where(IS_UNDATED, _HAS_FAILED)
+    .where(IS_UNDATED, IS_FAILING_COMMAND)
     .order_by(retries.c.id.desc())
     .limit(ERROR_SAMPLE_SIZE)
 )

@@ -21,6 +21,10 @@ MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
     retries.c.attempt > 1,
     IS_REPLAYED,
 )
+# The two kinds of rows that `has_failed` finds, and that have an error to show. The figures of
+# "failing" commands and tasks count these.
+IS_FAILING_COMMAND = (retries.c.reason == Reason.ATTEMPT) & retries.c.error.is_not(None)
+IS_FAILING_TASK = IS_TASK & retries.c.error.is_not(None)
 
 _Time = datetime | sa.BindParameter[datetime]
 
@@ -80,7 +84,8 @@ def has_failed(now: _Time) -> sa.ColumnElement[bool]:
     return sa.or_(
         retries.c.reason == Reason.ATTEMPT,
         IS_POISON_MESSAGE,
-        IS_TASK & (retries.c.error.is_not(None) | has_lost_attempt),
+        IS_FAILING_TASK,
+        IS_TASK & has_lost_attempt,
         (retries.c.reason != Reason.DATE) & has_earlier_attempts,
     )
 

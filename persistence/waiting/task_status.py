@@ -14,7 +14,7 @@ from persistence.fingerprint import (
 )
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_TASK
-from persistence.waiting.states import WaitState, overdue_seconds, state_at
+from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
 from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
 # An index counts all tasks and the due ones. Anything else is read from the rows themselves: from
@@ -41,6 +41,7 @@ def _select_earliest_tasks(condition: sa.ColumnElement[bool]) -> sa.Select[Any]:
     query = select_filtered_by_component(
         retries,
         state_at(NOW_BIND_PARAMETER).label("state"),
+        IS_FAILING_TASK.label("is_failing"),
         retries.c.error,
         retries.c.task_began_at,
         sa.func.length(retries.c.body).label("body_size"),
@@ -54,16 +55,17 @@ def _select_earliest_tasks(condition: sa.ColumnElement[bool]) -> sa.Select[Any]:
 _examined = sa.union_all(
     _select_earliest_tasks(~_IS_DUE), _select_earliest_tasks(_IS_DUE)
 ).subquery()
-_HAS_FAILED = _examined.c.error.is_not(None)
 _SELECT_DETAILS = sa.select(
     sa.func.count().label("examined"),
     sa.func.count().filter(_examined.c.state == WaitState.RUNNING).label("running"),
     sa.func.count().filter(_examined.c.state == WaitState.RETRYING).label("retrying"),
-    sa.func.count().filter(_HAS_FAILED).label("failing"),
-    sa.func.min(sa.case((_HAS_FAILED, _examined.c.task_began_at))).label("failing_since"),
+    sa.func.count().filter(_examined.c.is_failing).label("failing"),
+    sa.func.min(sa.case((_examined.c.is_failing, _examined.c.task_began_at))).label(
+        "failing_since"
+    ),
     sa.func.sum(_examined.c.body_size).label("body_bytes"),
 )
-_SELECT_ERRORS = sa.select(_examined.c.error).where(_HAS_FAILED).limit(ERROR_SAMPLE_SIZE)
+_SELECT_ERRORS = sa.select(_examined.c.error).where(_examined.c.is_failing).limit(ERROR_SAMPLE_SIZE)
 
 
 @dataclass(frozen=True)

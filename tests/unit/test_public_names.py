@@ -5,6 +5,7 @@ import subprocess
 import sys
 from importlib import import_module
 from operator import attrgetter
+from traceback import format_exception_only
 
 import pytest
 
@@ -60,7 +61,8 @@ NAMES = {
     "tests.support.waiting": "wait_for",
     "tests.features.conftest": "kind backend world wire the_outcome_is it_is_refused",
     # For programs that do what the command line does.
-    "persistence.dead_letters": "Selection DeadLetterViews Groups import_letters",
+    "persistence.dead_letters": "Selection DeadLetterViews Groups import_letters DeadLetters"
+    " MAX_BODY_BYTES PURGE_BITE UNSENDABLE dead_letters",
     "persistence.dead_letters.groups": "Groups",
     "persistence.dead_letters.importing": "import_letters",
     "persistence.dead_letters.purging": "bites",
@@ -158,3 +160,8 @@ for component in (compose(read_settings(), [entry]), compose(read_settings())):
         check=False,
     )
     assert result.stdout == "entity.Create True\n" * 2, result.stderr
+
+
+def test_an_invalid_follow_up_keeps_the_name_by_which_dead_letters_are_grouped():
+    error = import_module("worker.processing.follow_ups").InvalidFollowUp("why")
+    assert format_exception_only(error) == ["worker.consumer.follow_ups.InvalidFollowUp: why\n"]

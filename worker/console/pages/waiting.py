@@ -69,6 +69,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         ],
         "count": counts.total(),
         "states": {state: counts[state] for state in WaitState},
+        "task_states": {name: dict(each) for name, each in counts_by_task_type.items() if name},
         "failed": sum(cause.failed for cause in causes),
         "planned": sum(cause.planned for cause in causes),
         "skip": offset,
@@ -88,7 +89,6 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         next=next_offset,
         only_failed=only_failed,
         planned_notice=planned_commands_notice,
-        counts_by_task_type=counts_by_task_type,
         similar_types=[] if rows else suggest_command_types(waiting),
     )
 

@@ -1,6 +1,6 @@
 """What is told of the rows that wait."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 from sqlalchemy import Table
@@ -40,11 +40,18 @@ NOBODY = dict.fromkeys((Reason.LOCK, Reason.ATTEMPT, Reason.DATE, Reason.TURN, R
 def assert_is_empty(found: Backlog) -> None:
     assert (found.outbox, found.oldest_event, found.retries, found.overdue) == (0, None, 0, None)
     assert (found.dead_letters, found.not_on_hold, found.processes, found.tasks) == ({}, {}, [], [])
-    assert (found.waiting, found.waiting_bytes, found.waiting_by_state) == (NOBODY, NOBODY, {})
+    assert (found.waiting, found.waiting_bytes) == (NOBODY, NOBODY)
 
 
 def test_where_nothing_waits_all_is_0_and_no_event_is_the_oldest(database):
     assert_is_empty(read_backlog(database, "tests"))
+
+
+def test_deadlines_are_due_or_planned_by_their_date(database):
+    assert read_work_status(database, "tests").waiting_by_state == {}
+    due = {**RETRY, "reason": Reason.DATE}
+    store(database, retries, due, due, {**due, "due_at": NOW + timedelta(days=1)})
+    assert read_work_status(database, "tests").waiting_by_state == {"due": 2, "planned": 1}
 
 
 def test_events_and_replies_wait_but_only_events_grow_old(database, monkeypatch):

@@ -264,6 +264,8 @@ def test_every_tool_counts_each_waiting_command_in_one_state(shop):
     assert any(summary in problem for problem in shop.problems())
     listed = shop.client.get("/waiting").json()
     assert Counter(command["wait_state"] for command in listed["commands"]) == listed["states"]
+    failed = shop.client.get("/waiting?failed=1").json()
+    assert failed["task_states"] == {CHARGE: {"due": 4, "running": 3, "retrying": 2}}
     states = ("due", "running", "retrying", "scheduled")
     assert [shop.metric("tasks", type=CHARGE, state=state) for state in states] == [4, 3, 2, 1]
     assert shop.metric("failing_tasks", type=CHARGE) == 9
