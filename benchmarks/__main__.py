@@ -14,7 +14,7 @@ from benchmarks.servers import servers
 from benchmarks.settings import Settings, read_settings
 from benchmarks.systems import FASTEST_PEERS, SYSTEMS
 from benchmarks.verify import NotDone
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 
 @click.command()

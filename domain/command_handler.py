@@ -7,8 +7,11 @@ from typing import Any, ClassVar, Generic, ParamSpec, Protocol, Self, TypeAlias,
 
 from domain.aggregate_root import A, HasID
 from domain.follow_ups import FollowUp
-from domain.introspection.event_factory import PublicEventFactory, event_factories_by_domain_event
-from domain.introspection.public_events import generate_missing_public_events
+from domain.introspection.public_events import (
+    PublicEventFactory,
+    event_factories_by_domain_event,
+    generate_missing_public_events,
+)
 from domain.introspection.reflection import aggregate_class_of, methods_decorated_with_handles
 from domain.messages import Command, CommandAccepted, Event
 from domain.repository import Repository

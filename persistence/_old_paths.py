@@ -16,6 +16,9 @@ def _sample_table() -> dict[str, object]:
 
 
 OLD_PATHS: dict[str, OldModule] = {
+    "persistence.columns.floats": moved_to("persistence.columns.scalars"),
+    "persistence.columns.internal": moved_to("persistence.columns.scalars"),
+    "persistence.columns.timestamps": moved_to("persistence.columns.scalars"),
     "persistence.dead_letters.groups": moved_to(
         Group="persistence.dead_letters:Group",
         Groups="persistence.dead_letters:Groups",

@@ -17,15 +17,16 @@ from persistence.inbox.purge import (
     WrongClockSuspicion,
 )
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
-from persistence.outbox.rows import (
+from persistence.outbox.store import (
     DELETE_OUTBOX_ROWS_BY_ID,
+    MESSAGE_KIND_EVENT,
     SELECT_LOWEST_OUTBOX_ID,
     SELECT_OLDEST_OUTBOX_ROWS_BY_KIND,
     SELECT_OPEN_OUTBOX_TRANSACTIONS,
     OutboxRow,
     check_all_deleted,
+    relay_lock_and_channel_name,
 )
-from persistence.outbox.store import MESSAGE_KIND_EVENT, relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
 
 

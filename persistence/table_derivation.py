@@ -26,7 +26,7 @@ from persistence.columns import (
     ValueObject,
     metadata,
 )
-from persistence.columns.text_ids import exact_text_type
+from persistence.columns.scalars import exact_text_type
 from persistence.engine.errors import MappingError
 
 _COLUMN_TYPE_BY_FIELD_TYPE: dict[Any, Any] = {

@@ -9,8 +9,7 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.columns import SerialKey, Timestamp, metadata
-from persistence.columns.internal import OrjsonColumnType
-from persistence.columns.text_ids import exact_text_type
+from persistence.columns.scalars import OrjsonColumnType, exact_text_type
 from persistence.engine.personal_data import PERSONAL_DATA_COLUMN_MARKER
 
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after

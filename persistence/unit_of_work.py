@@ -22,15 +22,20 @@ from persistence.aggregates.identity_map import (
     IdentityMap,
     RemovedAggregateVersionStore,
 )
-from persistence.aggregates.mapped_values import enable_value_checks_before_write
-from persistence.aggregates.mapping_checks import check_dto_table_mapping
+from persistence.aggregates.mapping_checks import (
+    check_dto_table_mapping,
+    enable_value_checks_before_write,
+)
 from persistence.aggregates.objects_map import ORMIdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
-from persistence.engine.bulk import TableRowsToWrite, WriteStatementWithCallback
-from persistence.engine.combined_writes import plan_combined_database_writes
+from persistence.engine.bulk import (
+    TableRowsToWrite,
+    WriteStatementWithCallback,
+    plan_combined_database_writes,
+)
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.inbox.store import Inbox

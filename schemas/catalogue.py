@@ -1,19 +1,22 @@
 """Collects the schemas of a component, and looks them up by class, public name and version."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from copy import copy
 from operator import attrgetter
 from typing import Any
 
 from marshmallow import ValidationError
 
+from domain.ids import MAX_TEXT_ID_LENGTH
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import qualified_class_name
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.public_events import candidate_aggregate_id_fields, is_generated_event
 from domain.messages import Command, InternalCommand
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
 from schemas.checks import check_schema_matches_message_class, walk_schema_fields
 from schemas.errors import CatalogueError, NotUpcast
+from schemas.fields import Text
 from schemas.fields.json_names import declared_json_names
 from schemas.fields.parts import add_schema_fields_from_dataclass, make_schema_class
 from schemas.fields.rounding import make_field_refuse_rounding
@@ -208,3 +211,25 @@ def _create_envelope_only_schema(message: type[Any], **attributes: Any) -> type[
     """Create a schema class for a message, with only the fields that every message has."""
     base = CommandSchema if issubclass(message, Command) else EventSchema
     return make_schema_class(base, message, message=message, **attributes)
+
+
+def limit_length_of_text_keys(schema: SchemaClass, keys: Collection[str]) -> SchemaClass:
+    """Return a command's schema with the keys limited to the length of a text id.
+
+    Stricter limits of the project stay. The schema of an event is returned unchanged.
+    """
+    if not issubclass(schema, CommandSchema):
+        return schema
+    limited = {
+        name: _with_length_of_text_id(field)
+        for name, field in schema._declared_fields.items()
+        if isinstance(field, Text) and (field.attribute or name) in keys
+    }
+    return make_schema_class(schema, schema, **limited) if limited else schema
+
+
+def _with_length_of_text_id(field: Text) -> Text:
+    limited = copy(field)
+    limited._min_length = max(field._min_length, 1)
+    limited._max_length = min(field._max_length or MAX_TEXT_ID_LENGTH, MAX_TEXT_ID_LENGTH)
+    return limited

@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 
 from tools import debian
 from tools.rabbitmq import rabbitmq_version
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 SUITES = {"4.0": "trixie", "4.3": "forky"}  # testing moves on: what was run is printed
 _PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin"  # without these programs themselves

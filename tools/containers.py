@@ -17,10 +17,9 @@ from time import monotonic
 from tools.engine import engine
 from tools.servers import server_folder
 from tools.workers import ROOT
-from worker.tooling.dev import docker_compose
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev import servers
 from worker.tooling.dev.ports import find_free_port
-from worker.tooling.dev.processes import interrupt_on_termination_signals
+from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_signals
 
 Words = Callable[..., list[str]]
 OURS = ("migrate", "consumer", "relay", "tasks")
@@ -41,7 +40,7 @@ class Stage:
             "TAG": self._project,
             "COMPOSE_PROFILES": "tasks",
             **{name: str(find_free_port()) for name in ports},
-            **docker_compose.generate_compose_passwords(),
+            **servers.generate_compose_passwords(),
         }
 
     def compose(self, *arguments: str) -> str:
@@ -168,7 +167,7 @@ class _Clock:
 
 @contextmanager
 def _stage(folder: Path) -> Iterator[Stage]:
-    if docker_compose.is_docker_compose_available():
+    if servers.is_docker_compose_available():
         yield Stage(lambda *words: ["docker", *words], lambda *words: [*words])
     else:
         with engine(folder) as ours:

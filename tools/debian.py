@@ -12,7 +12,7 @@ from pathlib import Path
 from tools import packages
 from tools.packages import cache
 from worker.tooling.dev import processes
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 _INCOMPLETE = "incomplete"  # the mark of a room that was not finished
 _MOUNTED = """\

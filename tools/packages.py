@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import TypeVar
 
 from persistence.engine.locks import FileLock
-from worker.tooling.dev.errors import ServerFailed
 from worker.tooling.dev.private_rabbitmq import find_rabbitmq_scripts
+from worker.tooling.dev.processes import ServerFailed
 
 T = TypeVar("T")
 Say = Callable[[str], object]

@@ -13,9 +13,8 @@ import psycopg
 from psycopg import sql
 
 from tools.processes import as_user, start_on_a_free_port
-from worker.tooling.dev.errors import ServerFailed
 from worker.tooling.dev.ports import LOOPBACK, find_free_port
-from worker.tooling.dev.processes import ServerProcess, run_program, wait_until_ready
+from worker.tooling.dev.processes import ServerFailed, ServerProcess, run_program, wait_until_ready
 
 _HOMES = ("usr/lib/postgresql/*/bin", "usr/pgsql-*/bin", "opt/homebrew/opt/postgresql@*/bin")
 

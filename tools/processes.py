@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 
 def as_user(name: str | None) -> dict[str, Any]:

@@ -9,8 +9,7 @@ from pathlib import Path
 from tools.packages import Say, in_silence, install_rabbitmq
 from tools.processes import start_on_a_free_port
 from tools.servers import server_folder
-from worker.tooling.dev import docker_compose, servers
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev import servers
 from worker.tooling.dev.ports import find_free_port
 from worker.tooling.dev.private_rabbitmq import (
     ERLANG_ISOLATION_ARGUMENTS,
@@ -19,6 +18,7 @@ from worker.tooling.dev.private_rabbitmq import (
     installed_rabbitmq_version,
 )
 from worker.tooling.dev.processes import (
+    ServerFailed,
     ServerProcess,
     interrupt_on_termination_signals,
     run_program,
@@ -35,7 +35,7 @@ def rabbitmq(say: Say = in_silence) -> Iterator[str]:
     It is the one that `worker dev` would have, but one is installed where there is none.
     """
     with interrupt_on_termination_signals():
-        if os.environ.get("AMQP_URL") or docker_compose.is_docker_compose_available():
+        if os.environ.get("AMQP_URL") or servers.is_docker_compose_available():
             with servers.provide_rabbitmq(say) as url:
                 yield url
         else:

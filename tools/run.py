@@ -4,8 +4,8 @@ import os
 import sys
 
 from tools.packages import install_rabbitmq
-from worker.tooling.dev.docker_compose import is_docker_compose_available
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
+from worker.tooling.dev.servers import is_docker_compose_available
 
 if __name__ == "__main__":
     if not ({"AMQP_URL", "AMQP_URL_FILE"} & os.environ.keys() or is_docker_compose_available()):

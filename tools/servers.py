@@ -9,12 +9,12 @@ from pathlib import Path
 
 from tools.packages import Say, found_or_installed, in_silence, install_rabbitmq
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
-from worker.tooling.dev.docker_compose import (
+from worker.tooling.dev.processes import interrupt_on_termination_signals
+from worker.tooling.dev.servers import (
     ADMIN_NAME_AND_PASSWORD,
     is_docker_compose_available,
     run_compose_service,
 )
-from worker.tooling.dev.processes import interrupt_on_termination_signals
 
 _MAKE_ADMIN = (
     *("psql", "--username=postgres", "--command"),

@@ -20,9 +20,9 @@ from persistence.config.masking import (
 from persistence.engine.database import Database
 from worker.amqp import permissions
 from worker.amqp.broker import Broker
-from worker.amqp.correlation import parse_correlation_header_names
 from worker.amqp.declarations import BrokerSettings
 from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
+from worker.amqp.wire import parse_correlation_header_names
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
 from worker.runtime.project import aggregates_module_name, load_aggregates_module

@@ -5,12 +5,12 @@ from dataclasses import MISSING, Field, fields
 from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin
 
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
     expand_type_aliases,
     get_annotations,
     resolve_forward_references,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.meta import Meta
 
 

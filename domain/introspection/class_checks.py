@@ -10,6 +10,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateIdType, describe_id_type
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import get_annotations, signature
 from domain.introspection.attributes import (
     field_type_or_any,
@@ -17,7 +18,6 @@ from domain.introspection.attributes import (
     parse_annotation,
     qualified_class_name,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     candidate_aggregate_id_fields,

@@ -7,13 +7,13 @@ from typing import Any, NewType
 from uuid import UUID
 
 from domain.ids import AggregateIdType
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import (
     field_type_or_any,
     newtype_wrappers_of,
     parse_annotation,
     qualified_class_name,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.messages import Command
 
 TypesByFieldName = dict[str, Any]

@@ -1,20 +1,20 @@
-"""Derives the public event classes of an aggregate from its domain events.
+"""Generates the classes of public events, and turns a command's domain events into them.
 
 A *domain event*, such as `Account.Deposited`, is what an aggregate returns. Its *public event*
 extends it and `Event`, and adds the aggregate's id. A project may write that class; otherwise it
 is generated.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import fields, is_dataclass, make_dataclass
 from functools import cache
 from typing import Any, NamedTuple, TypeGuard
 
 from domain.ids import AggregateIdType
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import get_annotations
 from domain.introspection.attributes import qualified_class_name
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.keys import (
     KeyNotFound,
     declared_id_type,
@@ -22,9 +22,11 @@ from domain.introspection.keys import (
     find_aggregate_id_field,
 )
 from domain.introspection.reflection import dto_class_of, nested_classes
-from domain.messages import Command, Event
+from domain.messages import Command, CommandID, Event
 
 BASE_EVENT_FIELD_NAMES = frozenset(field.name for field in fields(Event))
+
+
 """The fields that every public event has."""
 
 # Holds the `_GeneratedEventOrigin` of a generated class.
@@ -217,3 +219,72 @@ def _generate_public_event(
         ) from error
     event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
     return event
+
+
+class PublicEventFactory:
+    """A factory that builds public events of one class from domain events, adding the ids.
+
+    Args:
+        public_event: The class of the events to create.
+        domain_event: The class that `public_event` extends, and whose values it copies.
+    """
+
+    def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
+        self._public_event = public_event
+        # An event without an id field is refused later, when the component starts.
+        self._id_field = next(iter(candidate_aggregate_id_fields(public_event)), "")
+        names = [field.name for field in fields(domain_event)]
+        self._domain_event_has_id = self._id_field in names
+
+        parameters = {field.name for field in fields(public_event) if field.init}
+        self._constructor_fields = tuple(name for name in names if name in parameters)
+        self._fields_set_afterwards = tuple(name for name in names if name not in parameters)
+        post_init = getattr(domain_event, "__post_init__", None)
+        if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
+            # `__post_init__` runs again for the public event, and may change any value.
+            self._fields_set_afterwards = tuple(names)
+
+    def create(self, source: object, aggregate_id: Any, command_id: CommandID) -> Event:
+        """Create the public event for a domain event.
+
+        Args:
+            source: The domain event.
+            aggregate_id: The id of the aggregate that it happened to.
+            command_id: The id of the command that caused it.
+
+        Returns:
+            An event with the values of `source`, and both ids.
+
+        Raises:
+            ValueError: The domain event has a field of the key's name, with another value.
+        """
+        if self._domain_event_has_id:
+            self._check_aggregate_id(source, aggregate_id)
+        values = {"command_id": command_id, self._id_field: aggregate_id}
+        for name in self._constructor_fields:
+            values[name] = getattr(source, name)
+        event = self._public_event(**values)
+        for name in self._fields_set_afterwards:
+            object.__setattr__(event, name, getattr(source, name))
+        return event
+
+    def _check_aggregate_id(self, source: object, aggregate_id: Any) -> None:
+        value = getattr(source, self._id_field)
+        if value != aggregate_id:
+            raise ValueError(
+                f"{qualified_class_name(type(source))}.{self._id_field} is {value}, but the id of"
+                f" its aggregate is {aggregate_id}. Subscribers read that field as the"
+                " aggregate's id: set it to the id, or rename the field."
+            )
+
+
+def event_factories_by_domain_event(
+    public_events: Iterable[type[Event]],
+) -> dict[type[Any], PublicEventFactory]:
+    """Return a factory for each public event, by the class of its domain event."""
+    factories = {}
+    for public_event in public_events:
+        domain_event = domain_event_of(public_event)
+        if domain_event:
+            factories[domain_event] = PublicEventFactory(public_event, domain_event)
+    return factories

@@ -3,13 +3,13 @@
 from inspect import getmembers
 from typing import Any, get_args
 
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
     expand_type_aliases,
     get_annotations,
     resolve_forward_references,
 )
 from domain.introspection.attributes import qualified_class_name, unresolvable_type_error
-from domain.introspection.definition_error import DefinitionError
 
 
 def methods_decorated_with_handles(handler: type[Any]) -> dict[str, Any]:

@@ -6,9 +6,9 @@ from inspect import getsource
 from typing import Any
 
 from domain.command_handler import CommandHandler
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import signature
 from domain.introspection.attributes import qualified_class_name
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.reflection import methods_decorated_with_handles
 
 _NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})

@@ -1,4 +1,4 @@
-"""Startup checks that the fields of a DTO class match the columns of its tables."""
+"""Checks that a DTO fits its tables, and has its values checked before they are written."""
 
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
@@ -21,6 +21,7 @@ from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.value_checks import enable_column_value_check, get_value_check_of_column
 
 _EXACT_COLLATIONS = (None, "C", "POSIX", "BINARY")
 _EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
@@ -144,3 +145,30 @@ def walk_mappers(mapper: Mapper[Any], seen: set[Mapper[Any]]) -> Iterator[Mapper
         yield from walk_mappers(relationship.mapper, seen)
     for subclass in mapper.self_and_descendants:
         yield from walk_mappers(subclass, seen)
+
+
+@cache
+def enable_value_checks_before_write(dto_class: type[Any]) -> None:
+    """Register checks that validate each column of a DTO and its child objects before a write."""
+    for mapper in walk_mappers(sa.inspect(dto_class), set()):
+        for name, column in mapped_columns(mapper):
+            enable_column_value_check(column, f"{qualified_class_name(mapper.class_)}.{name}")
+        for event in ("before_insert", "before_update"):
+            if not sa.event.contains(mapper, event, _check_orm_values_before_write):
+                sa.event.listen(mapper, event, _check_orm_values_before_write)
+
+
+def _check_orm_values_before_write(
+    mapper: Mapper[Any], connection: sa.Connection, dto: object
+) -> None:
+    """Check the values that the ORM is about to write. May raise `StatementRefused`."""
+    values = vars(dto)
+    for name, column in mapped_columns(mapper):
+        check = get_value_check_of_column(column, connection.dialect.name)
+        if check and name in values and not _is_sql_expression(values[name]):
+            values[name] = check.apply(values[name])
+
+
+def _is_sql_expression(value: object) -> bool:
+    """Tell whether the value is an expression that the database computes, such as `func.now()`."""
+    return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")

@@ -4,9 +4,7 @@ import sqlalchemy as sa
 
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ExactDecimal
-from persistence.columns.floats import FiniteFloat
-from persistence.columns.internal import SerialKey
-from persistence.columns.timestamps import Timestamp
+from persistence.columns.scalars import FiniteFloat, SerialKey, Timestamp
 from persistence.columns.value_objects import ValueObject
 
 __all__ = [

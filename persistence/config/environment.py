@@ -12,7 +12,6 @@ from psycopg import pq
 from persistence.config import text_files
 from persistence.config.hosts import MULTI_HOST_URL_EXAMPLE, check_database_url_hosts
 from persistence.config.masking import register_url_passwords_for_masking
-from persistence.config.reloadable_url import ReloadableUrl
 
 _QUOTE_CHARACTERS = "\"'`\xab\xbb\u2018-\u201f"  # including typographic quotes
 _QUOTED_VALUE_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}]", re.DOTALL)
@@ -183,3 +182,25 @@ def check_database_url(url: str) -> None:
     if parsed.get_backend_name() == "postgresql":
         check_database_url_hosts(parsed)
     register_url_passwords_for_masking(url)
+
+
+class ReloadableUrl(str):
+    """A string that holds a URL read from a file at startup, and can read that file again.
+
+    Attributes:
+        reload: Reads the file again and returns its URL. May raise `ValueError`.
+    """
+
+    reload: Callable[[], str]
+
+    @classmethod
+    def from_loader(cls, reload: Callable[[], str]) -> "ReloadableUrl":
+        """Create a URL by calling `reload`, and keep that function for later calls."""
+        url = cls(reload())
+        url.reload = reload
+        return url
+
+
+def reload_url_if_from_file(url: str) -> str:
+    """Return the current value of a URL, reading its file again if it came from one."""
+    return url.reload() if isinstance(url, ReloadableUrl) else url

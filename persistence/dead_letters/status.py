@@ -11,11 +11,11 @@ from persistence.dead_letters.selection import (
 )
 from persistence.engine.database import Database
 from persistence.engine.queries import (
+    TimeSeries,
     count_parameters,
     select_counted_rows,
     select_filtered_by_component,
 )
-from persistence.engine.time_series import TimeSeries
 from persistence.tables import dead_letters
 
 MAX_REPORTED_DEAD_LETTER_CAUSES = 3  # groups of dead letters that the status names

@@ -13,7 +13,7 @@ from typing import Any
 import psycopg
 import sqlalchemy as sa
 
-from persistence.config.reloadable_url import reload_url_if_from_file
+from persistence.config.environment import reload_url_if_from_file
 from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words

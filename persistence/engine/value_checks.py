@@ -16,7 +16,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import FiniteFloat, Timestamp
-from persistence.columns.floats import to_finite_float
+from persistence.columns.scalars import to_finite_float
 from persistence.engine.errors import StatementRefused
 
 _COLUMN_INFO_KEY_FOR_DTO_FIELD = "dto_field"  # key in `Column.info`

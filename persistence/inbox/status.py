@@ -9,8 +9,7 @@ import sqlalchemy as sa
 
 from domain.ids import derive_command_id
 from persistence.engine.database import Database
-from persistence.engine.queries import select_filtered_by_component, select_in_one_row
-from persistence.engine.time_series import TimeSeries
+from persistence.engine.queries import TimeSeries, select_filtered_by_component, select_in_one_row
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.tables import inbox
 

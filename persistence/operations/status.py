@@ -5,10 +5,12 @@ the causes behind it. The field names are keys of the console's JSON API. Ages a
 database's clock, and None if there is no such row. Reading may raise `PersistenceError`.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import NamedTuple
+from uuid import UUID
 
 from persistence.aggregates.reference import AggregateFinder
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
@@ -19,12 +21,18 @@ from persistence.dead_letters.status import (
 )
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine.database import Database
-from persistence.inbox.status import command_series, read_inbox_time_span
+from persistence.inbox.status import (
+    command_series,
+    ended_ids_among,
+    read_inbox_time_span,
+    read_last_applied_at,
+)
 from persistence.operations.lock_holders import LockHolder, find_lock_holders
 from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
 from persistence.processes.conditions import PROCESS_CONDITION_NO_BROKER
 from persistence.processes.releases import RunningRelease, read_running_releases
 from persistence.processes.reports import (
+    ROLE_CONSUMER,
     ROLE_RELAY,
     STATUS_OVERDUE_SECONDS,
     ProcessStatus,
@@ -220,3 +228,33 @@ def read_work_status(
         holders=find_lock_holders(database, wait_lists),
         relay_works=is_relay_lock_held(database, component),
     )
+
+
+class ConsumerProgress(NamedTuple):
+    """The facts that tell whether consumers with a problem still apply commands.
+
+    Attributes:
+        last_applied_at: When a command was last applied. None if the inbox has no such command,
+            or if no consumer has a problem.
+        timeouts: For each unfinished command whose handler has timed out, the consumers that
+            exited because of it.
+    """
+
+    last_applied_at: datetime | None
+    timeouts: dict[UUID, list[ProcessStatus]]
+
+
+def read_consumer_progress(
+    database: Database, component: str, processes: Sequence[ProcessStatus]
+) -> ConsumerProgress:
+    """Read the progress of these processes' consumers. May raise `PersistenceError`."""
+    consumers = [process for process in processes if process.role == ROLE_CONSUMER]
+    if not any(consumer.trouble or consumer.hung_command for consumer in consumers):
+        return ConsumerProgress(None, {})
+    timeouts: dict[UUID, list[ProcessStatus]] = defaultdict(list)
+    for consumer in consumers:
+        if consumer.hung_command:
+            timeouts[consumer.hung_command].append(consumer)
+    for command_id in ended_ids_among(database, component, list(timeouts)):
+        del timeouts[command_id]
+    return ConsumerProgress(read_last_applied_at(database, component), dict(timeouts))

@@ -1,8 +1,19 @@
-"""The outbox: events and replies that are stored until the relay has published them."""
+"""The outbox: events and replies are stored until the relay has published and deleted them."""
 
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from persistence.engine.bulk import InsertBuffer
+import sqlalchemy as sa
+
+from persistence.engine.bulk import InsertBuffer, check_affected_row_count
+from persistence.engine.database import Database
+from persistence.engine.errors import StatementRefused, translate_driver_errors
+from persistence.engine.queries import (
+    ColumnInListCondition,
+    select_filtered_by_component,
+    select_size_limited_first_page,
+)
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 
@@ -39,3 +50,64 @@ class Outbox(InsertBuffer):
     ) -> None:
         values = self._component, reply_to, aggregate_id, *message
         self._rows.append(dict(zip(self._names, values, strict=True)))
+
+
+class OutboxRow(NamedTuple):
+    """A message that waits in the outbox. `reply_to` is None for an event."""
+
+    id: int
+    reply_to: str | None
+    aggregate_id: UUID | None
+    message: OutgoingMessage
+
+    @property
+    def headers(self) -> dict[str, Any]:
+        """The message's headers, or an empty dictionary if the column holds no JSON object."""
+        value: object = self.message.headers
+        return value if isinstance(value, dict) else {}
+
+
+def _select_oldest_outbox_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
+    """Build a SELECT of the oldest outbox events or replies with an id above the `mark` value."""
+    query = select_size_limited_first_page(
+        outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark")
+    )
+    names = "id", "reply_to", "aggregate_id", *OutgoingMessage._fields
+    return query.with_only_columns(*(query.selected_columns[name] for name in names))
+
+
+SELECT_OLDEST_OUTBOX_ROWS_BY_KIND = {
+    MESSAGE_KIND_EVENT: _select_oldest_outbox_rows(outbox.c.reply_to.is_(None)),
+    MESSAGE_KIND_REPLY: _select_oldest_outbox_rows(outbox.c.reply_to.is_not(None)),
+}
+SELECT_LOWEST_OUTBOX_ID = select_filtered_by_component(outbox, sa.func.min(outbox.c.id))
+DELETE_OUTBOX_ROWS_BY_ID = outbox.delete().where(ColumnInListCondition(outbox.c.id))
+SELECT_OPEN_OUTBOX_TRANSACTIONS = sa.text(
+    "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST('outbox' AS regclass)"
+    " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+    " AND mode = 'RowExclusiveLock'"
+)
+
+
+def check_outbox_deletable(database: Database, component: str) -> None:
+    """Check that the oldest outbox rows can be deleted, in a transaction that is rolled back.
+
+    Raises:
+        PersistenceError: The relay could not delete the rows after publishing them.
+    """
+    parameters = {"component": component, "limit": 1000, "mark": 0}
+    with translate_driver_errors(), database.engine.connect() as connection:
+        for select_oldest in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND.values():
+            ids = set(connection.scalars(select_oldest, parameters))
+            connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
+            # Another relay may delete them too, so check for remaining rows instead of counting.
+            if remaining := ids.intersection(connection.scalars(select_oldest, parameters)):
+                raise StatementRefused(
+                    f"{len(remaining)} rows of outbox stay where they are deleted."
+                )
+        connection.rollback()
+
+
+def check_all_deleted(ids: Sequence[int], row_count: int) -> None:
+    """Raise `StatementRefused` if `DELETE_OUTBOX_ROWS_BY_ID` has left any of these rows."""
+    check_affected_row_count(outbox, len(ids), row_count)

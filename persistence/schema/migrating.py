@@ -1,6 +1,7 @@
 """Applies the migrations to a database, or checks that they have been applied."""
 
 import os
+import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -27,7 +28,7 @@ from persistence.engine.errors import (
     translate_driver_errors,
 )
 from persistence.engine.locks import create_inter_process_lock
-from persistence.schema.history import histories, import_all_table_modules
+from persistence.schema.history import applied_revisions, histories, import_all_table_modules
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migration_state import MigrationState
 from persistence.schema.privileges import reset_privileges
@@ -46,6 +47,12 @@ _SELECT_BLOCKING_SESSIONS = text("""
     LEFT JOIN pg_stat_activity AS session ON session.pid = other
     WHERE lock.pid = :pid AND waitstart < clock_timestamp() - interval '1 s'
 """)
+
+# Steps that may change existing rows, such as all SQL but CREATE, or that need a person's decision.
+_RISKY_MIGRATION_STEP_PATTERN = re.compile(
+    r"\b(drop_\w+|alter_column|rename_table|get_bind|execute(?!\(\W*CREATE ))\(|: choose it\."
+    r"|\bsteps\.(?!fill_with_class_default)[a-z_]+\("
+)
 
 
 def _ignore_blocking_session(**_session: object) -> None:
@@ -225,3 +232,18 @@ def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
                     text(f"SET LOCAL lock_timeout = '{MIGRATION_LOCK_WAIT_SECONDS}s'")
                 )
             environment.run_migrations()
+
+
+def require_additive_migrations(database: Database) -> None:
+    """Raise `UnsuitableDatabase` if a project's pending migration may change or drop data."""
+    history = histories()[-1]
+    applied = applied_revisions(database) & history.names
+    if not applied:
+        return  # A new database has no data to lose.
+    pending = history.project_revisions - applied - history.ancestors_of(applied)
+    for name in sorted(pending):
+        path = Path(history.script.get_revision(name).path)
+        upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
+        if _RISKY_MIGRATION_STEP_PATTERN.search(upgrade_source):
+            remedy = f"Read it, and run `{cli_program_name()} migrate`."
+            raise UnsuitableDatabase(f"{path.name} does more than add, so it waits.", remedy)

@@ -6,9 +6,8 @@ import sqlalchemy as sa
 from alembic.script.revision import Revision
 
 from persistence.engine.errors import UnsuitableDatabase
-from persistence.schema.history import MigrationHistory
+from persistence.schema.history import MigrationHistory, is_on_component_migration_branch
 from persistence.schema.inspection import missing_tables_and_columns
-from persistence.schema.revision_names import is_on_component_migration_branch
 from persistence.tables import inbox, senders
 
 # Revisions that older releases passed through during an upgrade, and that no longer exist.

@@ -10,6 +10,7 @@ from uuid import UUID
 
 from marshmallow import EXCLUDE, ValidationError, missing
 
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import signature
 from domain.introspection.attributes import (
     ParsedAnnotation,
@@ -18,7 +19,6 @@ from domain.introspection.attributes import (
     qualified_class_name,
     resolve_field_annotation,
 )
-from domain.introspection.definition_error import DefinitionError
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping
 from schemas.fields.foreign_values import (

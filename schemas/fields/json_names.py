@@ -6,12 +6,12 @@ from typing import Any
 
 from marshmallow import fields
 
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import (
     field_type_or_any,
     parse_annotation,
     qualified_class_name,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.messages import Command, Event
 
 _STANDARD_FIELD_NAMES = frozenset({*Command.__dataclass_fields__, *Event.__dataclass_fields__})

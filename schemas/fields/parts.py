@@ -11,6 +11,7 @@ from uuid import UUID
 
 from marshmallow import fields, missing
 
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import (
     ParsedAnnotation,
     dataclass_field_has_default,
@@ -18,7 +19,6 @@ from domain.introspection.attributes import (
     qualified_class_name,
     resolve_field_annotation,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.messages import Event
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set

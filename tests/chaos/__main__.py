@@ -20,7 +20,7 @@ from tests.support.system import ROOT
 from tests.upgrades.release import Release
 from tools import compat
 from tools.rabbitmq import rabbitmq_version
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 
 @click.command()

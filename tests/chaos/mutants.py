@@ -44,7 +44,7 @@ from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
 from worker.tasks import recording
-from worker.tasks.results import FinishedAttempt, Succeeded
+from worker.tasks.attempt import FinishedAttempt, Succeeded
 
 
 def mutate(owner: object, name: str, replacement: object) -> None:

@@ -77,7 +77,7 @@ LOGIN = b"POST /login HTTP/1.1\r\nHost: HOST\r\nOrigin: http://HOST\r\nContent-L
 def test_who_never_says_all_is_sent_away(
     sqlite: Database, monkeypatch: pytest.MonkeyPatch, before: bytes, half: bytes
 ) -> None:
-    monkeypatch.setattr("worker.console.protocol.IDLE_TIMEOUT_SECONDS", 0.5)
+    monkeypatch.setattr("worker.console.server.IDLE_TIMEOUT_SECONDS", 0.5)
     state = console_of(settings(sqlite.url.render_as_string(hide_password=False)))
     host = f"127.0.0.1:{state.console.port}".encode()
     with serving(state), socket.create_connection(("127.0.0.1", state.console.port), 30) as client:

@@ -23,11 +23,9 @@ from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from tools.chromium import chromium
 from tools.node import node_modules
-from worker.console.metrics_sample import MetricsSample
-from worker.console.roles import ALL_ROLES
-from worker.console.sample_history import POINTS_PER_PLOT
+from worker.console.samples import POINTS_PER_PLOT, MetricsSample
 from worker.console.state import ConsoleState
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 expect.set_options(timeout=20_000)  # other tests may keep the machine busy
 pytestmark = pytest.mark.server  # a browser is no server, but has to be had in the same way

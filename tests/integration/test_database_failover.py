@@ -8,7 +8,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.engine.replication import read_replication_status
+from persistence.engine.server import read_replication_status
 from tests.support.checker import check
 from tests.support.component import ping, settings
 from tests.support.doctor import only_finding

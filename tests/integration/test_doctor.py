@@ -69,9 +69,7 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
             waits.append(seconds)
             store_status_report(database, ours.component_name, replace(SIGN, is_active=True))
 
-        monkeypatch.setattr(
-            "worker.operations.doctor.database_checks.sleep", register_during_the_wait
-        )
+        monkeypatch.setattr("worker.operations.doctor.examination.sleep", register_during_the_wait)
         assert problems_mentioning(ours, "Another program") == []
     (seconds,) = waits
     assert seconds > STATUS_INTERVAL_SECONDS, "a consumer must have time for one report"

@@ -278,7 +278,7 @@ def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql)
 
 
 def test_a_table_of_dead_rows_is_named(postgresql, monkeypatch):
-    monkeypatch.setattr("worker.operations.doctor.maintenance.MAX_TOLERATED_DEAD_ROWS", 5)
+    monkeypatch.setattr("worker.operations.doctor.postgresql.MAX_TOLERATED_DEAD_ROWS", 5)
     dead = text("SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 'outbox'")
     with connect(postgresql.url) as connection:
         connection.execute(text("VACUUM outbox"))  # other tests have left some, and each look does

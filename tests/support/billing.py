@@ -15,7 +15,7 @@ from tests.sample import payments
 from tests.support.component import rows, settings
 from tests.support.messages import message
 from worker import Subscription
-from worker.amqp.event_intake import as_foreign_event
+from worker.amqp.intake import as_foreign_event
 from worker.composition import compose
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder, undecoded_row

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from tests.support.project import ROOT
 from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
-from worker.tooling.scaffold.imports import find_files_importing_aggregate
+from worker.tooling.scaffold.layout import find_files_importing_aggregate
 from worker.tooling.scaffold.names import NameSpellings
 from worker.tooling.scaffold.programs import format_with_ruff
 from worker.tooling.scaffold.sample import SAMPLE_AGGREGATE_NAME, possible_aggregate_file_paths

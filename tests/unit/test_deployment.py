@@ -18,7 +18,7 @@ from tests.support.tls_servers import rights
 from tools import packages
 from worker.amqp.url import DEFAULT_HEARTBEAT_SECONDS
 from worker.settings import read_settings
-from worker.tooling.dev.docker_compose import generate_compose_passwords
+from worker.tooling.dev.servers import generate_compose_passwords
 
 KUBERNETES = ROOT / "deploy" / "kubernetes"
 SYSTEMD = ROOT / "deploy" / "systemd"

@@ -25,7 +25,7 @@ from tests.support.project import ROOT
 from tests.support.records import PUT, Records, record_aggregate
 from worker.cli import cli
 from worker.composition import compose
-from worker.console.schema_forms import form_fields_for_schema
+from worker.console.pages.send import form_fields_for_schema
 from worker.operations.drafts import build_validated_command_draft
 from worker.tooling.contract.document import build_asyncapi_document
 from worker.tooling.contract.page import render_catalogue_page, snippets

@@ -15,7 +15,7 @@ from schemas.errors import CatalogueError, Undecodable
 from tests.support.component import settings
 from tests.support.records import PUT, Records, record_aggregate
 from worker.composition import compose
-from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
+from worker.console.pages.send import command_body_from_form, form_fields_for_schema
 from worker.operations.drafts import build_validated_command_draft
 from worker.runtime.showing import json_text
 from worker.tooling.contract.comparison import compare_asyncapi_documents

@@ -73,6 +73,9 @@ NAMES = {
     "worker.dead.correcting": "corrected",
     "worker.dead.lines": "to_line from_line",
     # Where exported names were defined, and so where an editor has imported them from.
+    "persistence.columns.floats": "FiniteFloat",
+    "persistence.columns.internal": "SerialKey",
+    "persistence.columns.timestamps": "Timestamp",
     "persistence.messages.dead_letters": "DeadLetterView",
     "persistence.operations.groups": "DeadLetterGroup DeadLetterGroups",
     "persistence.operations.importing": "import_dead_letters",

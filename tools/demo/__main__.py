@@ -13,8 +13,7 @@ from tools.demo.screen import Screen
 from tools.demo.stage import Stage, stage
 from tools.demo.story import NotAsPromised, Story, new_story, publish, verify, wait_until, watch
 from tools.rabbitmq import rabbitmq
-from worker.tooling.dev.errors import ServerFailed
-from worker.tooling.dev.processes import run_worker_command
+from worker.tooling.dev.processes import ServerFailed, run_worker_command
 from worker.tooling.dev.progress import show_progress_spinner
 
 

@@ -14,8 +14,12 @@ from psycopg import sql
 from sqlalchemy import URL, make_url
 
 from tools.workers import ROOT, only
-from worker.tooling.dev.errors import ServerFailed
-from worker.tooling.dev.processes import ServerProcess, read_log_tail, start_worker_process
+from worker.tooling.dev.processes import (
+    ServerFailed,
+    ServerProcess,
+    read_log_tail,
+    start_worker_process,
+)
 
 
 @dataclass

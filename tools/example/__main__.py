@@ -9,8 +9,7 @@ from rich.console import Console
 from tools.demo.story import NotAsPromised
 from tools.example import rehearsal, story
 from tools.example.stage import running_example
-from worker.tooling.dev.errors import ServerFailed
-from worker.tooling.dev.processes import interrupt_on_termination_signals
+from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_signals
 from worker.tooling.dev.progress import show_progress_spinner
 
 WIDTH = 80

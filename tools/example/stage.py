@@ -19,9 +19,13 @@ from tools.postgresql import PostgreSQLCluster
 from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
 from tools.workers import ROOT, only
-from worker.tooling.dev.errors import ServerFailed
 from worker.tooling.dev.ports import find_free_port
-from worker.tooling.dev.processes import ServerProcess, read_log_tail, run_worker_command
+from worker.tooling.dev.processes import (
+    ServerFailed,
+    ServerProcess,
+    read_log_tail,
+    run_worker_command,
+)
 
 LOOPBACK = "127.0.0.1"
 WAIT_TIMEOUT_SECONDS = 120

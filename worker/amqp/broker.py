@@ -10,8 +10,7 @@ from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 from pika.exceptions import NoFreeChannels
 
-from worker.amqp.connection import BufferedPikaConnection
-from worker.amqp.connection_errors import translate_pika_error
+from worker.amqp.connection import BufferedPikaConnection, translate_pika_error
 from worker.amqp.url import (
     CONNECT_TIMEOUT_SECONDS,
     build_connection_parameters,

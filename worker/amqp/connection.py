@@ -1,5 +1,6 @@
-"""A faster pika connection, which splits incoming frames itself and batches outgoing ones."""
+"""The pika connection: it reads and writes in large chunks, and its errors are put into words."""
 
+import re
 import struct
 from collections.abc import Sequence
 from time import monotonic
@@ -10,7 +11,7 @@ from pika.adapters.select_connection import SelectConnection
 from pika.frame import Header, Method
 from pika.spec import FRAME_BODY, FRAME_HEADER, FRAME_METHOD, Basic
 
-from worker.runtime.exceptions import Unsendable
+from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 
 SOCKET_CHUNK_BYTES = 65536  # for one read from the socket, or one write to it
 
@@ -19,6 +20,39 @@ _FRAME_OVERHEAD_BYTES = 8
 _METHOD_FRAME_PREFIX_STRUCT = struct.Struct(">BH4xI")  # type, channel, method id
 _HEADER_FRAME_PREFIX_STRUCT = struct.Struct(">BHI4xQ")  # type, channel, payload size, body size
 _BODY_FRAME_PREFIX_STRUCT = struct.Struct(">BHI")  # type, channel, payload size
+
+# The first pattern that matches an error's text selects the message, which may use its groups.
+_ADVICE_BY_ERROR_PATTERN = {
+    "Timeout (while|during)|attempt timed out": "it does not answer",
+    "certificate has expired": "the broker's certificate has expired: renew it",
+    "certificate is not valid for": (
+        "the broker's certificate is for another host: use the certificate's host name in AMQP_URL"
+    ),
+    "unable to get|self.signed certificate": (
+        "the broker's certificate is from an unknown authority: name the authority's file,"
+        " amqps://…?cacertfile=/path/ca.pem"
+    ),
+    # Python is stricter from 3.13 on, and rejects certificates made by following older guides.
+    r"certificate verify failed: (.+?) \(_ssl": (
+        r"the broker's certificate, or its authority's, is invalid: \1. Issue a new one"
+    ),
+    "CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE": (
+        "the broker requires a client certificate: name one,"
+        " amqps://…?certfile=/path/worker.pem&keyfile=/path/worker.key"
+    ),
+    "ALERT_(UNKNOWN_CA|(BAD|UNSUPPORTED)_CERTIFICATE|CERTIFICATE_(EXPIRED|REVOKED|UNKNOWN))": (
+        "the broker does not accept our certificate, AMQP_URL's certfile"
+    ),
+    "SSLEOFError": (
+        "the broker closed the TLS connection: it is shutting down, or does not accept our"
+        " certificate, AMQP_URL's certfile, or requires one"
+    ),
+    # RabbitMQ before 3.11 does not say which permission is missing.
+    "^(ACCESS_REFUSED - access to .*)": (
+        r"\1: configure is needed to declare, read to consume or bind, write to publish"
+    ),
+    "WRONG_VERSION_NUMBER": "this port does not use TLS: amqps:// needs the TLS port, usually 5671",
+}
 
 
 class BufferedPikaConnection(SelectConnection):
@@ -118,3 +152,25 @@ class BufferedPikaConnection(SelectConnection):
             self._unsent_frames.clear()
             for start in range(0, len(data), SOCKET_CHUNK_BYTES):
                 super()._adapter_emit_data(data[start : start + SOCKET_CHUNK_BYTES])
+
+
+def translate_pika_error(error: object) -> BrokerUnavailable:
+    """Convert pika's reason for a closed connection or channel to a `BrokerUnavailable`."""
+    code = getattr(error, "reply_code", None)
+    cause = _find_innermost_cause(error)
+    text = str(getattr(cause, "reply_text", cause))
+    for pattern, advice in _ADVICE_BY_ERROR_PATTERN.items():
+        match = re.search(pattern, text)
+        if match:
+            return BrokerUnavailable(match.expand(advice), code)
+    return BrokerUnavailable(text or type(cause).__name__, code)
+
+
+def _find_innermost_cause(error: object) -> object:
+    """Unwrap the layers of exceptions that pika puts around a failed connection attempt."""
+    while True:
+        nested = getattr(error, "exceptions", None) or getattr(error, "args", None)
+        cause = getattr(error, "exception", None) or (nested and nested[-1])
+        if not isinstance(cause, Exception):
+            return error
+        error = cause

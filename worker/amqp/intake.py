@@ -2,15 +2,21 @@
 
 from bisect import bisect_left
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from time import monotonic, sleep
 from typing import Any, NamedTuple
 
 from pika import BasicProperties
 from pika.channel import Channel
 
+from persistence.waiting.encoding import (
+    FOREIGN_EVENT_HEADER,
+    INTERNAL_COMMAND_HEADER,
+    encode_origin,
+)
+from persistence.waiting.kinds import FromEvent
 from worker.amqp.broker import Broker
-from worker.amqp.wire import ReceivedMessage, message_from_pika
+from worker.amqp.wire import ReceivedMessage, message_from_pika, to_storable_text
 from worker.runtime.exceptions import BrokerUnavailable
 
 MAX_BATCH_BYTES = 8 * 2**20  # A larger batch might miss its deadlines.
@@ -168,3 +174,59 @@ class Intake:
     def _add_origin(self, message: ReceivedMessage, method: Any) -> ReceivedMessage:
         """Let a subclass note where a message was published. For a command, that is irrelevant."""
         return message
+
+
+class EventIntake(Intake):
+    """An intake whose messages are foreign events, never commands."""
+
+    def read_arrived(self, max_count: int) -> None:
+        """Read on while events keep arriving, up to one batch, so that batches grow with load."""
+        previous_count = 0
+        while (
+            previous_count < len(self) < max_count and self.unacknowledged_bytes < MAX_BATCH_BYTES
+        ):
+            previous_count = len(self)
+            self._broker.step()
+
+    def _add_origin(self, message: ReceivedMessage, method: Any) -> ReceivedMessage:
+        return as_foreign_event(message, method.exchange, method.routing_key)
+
+
+def as_foreign_event(message: ReceivedMessage, exchange: str, routing_key: str) -> ReceivedMessage:
+    """Replace the publisher's `retry-*` headers by ours, which name the event's origin.
+
+    The `reply_to` is dropped: the publisher of an event gets no outcome.
+    """
+    headers = {
+        name: value
+        for name, value in message.headers.items()
+        if not to_storable_text(name).startswith("retry-")
+    }
+    origin = FromEvent(to_storable_text(exchange), to_storable_text(routing_key))
+    headers |= encode_origin(origin)
+    headers[FOREIGN_EVENT_HEADER] = 1
+    headers[INTERNAL_COMMAND_HEADER] = 1  # If it becomes a dead letter, nothing is published.
+    return message._replace(headers=headers, reply_to=None, is_stored=True)
+
+
+def listen_to_exchange(
+    broker: Broker, exchange: str, on_message: Callable[[ReceivedMessage], None]
+) -> None:
+    """Bind a temporary queue to the exchange, and call back for each message during polls."""
+    channel = broker.channel()
+    queue = broker.call(channel.queue_declare, queue="", exclusive=True).queue
+    broker.call(channel.queue_bind, queue=queue, exchange=exchange)
+    consume_with_auto_ack(channel, queue, on_message)
+
+
+def consume_with_auto_ack(
+    channel: Channel, queue: str, on_message: Callable[[ReceivedMessage], None]
+) -> None:
+    """Consume a queue in automatic acknowledgement mode, passing each message to the callback."""
+
+    def on_delivery(
+        _channel: Channel, _method: object, properties: BasicProperties, body: bytes
+    ) -> None:
+        on_message(message_from_pika(properties, body))
+
+    channel.basic_consume(queue, on_delivery, auto_ack=True)

@@ -11,7 +11,7 @@ from pika.exceptions import ChannelWrongStateError, ConnectionWrongStateError
 from pika.spec import Basic
 
 from worker.amqp.broker import Broker
-from worker.amqp.listening import consume_with_auto_ack
+from worker.amqp.intake import consume_with_auto_ack
 from worker.amqp.wire import DIRECT_REPLY_QUEUE, ReceivedMessage
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 

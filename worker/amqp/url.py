@@ -10,7 +10,7 @@ from urllib.parse import parse_qs, unquote, urlencode, urlsplit, urlunsplit
 
 import pika
 
-from persistence.config.reloadable_url import ReloadableUrl, reload_url_if_from_file
+from persistence.config.environment import ReloadableUrl, reload_url_if_from_file
 from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
 from worker.runtime.exceptions import BrokerUnavailable
 

@@ -28,7 +28,6 @@ from persistence.waiting.encoding import (
     decode_origin,
 )
 from persistence.waiting.kinds import FROM_SENDER, FromCommand, Origin
-from worker.amqp.storable import to_storable_scalar, to_storable_text
 
 SCHEMA_VERSION_HEADER = "schema-version"
 CAUSATION_HEADER = "causation-id"  # the id of the command that caused an event
@@ -92,6 +91,15 @@ _QUEUE_ADDRESS_PREFIX_PATTERN = re.compile(r"/queues/|(/amq)?/queue/")
 
 _make_persistent_json_properties = partial(
     BasicProperties, "application/json", delivery_mode=DeliveryMode.Persistent
+)
+
+MAX_CORRELATION_HEADERS = 20  # Each one is added to every event.
+
+_VALID_HEADER_NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
+# Headers that the worker or the broker interprets, and names that a log field cannot have.
+_RESERVED_HEADER_NAME_PATTERN = re.compile(
+    r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
+    r"|new-version|self|exc_info|stack_info"
 )
 
 
@@ -251,3 +259,49 @@ def amqp_properties_for_new_command(
 def utc_now_iso() -> str:
     """Return the current UTC time in ISO 8601, with milliseconds."""
     return datetime.now(UTC).isoformat(timespec="milliseconds")
+
+
+def parse_correlation_header_names(text: str) -> tuple[str, ...]:
+    """Parse the comma-separated setting `CORRELATION_HEADERS`. Raises `ValueError` if invalid."""
+    if not text.strip():
+        return ()
+    names = tuple(dict.fromkeys(name.strip() for name in text.split(",")))
+    if len(names) > MAX_CORRELATION_HEADERS:
+        raise ValueError(f"Must be at most {MAX_CORRELATION_HEADERS} names.")
+    for name in names:
+        if not _VALID_HEADER_NAME_PATTERN.fullmatch(name):
+            raise ValueError("Must be names of headers, separated by commas: user-id,session-id.")
+        if _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
+            raise ValueError(f"The header {name} has a meaning of its own and is never copied.")
+    return names
+
+
+def select_correlation_headers(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
+    """Return those of the named headers whose values are text or integers."""
+    return {
+        name: to_storable_scalar(value)
+        for name in names
+        if isinstance(value := headers.get(name), str | int) and not isinstance(value, bool)
+    }
+
+
+def to_storable_text(value: object, max_bytes: int = 1024) -> str:
+    """Convert any value to valid UTF-8 text without NUL characters, truncated to `max_bytes`.
+
+    Bytes are decoded with escapes. pika returns bytes for a string that is not valid UTF-8.
+    """
+    if isinstance(value, str) and len(value) <= max_bytes and value.isascii() and "\0" not in value:
+        return value
+    try:
+        text = value.decode(errors="backslashreplace") if isinstance(value, bytes) else str(value)
+    except BaseException as error:  # It is nested too deeply, or `__str__` raises or exits.
+        text = f"({type(value).__name__}; its text: {type(error).__name__})"
+    encoded = text.replace("\0", "\\x00").encode(errors="backslashreplace")
+    return encoded[:max_bytes].decode(errors="ignore")
+
+
+def to_storable_scalar(value: object) -> object:
+    """Return None, booleans and 64-bit integers unchanged, and any other value as storable text."""
+    if value is None or (isinstance(value, int) and -(2**63) <= value < 2**63):
+        return value
+    return to_storable_text(value)

@@ -8,13 +8,16 @@ import click
 from persistence.config.project import cli_program_name
 from persistence.inbox.senders import read_sender_counts
 from worker.cli import printing
-from worker.cli.extras import explain_missing_package_extra
+from worker.cli.errors import explain_missing_package_extra
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
-from worker.tooling.contract.accepted import read_accepted_breaking_changes
-from worker.tooling.contract.check import check_contract_compatibility, read_released_contracts
+from worker.tooling.contract.check import (
+    check_contract_compatibility,
+    read_accepted_breaking_changes,
+    read_released_contracts,
+)
 from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 RELEASED_CONTRACTS_FOLDER = Path("contract")

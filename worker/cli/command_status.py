@@ -3,9 +3,8 @@
 from typing import Any
 
 from worker.cli import aggregate_report, printing
-from worker.cli.actor import audit_message_content_access
-from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
+from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.composition import compose
 from worker.operations import history
 

@@ -10,9 +10,8 @@ from domain.ids import AggregateId
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.selection import DeadLetterSelection
 from worker.cli import printing
-from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.resources import open_operator_actions
-from worker.cli.shared_options import is_json_requested
+from worker.cli.shared_options import is_json_requested, select_dead_letters
 from worker.operations import letters
 
 # The affected aggregates and senders of a cause are counted in its newest dead letters only.

@@ -11,11 +11,13 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.operations import states
 from worker.cli import printing
-from worker.cli.actor import audit_message_content_access
-from worker.cli.aggregate_options import select_dead_letters
 from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
 from worker.cli.resources import open_operator_actions
-from worker.cli.shared_options import require_confirmation
+from worker.cli.shared_options import (
+    audit_message_content_access,
+    require_confirmation,
+    select_dead_letters,
+)
 from worker.component import Component
 from worker.operations import correcting, letters, tasks
 from worker.operations.actions import OperatorActions

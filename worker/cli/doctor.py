@@ -24,7 +24,7 @@ from worker.cli.declare import load_bindings
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import is_json_requested
 from worker.operations.doctor import examine
-from worker.operations.doctor.configuration import explain_settings_error
+from worker.operations.doctor.examination import explain_settings_error
 from worker.operations.doctor.findings import (
     FINDING_OK,
     FINDING_UNKNOWN,

@@ -1,13 +1,15 @@
 """Turns the exception that ends a CLI command into a short error message."""
 
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from sysconfig import get_path
 from traceback import extract_tb
 
 import click
 import structlog
 
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine import errors
@@ -37,6 +39,17 @@ _MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
         " Check that DATABASE_URL is correct and the database is running."
     ),
 }
+
+# The third-party packages that only an extra installs.
+OPTIONAL_PACKAGES = (
+    "apispec",
+    "h11",
+    "jinja2",
+    "sse_starlette",
+    "starlette",
+    "uvicorn",
+    "watchfiles",
+)
 
 
 def message_for_user_fixable_error(error: Exception) -> str | None:
@@ -76,3 +89,22 @@ def _describe_unexpected_error(error: Exception) -> str:
         if not frame.filename.startswith(ignored_prefixes):
             return f"{frame.filename}, line {frame.lineno}: {message}"
     return message
+
+
+@contextmanager
+def explain_missing_package_extra(extra: str) -> Iterator[None]:
+    """Turn a failed import in the `with` block into an error that names the pip extra to install.
+
+    Raises:
+        click.ClickException: The extra is not installed. The message says how to install it.
+    """
+    try:
+        yield
+    except ModuleNotFoundError as error:
+        if error.name not in OPTIONAL_PACKAGES:
+            raise
+        feature = "catalogue" if extra == "catalog" else extra
+        raise click.ClickException(
+            f"The {feature} needs {error.name}, which is not installed."
+            f' Run `pip install "ddd-component[{extra}]"`.'
+        ) from error

@@ -6,9 +6,12 @@ import click
 
 from persistence.operations.erasure import PersonalDataEraser
 from worker.cli import printing
-from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.resources import open_operator_actions
-from worker.cli.shared_options import is_json_requested, require_confirmation
+from worker.cli.shared_options import (
+    invalid_input_as_usage_error,
+    is_json_requested,
+    require_confirmation,
+)
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.runtime.showing import escape_line, json_text
 

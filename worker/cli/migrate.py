@@ -7,11 +7,11 @@ import click
 from persistence.engine.errors import MigrationMissing
 from persistence.operations.audit import add_audit_entry, store_audit_retention_days
 from persistence.schema import migrating
-from persistence.schema.additive_check import require_additive_migrations
 from persistence.schema.history import applied_revisions
+from persistence.schema.migrating import require_additive_migrations
 from persistence.schema.number_check import check_columns_keep_numbers_exact
-from worker.cli.actor import user_name_for_audit_log
 from worker.cli.resources import load_settings_and_logging
+from worker.cli.shared_options import user_name_for_audit_log
 from worker.cli.verifying import warn_about_invalid_stored_aggregates
 from worker.composition import check_aggregate_classes, compose
 from worker.runtime.logger import IS_STARTED_BY_DEV, log

@@ -1,12 +1,14 @@
-"""The CLI commands `processes` and `handover`: show process activity and recent incidents."""
+"""`processes`, `handover` and `audit`: what the processes and the operators have done."""
 
 from collections.abc import Sequence
+from dataclasses import asdict
 from datetime import datetime, timedelta
 
 import click
 from rich.table import Column, Table
 from rich.text import Text
 
+from persistence.operations.audit import AuditLogReader
 from persistence.processes.reports import (
     PROCESS_STATE_GONE,
     PROCESS_STATE_STOPPED,
@@ -17,22 +19,23 @@ from worker.cli.doctor import print_problem
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import import_definition
 from worker.definition.schedule import Schedule
-from worker.operations import handover, process_status
+from worker.operations import handover, processes
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import FINDING_OK
-from worker.runtime.showing import format_with_secrets_masked
-from worker.runtime.time_options import resolve_past_time
-from worker.runtime.units import format_duration
+from worker.runtime.showing import format_with_secrets_masked, json_text
+from worker.runtime.units import format_duration, resolve_past_time
 
 _PROCESS_COLUMNS = ("name", "activity", "for", "held", "busy", "pid", "host", "began_at", "release")
 _ENDED_STATES = (PROCESS_STATE_STOPPED, PROCESS_STATE_GONE)
+
+_AUDIT_LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 
 
 def show_processes() -> None:
     """Print the consumers, relays and task processes of the last hour, with their activity."""
     with open_read_only_database() as (database, component_name):
         rows = list_processes(database, component_name)
-        items = [process_status.describe_process(row) for row in rows]
+        items = [processes.describe_process(row) for row in rows]
     if printing.is_human_output():
         items.sort(key=lambda item: item["state"] in _ENDED_STATES)
         for item in items:
@@ -91,3 +94,26 @@ def _import_schedules() -> Sequence[Schedule]:
         reason = format_with_secrets_masked(error)
         click.echo(f"Schedules are not listed: cannot import the project: {reason}", err=True)
         return ()
+
+
+def list_audit_entries(
+    by: str | None,
+    action: str | None,
+    since: timedelta | datetime | None,
+    before: int | None,
+    limit: int,
+) -> None:
+    """Print one page of the audit entries that match the filters, newest first."""
+    with open_read_only_database() as (database, component_name):
+        start = None if since is None else resolve_past_time(database.now(), since)
+        audit_log = AuditLogReader(database, component_name, by=by, action=action, since=start)
+        entries = audit_log.newest(limit, before)
+    items = [asdict(entry) for entry in entries]
+    printing.print_items_as_table_or_json(items, _AUDIT_LIST_COLUMNS, "No audit entries.")
+
+
+def export_audit_entries() -> None:
+    """Print all audit entries as JSON lines, oldest first."""
+    with open_read_only_database() as (database, component_name):
+        for entry in AuditLogReader(database, component_name).all():
+            click.echo(json_text(asdict(entry)))

@@ -1,16 +1,18 @@
-"""Shows the progress and the results of replays and snapshots, including `dead operations`."""
+"""The commands that request a snapshot, and that follow and cancel replays and snapshots."""
 
 import signal
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import asdict
+from time import monotonic, sleep
 from typing import Any, NoReturn
 
 import click
 
-from persistence.operations import replays
+from persistence.operations import replays, states
 from worker.cli import printing
 from worker.cli.resources import open_operator_actions
+from worker.operations.actions import RELAY_POLL_INTERVAL_SECONDS
 from worker.operations.replaying import ReplayProgressCallback
 from worker.runtime.exceptions import StopRequested
 from worker.runtime.units import format_count_with_noun
@@ -142,3 +144,36 @@ class _ReplayOrSnapshotProgressPrinter:
             printing.console.print(line, markup=False)
         else:
             click.echo(line, err=True)
+
+
+def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
+    """Have the aggregates' current state sent to a queue, and show the progress until it ends."""
+    with open_operator_actions() as actions:
+        operation_id = actions.snapshot(queue, aggregates)
+        operations = replays.OperationStore(*actions.scope)
+        with suppress(StopRequested):
+            _wait_for_snapshot(operations, operation_id)
+        operations.stop(operation_id)  # has an effect only if the user interrupted the wait
+        operation = operations.find(operation_id)
+    click.echo(summarize_replay_or_snapshot(operation))
+    if operation.state != states.DONE:
+        raise click.ClickException(operation.reason or "The snapshot was not completed.")
+    if operation.skipped:
+        raise click.ClickException(
+            "The snapshot omits aggregates that cannot be loaded. See the relay's log for the ids."
+        )
+
+
+def _wait_for_snapshot(operations: replays.OperationStore, operation_id: int) -> None:
+    """Poll the database until a snapshot has been sent or stopped, and show its progress."""
+    sent_count = 0
+    last_progress_at = monotonic()
+    with show_replay_or_snapshot_progress() as report_progress:
+        operation = operations.find(operation_id)
+        while operation.state == states.RUNNING:
+            if operation.sent > sent_count:
+                sent_count = operation.sent
+                last_progress_at = monotonic()
+            report_progress(operation, monotonic() - last_progress_at)
+            sleep(RELAY_POLL_INTERVAL_SECONDS)
+            operation = operations.find(operation_id)

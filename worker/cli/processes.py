@@ -22,7 +22,7 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import subscription_queue_declaration
 from worker.amqp.subscription_topology import declare_subscription_queue
-from worker.cli.extras import explain_missing_package_extra
+from worker.cli.errors import explain_missing_package_extra
 from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
-from worker.cli.actor import user_name_for_audit_log
+from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose
 from worker.operations.actions import OperatorActions
 from worker.runtime.logs import configure_logs

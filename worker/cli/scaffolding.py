@@ -12,19 +12,19 @@ from worker.cli.shared_options import require_confirmation
 from worker.composition import check_aggregate_classes
 from worker.tooling.scaffold.changes import apply_file_changes, print_planned_file_changes
 from worker.tooling.scaffold.creation import generate_aggregate_files
-from worker.tooling.scaffold.id_types import ID_TYPE_BY_OPTION_VALUE
 from worker.tooling.scaffold.layout import project_root_folder
 from worker.tooling.scaffold.names import check_not_python_keyword_or_builtin, parse_name_spellings
-from worker.tooling.scaffold.new_project import check_project_name, generate_project
-from worker.tooling.scaffold.programs import format_with_ruff
-from worker.tooling.scaffold.removal import plan_aggregate_removal
-from worker.tooling.scaffold.requirement import (
+from worker.tooling.scaffold.new_project import (
     DISTRIBUTION_NAME,
+    check_project_name,
     find_pip_install_url,
+    generate_project,
     pinned_pip_requirement,
     to_pip_url,
 )
-from worker.tooling.scaffold.sample import adapt_sample_path_to_aggregate
+from worker.tooling.scaffold.programs import format_with_ruff
+from worker.tooling.scaffold.removal import plan_aggregate_removal
+from worker.tooling.scaffold.sample import ID_TYPE_BY_OPTION_VALUE, adapt_sample_path_to_aggregate
 
 _UNKNOWN_GIT_REPOSITORY_WARNING = (
     "The component's repository is unknown, so pyproject.toml requires {requirement}."

@@ -16,12 +16,10 @@ from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
 from schemas.json_body import parse_json_body
 from worker.cli import printing
-from worker.cli.actor import user_name_for_audit_log
-from worker.cli.input_lines import numbered_lines, read_chunks
-from worker.cli.json_lines import require_json_lines
+from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.send_report import SendResultPrinter, error_console
-from worker.cli.shared_options import is_json_requested
+from worker.cli.shared_options import is_json_requested, user_name_for_audit_log
 from worker.composition import compose
 from worker.operations.actions import audit_if_database_reachable
 from worker.operations.drafts import CommandDraft, build_validated_command_draft

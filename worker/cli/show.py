@@ -9,10 +9,9 @@ from domain.exceptions import NotFound
 from persistence.aggregates.reference import AggregateReference
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
-from worker.cli.actor import audit_message_content_access
-from worker.cli.aggregate_options import invalid_input_as_usage_error
 from worker.cli.aggregate_report import print_aggregate_state, print_aggregate_work
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
+from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.component import Component
 from worker.composition import compose
 from worker.operations.aggregate_lookup import parse_aggregate_id

@@ -11,15 +11,17 @@ import click
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import count_planned
 from worker.cli import printing
-from worker.cli.actor import audit_message_content_access
-from worker.cli.aggregate_options import selected_aggregates
 from worker.cli.aggregate_report import print_section
 from worker.cli.resources import (
     load_settings_and_logging,
     open_operator_actions,
     open_read_only_database,
 )
-from worker.cli.shared_options import require_confirmation
+from worker.cli.shared_options import (
+    audit_message_content_access,
+    require_confirmation,
+    selected_aggregates,
+)
 from worker.composition import compose
 from worker.operations import tasks, waiting
 from worker.operations.actions import OperatorActions

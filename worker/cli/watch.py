@@ -4,12 +4,11 @@ import click
 from rich.text import Text
 
 from domain.ids import AggregateId
-from worker.amqp.listening import listen_to_exchange
+from worker.amqp.intake import listen_to_exchange
 from worker.amqp.wire import ReceivedMessage
 from worker.cli import printing
-from worker.cli.actor import audit_message_content_access
-from worker.cli.aggregate_options import selected_aggregates
 from worker.cli.resources import load_settings_and_logging
+from worker.cli.shared_options import audit_message_content_access, selected_aggregates
 from worker.composition import compose
 from worker.operations.events import describe_message, event_matches_filters
 from worker.runtime.showing import escape_line, json_text

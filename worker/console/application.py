@@ -20,9 +20,9 @@ from schemas.errors import Undecodable
 from worker.console.errors import RequestError
 from worker.console.guard import SecurityMiddleware
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
-from worker.console.roles import ROLE_VIEW_MESSAGE_BODIES
 from worker.console.routes import CONSOLE_HTTP_ROUTES, ConsoleRoute
 from worker.console.state import ConsoleState
+from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
 from worker.runtime import exceptions
 from worker.runtime.showing import json_text
 

@@ -9,9 +9,8 @@ from stat import S_IROTH
 from time import monotonic
 from typing import NamedTuple
 
-from worker.console.roles import ALL_ROLES
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import ConsoleAccessToken, read_tokens_file
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken, read_tokens_file
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 

@@ -13,9 +13,8 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from worker.console.errors import RequestError
 from worker.console.pages.login import log_in_and_redirect
 from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, ConsoleRequest
-from worker.console.roles import ROLE_VIEW_CATALOGUE
 from worker.console.settings import is_loopback
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ROLE_VIEW_CATALOGUE, ConsoleAccessToken
 from worker.runtime.logger import log
 
 SAFE_HTTP_METHODS = {"GET", "HEAD"}

@@ -9,7 +9,7 @@ from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
 from persistence.waiting.states import WaitState
 from worker.component import Component
-from worker.console.metrics_sample import MetricsSample
+from worker.console.samples import MetricsSample
 from worker.operations.doctor.findings import FINDING_WRONG
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.waiting import describe_states

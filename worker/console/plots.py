@@ -6,8 +6,7 @@ from itertools import pairwise
 from math import floor, log10
 from typing import NamedTuple
 
-from worker.console.metrics_sample import MetricsSample
-from worker.console.sample_history import POINTS_PER_PLOT
+from worker.console.samples import POINTS_PER_PLOT, MetricsSample
 
 PLOTTED_COMMAND_RESULTS = ("applied", "rejected", "failed", "retrying")
 

@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Any, TypeVar
+from urllib.parse import parse_qsl
 
 import click
 from jinja2.filters import make_attrgetter
@@ -13,13 +14,12 @@ from starlette.responses import RedirectResponse, Response
 from starlette.types import Receive, Scope
 
 from persistence.operations import audit
+from schemas.json_body import parse_json_body
 from worker.console.errors import RequestError, invalid_field_error
-from worker.console.fields import parse_form_fields, parse_json_as_form_fields
 from worker.console.redaction import Redactor
-from worker.console.roles import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES
 from worker.console.state import ConsoleState
 from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES, ConsoleAccessToken
 from worker.operations.actions import OperatorActions, audit_if_database_reachable
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
@@ -299,3 +299,32 @@ class ConsoleRequest(Request):
         if self.wants_json:
             return Response(json_text(result, indent=2), media_type=JSON_MEDIA_TYPE)
         return RedirectResponse(location, 303)
+
+
+def parse_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
+    """Parse a URL-encoded form. Raises `RequestError` if it is invalid or has too many fields."""
+    try:
+        return parse_qsl(body.decode(), keep_blank_values=True, max_num_fields=max_fields)
+    except ValueError as error:
+        raise RequestError(422, "The form cannot be read.") from error
+
+
+def parse_json_as_form_fields(body: bytes, max_fields: int) -> list[tuple[str, str]]:
+    """Parse a JSON object into the fields of an equivalent form. A list repeats its field."""
+    fields: list[tuple[str, str]] = []
+    for name, value in parse_json_body(body).items():
+        items = value if isinstance(value, list) else [value]
+        for item in items:
+            if len(fields) == max_fields:
+                raise RequestError(422, f"The request has more than {max_fields:,} fields.")
+            fields.append((name, _as_form_text(item)))
+    return fields
+
+
+def _as_form_text(value: object) -> str:
+    """Convert a JSON value to the text that a form would send: `null` and `false` are empty."""
+    if value is None or value is False:
+        return ""
+    if isinstance(value, str):
+        return value
+    return json_text(value)

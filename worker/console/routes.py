@@ -9,7 +9,6 @@ from worker.console.pages import (
     aggregate,
     audit,
     catalogue,
-    causes,
     command,
     dead_letters,
     events,
@@ -21,7 +20,7 @@ from worker.console.pages import (
     waiting,
 )
 from worker.console.request import ConsoleRequest
-from worker.console.roles import (
+from worker.console.tokens import (
     ROLE_PURGE,
     ROLE_READ,
     ROLE_REPLAY,
@@ -63,10 +62,14 @@ CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("GET", "/handover", (ROLE_READ,), status.show_shift_handover, is_slow=True),
     ConsoleRoute("GET", "/command", (ROLE_READ,), command.show_command_status_page, is_slow=True),
     ConsoleRoute(
-        "GET", "/groups", (ROLE_READ,), causes.list_dead_letter_causes, DEAD_LETTER_SEARCH_FIELDS
+        "GET",
+        "/groups",
+        (ROLE_READ,),
+        dead_letters.list_dead_letter_causes,
+        DEAD_LETTER_SEARCH_FIELDS,
     ),
-    ConsoleRoute("GET", "/groups/{id}", (ROLE_READ,), causes.show_dead_letter_cause),
-    ConsoleRoute("POST", "/groups/{id}", (ROLE_REPLAY,), causes.set_cause_note_owner_or_hold),
+    ConsoleRoute("GET", "/groups/{id}", (ROLE_READ,), dead_letters.show_dead_letter_cause),
+    ConsoleRoute("POST", "/groups/{id}", (ROLE_REPLAY,), dead_letters.set_cause_note_owner_or_hold),
     ConsoleRoute(
         "GET", "/letters", (ROLE_READ,), dead_letters.list_dead_letters, DEAD_LETTER_SEARCH_FIELDS
     ),

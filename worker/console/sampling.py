@@ -9,15 +9,13 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from worker.component import Component
-from worker.console.broker_probe import BrokerProbe
-from worker.console.database_probe import DatabaseProbe
-from worker.console.metrics_sample import MetricsSample
-from worker.console.sample_history import SAMPLES_PER_POINT_IN_24H_PLOT, SampleHistory
+from worker.console.probes import BrokerProbe, DatabaseProbe
+from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample, SampleHistory
 from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
 )
-from worker.operations.doctor.readiness import check_readiness_endpoints
+from worker.operations.doctor.processes import check_readiness_endpoints
 from worker.operations.doctor.report import DoctorReport
 from worker.settings import Settings
 

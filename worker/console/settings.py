@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 
 from environs import validate
 
-from worker.console.roles import ALL_ROLES
 from worker.console.tokens import (
+    ALL_ROLES,
     TOKEN_SECRET_RULES_TEXT,
     VALID_TOKEN_SECRET_PATTERN,
     ConsoleAccessToken,

@@ -3,7 +3,9 @@
 from asyncio import Semaphore
 from collections.abc import Sequence
 from functools import cached_property, partial
-from typing import Any
+from threading import Event, Thread
+from time import monotonic
+from typing import Any, NamedTuple
 
 from persistence.config.project import project_package_name
 from persistence.dead_letters.grouping import DeadLetterGroups
@@ -15,8 +17,6 @@ from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events
 from worker.console.authentication import Authenticator
-from worker.console.background_replays import BackgroundReplays
-from worker.console.recent_views import RecentViews
 from worker.console.sampling import MetricsSampler
 from worker.console.settings import ConsoleSettings
 from worker.runtime.release import release
@@ -28,6 +28,11 @@ READ_POOL_CONNECTIONS = 8
 PAGE_QUERY_TIMEOUT_SECONDS = 5.0
 # Half of the pool, so that the other pages always get a connection.
 MAX_CONCURRENT_SEARCHES = READ_POOL_CONNECTIONS // 2
+
+REPLAY_SHUTDOWN_TIMEOUT_SECONDS = 5.0
+
+# A user's repeated views of one URL get a single audit entry, unless they are this far apart.
+REPEATED_VIEW_SECONDS = 60.0
 
 
 class ConsoleState:
@@ -91,3 +96,62 @@ class ConsoleState:
         self.event_feed.close()
         self.component.database.dispose()
         self.read_database.dispose()
+
+
+class BackgroundReplay(NamedTuple):
+    """A replay of dead letters that runs in a thread of the console."""
+
+    thread: Thread
+    stop_requested: Event
+
+
+class BackgroundReplays:
+    """The replays that this console has started, by operation id."""
+
+    def __init__(self) -> None:
+        self._replays: dict[int, BackgroundReplay] = {}
+
+    def running(self) -> dict[int, BackgroundReplay]:
+        """Return the replays that have not ended, by operation id."""
+        replays = self._replays.copy()  # Other threads may add a replay meanwhile.
+        return {key: replay for key, replay in replays.items() if replay.thread.is_alive()}
+
+    def add(self, operation_id: int, replay: BackgroundReplay) -> None:
+        """Register a replay whose thread has started, and drop those that have ended."""
+        for key, earlier in self._replays.copy().items():
+            if not earlier.thread.is_alive():
+                self._replays.pop(key, None)
+        self._replays[operation_id] = replay
+
+    def stop_all(self) -> None:
+        """Ask all replays to stop, and wait a few seconds for them to end."""
+        deadline = monotonic() + REPLAY_SHUTDOWN_TIMEOUT_SECONDS
+        replays = self.running().values()
+        for replay in replays:
+            replay.stop_requested.set()
+        for replay in replays:
+            replay.thread.join(max(0, deadline - monotonic()))
+
+
+class RecentViews:
+    """The URLs that each user has viewed within `REPEATED_VIEW_SECONDS`."""
+
+    def __init__(self) -> None:
+        self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
+
+    def was_viewed_recently(self, user_name: str, url: str) -> bool:
+        """Return whether this user has viewed this URL within `REPEATED_VIEW_SECONDS`."""
+        viewed_at = self._last_viewed_at.get((user_name, url))
+        return viewed_at is not None and monotonic() - viewed_at < REPEATED_VIEW_SECONDS
+
+    def remember_view(self, user_name: str, url: str) -> None:
+        """Record when a user viewed a URL, to avoid repeated audit entries; drop old records."""
+        now = monotonic()
+        recent_views = {
+            view: viewed_at
+            for view, viewed_at in self._last_viewed_at.items()
+            if now - viewed_at < REPEATED_VIEW_SECONDS
+        }
+        recent_views[user_name, url] = now
+        # Replace the dictionary instead of changing it, because other threads iterate over it.
+        self._last_viewed_at = recent_views

@@ -10,8 +10,8 @@ from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.fingerprint import innermost_project_frame
-from worker.operations.doctor.locks import describe_lock_holders
 from worker.operations.doctor.processes import describe_consumer_states
+from worker.operations.doctor.stalls import describe_lock_holders
 from worker.runtime.showing import (
     escape_multiline,
     format_with_secrets_masked,

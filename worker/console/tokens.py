@@ -1,4 +1,4 @@
-"""Access tokens of the console, and the parser for the file that lists them."""
+"""The access tokens of the console, their roles, and the file that lists them."""
 
 import re
 from dataclasses import dataclass, field
@@ -7,7 +7,6 @@ from pathlib import Path
 
 from persistence.config.masking import register_secret_for_masking
 from persistence.config.text_files import read_text_file
-from worker.console.roles import ALL_ROLES, ROLE_READ, ROLE_VIEW_CATALOGUE
 from worker.runtime.exceptions import SettingsError
 
 MIN_SECRET_CHARACTERS = 16  # Long enough that a secret cannot be guessed.
@@ -16,6 +15,18 @@ VALID_TOKEN_SECRET_PATTERN = re.compile(rf"([ -~\xa0-\xff]{{{MIN_SECRET_CHARACTE
 TOKEN_SECRET_RULES_TEXT = (
     f"at least {MIN_SECRET_CHARACTERS} characters, all of which HTTP headers can carry"
     " (Latin-1, preferably ASCII)"
+)
+
+ROLE_READ = "read"  # View the pages, without the content of messages.
+# View and search message bodies, and texts that may quote them.
+ROLE_VIEW_MESSAGE_BODIES = "bodies"
+ROLE_REPLAY = "replay"  # Replay dead letters, put causes on hold, and reschedule waiting commands.
+ROLE_PURGE = "purge"  # Delete dead letters, and cancel waiting commands.
+ROLE_SEND = "send"  # Send new commands.
+# View only the message catalogue. `ROLE_READ` includes this role.
+ROLE_VIEW_CATALOGUE = "catalogue"
+ALL_ROLES = frozenset(
+    {ROLE_READ, ROLE_VIEW_MESSAGE_BODIES, ROLE_REPLAY, ROLE_PURGE, ROLE_SEND, ROLE_VIEW_CATALOGUE}
 )
 
 

@@ -39,10 +39,10 @@ from worker.processing.decoding import CommandMessageDecoder
 from worker.processing.locks import LongLockTracker
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import WaitingCommandScheduler
-from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
+from worker.runtime.outage import OutageRetrier
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.stop import StopFlag
 

@@ -11,7 +11,7 @@ from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.outbox.store import MESSAGE_KIND_RETRY
 from persistence.waiting.kinds import FROM_SENDER, Reason
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import schema_version_from_headers

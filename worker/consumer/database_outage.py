@@ -10,9 +10,8 @@ from persistence.write_probe import check_database_writable
 from worker.consumer.active import LOCK_POLL_SECONDS, ActiveConsumerLock
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import MessageBatch
-from worker.runtime.backoff import OutageRetrier
 from worker.runtime.health import ProcessHealth
-from worker.runtime.outage import OutageTracker
+from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 

@@ -12,10 +12,9 @@ from worker.amqp.intake import Intake
 from worker.consumer.deliveries import QueueDeliveries
 from worker.processing.batch import BatchProcessor, BatchResult
 from worker.processing.decoding import MessageBatch
-from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors, Backoff
 from worker.settings import Settings
 
 MAX_RECONNECT_DELAY_SECONDS = 60.0

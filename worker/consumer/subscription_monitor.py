@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 
-from persistence.processes.subscription_reports import EventArrivals, SubscriptionReport
+from persistence.processes.reports import EventArrivals, SubscriptionReport
 from worker.amqp.bindings import Binding
 from worker.component import Component
 from worker.processing.translation import OTHER_EVENTS_LABEL, EventFate

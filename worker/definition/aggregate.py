@@ -22,7 +22,7 @@ from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
 from persistence.unit_of_work import UnitOfWork
 from schemas import CommandSchema, EventSchema
-from schemas.key_fields import limit_length_of_text_keys
+from schemas.catalogue import limit_length_of_text_keys
 from worker.definition import derivation
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings

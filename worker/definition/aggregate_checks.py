@@ -8,6 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateIdType, describe_id_type
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import signature
 from domain.introspection.attributes import (
     field_type_or_any,
@@ -16,7 +17,6 @@ from domain.introspection.attributes import (
     qualified_class_name,
 )
 from domain.introspection.class_checks import describe_field_type
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.public_events import candidate_aggregate_id_fields, domain_event_of
 from domain.introspection.reflection import nested_classes
 from domain.messages import Command

@@ -9,9 +9,9 @@ from typing import Any
 
 from domain import CommandHandler
 from domain.ids import AggregateIdType
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import qualified_class_name, resolve_dataclass_field_types
 from domain.introspection.class_checks import check_dto_has_id_and_version
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     domain_event_of,

@@ -8,8 +8,8 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.ids import derive_command_id
+from domain.introspection import DefinitionError
 from domain.introspection.annotations import signature
-from domain.introspection.definition_error import DefinitionError
 from domain.messages import CommandID, RunSchedule
 from worker.definition.cron import CronTimes, why_cron_misleads
 from worker.runtime.exceptions import SettingsError

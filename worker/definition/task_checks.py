@@ -8,14 +8,13 @@ from inspect import isasyncgenfunction
 from types import ModuleType
 from typing import Any
 
-from domain.introspection import class_checks
+from domain.introspection import DefinitionError, class_checks
 from domain.introspection.annotations import signature
 from domain.introspection.attributes import (
     field_type_or_any,
     is_compatible_with_type,
     qualified_class_name,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.introspection.reflection import (
     generic_type_argument_in_mro,
     methods_decorated_with_handles,

@@ -39,20 +39,19 @@ from worker.operations.aggregate_lookup import (
     restrict_to_aggregate,
 )
 from worker.operations.correcting import with_corrected_body
-from worker.operations.event_mentions import is_about_aggregate
 from worker.operations.json_lines import to_json_line
+from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.replaying import (
     Replay,
     ReplayProgressCallback,
     SingleReplayResult,
     replay_single_letter,
 )
-from worker.operations.task_mentions import is_task_naming
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logger import log
 from worker.runtime.showing import json_text
-from worker.runtime.time_options import resolve_past_time
+from worker.runtime.units import resolve_past_time
 from worker.settings import Settings
 
 MAX_OPERATOR_NOTE_LENGTH = 2000  # characters in the note or the owner of a dead-letter group

@@ -21,14 +21,13 @@ from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
-from worker.operations.event_mentions import is_about_aggregate
+from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
     describe_command_status,
     summarize_dead_letter,
 )
 from worker.operations.running_commands import RunningCommands
-from worker.operations.task_mentions import is_task_naming
 from worker.operations.waiting import describe_waiting_command
 
 MAX_LOCK_HOLDERS_SHOWN = 3

@@ -5,8 +5,7 @@ from typing import Any
 
 from domain.ids import AggregateId
 from persistence.stored_messages import OutgoingMessage
-from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import ReceivedMessage
+from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.operations.drafts import parse_json_or_keep_text
 
 # An event that was received from the broker or read from a table.

@@ -19,7 +19,7 @@ from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
-from worker.operations.process_incidents import list_process_incidents
+from worker.operations.processes import list_process_incidents
 from worker.operations.schedule_status import describe_next_run, read_schedule_status
 from worker.runtime.units import format_count_with_noun
 

@@ -1,6 +1,7 @@
 """Replay dead letters: a single one at once, or many in growing batches."""
 
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections import deque
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain, repeat
 from time import monotonic, sleep
@@ -21,7 +22,6 @@ from persistence.operations.replays import (
 )
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
-from worker.operations.replay_batches import plan_replay_batches
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import is_task_process_running
 from worker.runtime.exceptions import NotReplayable, StopRequested
@@ -37,6 +37,12 @@ TASK_PROCESS_CHECK_SECONDS = 5.0
 
 # Called with a replay's progress and the seconds since its last change. May raise `StopRequested`.
 ReplayProgressCallback = Callable[[Operation, float], None]
+
+# A batch is closed after this many dead letters were postponed because their aggregate is in it.
+MAX_POSTPONED_PER_BATCH = 1000
+
+# Returns, for the ids of some dead letters, a key that identifies the aggregate of each.
+AggregateKeyLookup = Callable[[Sequence[int]], Mapping[int, Hashable]]
 
 
 class SingleReplayResult(NamedTuple):
@@ -324,3 +330,34 @@ def replay_single_letter(
     if skip_reason is not None:
         raise NotReplayable(skip_reason)
     return SingleReplayResult(commands[0].command_id if commands else None, drop_reason)
+
+
+def plan_replay_batches(
+    letter_ids: Sequence[int], look_up_keys: AggregateKeyLookup, batch_sizes: Iterable[int]
+) -> Iterator[list[int]]:
+    """Split dead-letter ids into ordered batches with at most one dead letter of each aggregate.
+
+    A replay waits for each batch before it sends the next one. The commands of an aggregate are
+    therefore applied in order, whichever consumers take them.
+    """
+    unread_ids = deque(letter_ids)
+    candidates = deque[tuple[int, Hashable]]()
+    for size in batch_sizes:
+        batch_by_aggregate: dict[Hashable, int] = {}
+        postponed: list[tuple[int, Hashable]] = []
+        while len(batch_by_aggregate) < size and len(postponed) < MAX_POSTPONED_PER_BATCH:
+            if not candidates:
+                if not unread_ids:
+                    break
+                next_ids = [unread_ids.popleft() for _ in range(min(size, len(unread_ids)))]
+                keys = look_up_keys(next_ids)
+                candidates.extend((next_id, keys.get(next_id, next_id)) for next_id in next_ids)
+            letter_id, aggregate_key = candidates.popleft()
+            if aggregate_key in batch_by_aggregate:
+                postponed.append((letter_id, aggregate_key))
+            else:
+                batch_by_aggregate[aggregate_key] = letter_id
+        if not batch_by_aggregate:
+            return
+        candidates.extendleft(reversed(postponed))
+        yield list(batch_by_aggregate.values())

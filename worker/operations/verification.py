@@ -14,7 +14,7 @@ from persistence.aggregates.verification import (
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.definition.aggregate import Aggregate
 from worker.runtime.units import format_count_with_noun
 

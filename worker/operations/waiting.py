@@ -17,7 +17,7 @@ from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.operations.foreign_events import event_origin_fields
-from worker.operations.task_mentions import only_aggregate_named_by_task
+from worker.operations.mentions import only_aggregate_named_by_task
 from worker.processing.builtin import BuiltinCommandHandlers
 from worker.processing.inspection import (
     aggregate_id_in_body,

@@ -17,8 +17,11 @@ from schemas.errors import Undecodable, UnknownFields
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
-from worker.processing.content_types import describe_unsupported_content_type
-from worker.processing.headers import paths_with_defaults_from_headers, schema_version_from_headers
+from worker.processing.headers import (
+    describe_unsupported_content_type,
+    paths_with_defaults_from_headers,
+    schema_version_from_headers,
+)
 from worker.runtime.exceptions import as_failure
 from worker.runtime.logger import log
 

@@ -9,7 +9,7 @@ from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine.errors import CommandRefused, PersistenceError
 from persistence.fingerprint import innermost_project_frame
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.runtime.showing import escape_line
 
 MAX_TRACEBACK_BYTES = 8192  # the part of a traceback that a dead letter keeps

@@ -31,12 +31,11 @@ from persistence.waiting.kinds import (
 )
 from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire
-from worker.amqp.correlation import select_correlation_headers
+from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.processing.headers import DELIVER_AT_HEADER
+from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
 from worker.processing.read_back import find_changed_field
-from worker.processing.trace_headers import valid_trace_headers
 
 FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
 

@@ -1,4 +1,4 @@
-"""Parses a command's headers: delivery time, schema version and expected aggregate version."""
+"""Reads the headers and properties of a command: its date, versions, trace and content type."""
 
 import json
 import re
@@ -10,13 +10,28 @@ from persistence.waiting.encoding import DEFAULTS_HEADER
 from schemas.errors import Undecodable
 from schemas.fields import Timestamp
 from schemas.fields.json_numbers import to_int_if_whole
-from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER
+from worker.amqp import wire
+from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER, ReceivedMessage
 
 DELIVER_AT_HEADER = "deliver-at"
 DELAY_HEADER = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
 MAX_DELIVERY_DELAY = timedelta(days=3653)  # the longest time that a command may wait for its date
 _MILLISECOND_TIMESTAMP_THRESHOLD = 10**11  # A greater AMQP timestamp is in milliseconds.
 _INTEGER_TEXT_PATTERN = re.compile(r"[+-]?\d{1,30}", re.ASCII)
+
+_TRACEPARENT_PATTERN = re.compile(
+    r"(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}", re.ASCII
+)
+_TRACESTATE_PATTERN = re.compile(r"[ -~\t]{1,512}")
+
+# Content types that client libraries set for JSON. Only parsing shows whether the body is JSON.
+_JSON_CONTENT_TYPE_PATTERN = re.compile(
+    r"(application/json|text/json|[\w.-]+/[\w.+-]+\+json|text/plain|application/octet-stream)",
+    re.ASCII | re.IGNORECASE,
+)
+_CONTENT_TYPE_PARAMETER_PATTERN = re.compile(r';\s*([^=;\s]+)\s*=\s*("[^"]*"|[^;]*)')
+_UTF8_COMPATIBLE_ENCODINGS = ("identity", "utf8", "usascii", "ascii")
+_USUAL_CONTENT_TYPES = (None, "", "application/json")
 
 
 def schema_version_from_headers(headers: Mapping[str, Any]) -> int | None:
@@ -87,3 +102,50 @@ def _parse_delay_header(value: Any) -> timedelta:
         reason = f"{DELAY_HEADER}: Not a whole number of milliseconds, such as 5000."
         raise Undecodable("invalid", reason)
     return timedelta(milliseconds=min(max(number, 0), 10**13))  # no timedelta has all numbers
+
+
+def valid_trace_headers(headers: dict[str, Any]) -> dict[str, str]:
+    """Return `traceparent` and `tracestate` from these headers, as far as they are valid."""
+    if not headers:
+        return {}
+    parent = headers.get("traceparent")
+    state = headers.get("tracestate")
+    if not isinstance(parent, str) or not _TRACEPARENT_PATTERN.fullmatch(parent):
+        return {}
+    if not isinstance(state, str) or not _TRACESTATE_PATTERN.fullmatch(state):
+        return {"traceparent": parent}
+    return {"traceparent": parent, "tracestate": state}
+
+
+def describe_unsupported_content_type(message: ReceivedMessage) -> str | None:
+    """Return advice for the sender if the properties announce anything but JSON in UTF-8."""
+    if wire.UNREADABLE_HEADER_MARKER in message.headers:
+        return "The headers cannot be decoded."
+    if (
+        message.content_encoding
+        and _normalize_encoding_name(message.content_encoding) not in _UTF8_COMPATIBLE_ENCODINGS
+    ):
+        return (
+            f"The content encoding is {message.content_encoding!r}: send the body plain,"
+            " in UTF-8, with this property absent or 'utf-8'."
+        )
+    if message.content_type in _USUAL_CONTENT_TYPES:
+        return None
+    content_type = message.content_type or ""
+    if not _JSON_CONTENT_TYPE_PATTERN.fullmatch(content_type.partition(";")[0].strip()):
+        return (
+            f"The content type is {content_type!r}: send JSON, with this property absent or"
+            " 'application/json'."
+        )
+    for name, value in _CONTENT_TYPE_PARAMETER_PATTERN.findall(content_type):
+        if (
+            name.lower() == "charset"
+            and _normalize_encoding_name(value.strip().strip("\"'"))
+            not in _UTF8_COMPATIBLE_ENCODINGS[1:]
+        ):
+            return f"The content type is {content_type!r}: send JSON in UTF-8."
+    return None
+
+
+def _normalize_encoding_name(name: str) -> str:
+    return re.sub(r"[\s_-]", "", name).lower()

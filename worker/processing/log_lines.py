@@ -6,16 +6,16 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId, may_be_hashed_id
-from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import OutboxRow
 from worker.amqp import wire
-from worker.amqp.correlation import select_correlation_headers
+from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import (
     masked_traceback,
     traceback_without_messages,
 )
-from worker.processing.trace_headers import valid_trace_headers
+from worker.processing.headers import valid_trace_headers
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 LogLineFields = dict[str, Any]  # the fields of one structured log line

@@ -10,12 +10,11 @@ from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import ReplyAddress
 from schemas.codec import EncodedEvent
 from worker.amqp import wire
-from worker.amqp.correlation import select_correlation_headers
 from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_declaration
-from worker.amqp.wire import ReceivedMessage
+from worker.amqp.wire import ReceivedMessage, select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
-from worker.processing.trace_headers import valid_trace_headers
+from worker.processing.headers import valid_trace_headers
 from worker.runtime.logger import log
 
 

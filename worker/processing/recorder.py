@@ -23,7 +23,7 @@ from persistence.waiting.kinds import (
     ReplyAddress,
 )
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.component import Aggregate, Component
 from worker.processing import inspection, older_releases
 from worker.processing.decisions import is_attempt_expected_by_inbox

@@ -23,7 +23,7 @@ from persistence.waiting.kinds import (
     place_at,
 )
 from schemas.errors import Undecodable
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.component import Component
 from worker.dispatch import CommandDispatcher
 from worker.processing import attempts, dead_letters, error_texts, log_lines, older_releases

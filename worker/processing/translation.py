@@ -16,7 +16,6 @@ from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.definition.subscription import Subscription
-from worker.processing.content_types import describe_unsupported_content_type
 from worker.processing.decoding import (
     FAILURE_KIND_CRASH,
     FAILURE_KIND_TOO_LARGE,
@@ -25,7 +24,7 @@ from worker.processing.decoding import (
 )
 from worker.processing.error_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.headers import describe_unsupported_content_type, schema_version_from_headers
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.

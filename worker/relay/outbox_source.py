@@ -5,8 +5,7 @@ from math import inf
 from uuid import UUID
 
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.outbox.rows import OutboxRow
-from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY, OutboxRow
 from persistence.relay_session import RelayDatabaseSession
 from worker.component import Component
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus

@@ -1,30 +1,61 @@
 """Publishes events, replies or snapshots in batches, and handles the broker's errors."""
 
 from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
+from logging import ERROR, WARNING
 from math import inf
 from random import uniform
 from time import monotonic
 from typing import Generic
 
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.relay_session import RelayDatabaseSession
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_INTERNAL_ERROR, OUTAGE_REPLY_CODES
 from worker.amqp.wire import amqp_properties_for_outbox_message
-from worker.relay.policy import PublishingPolicy
 from worker.relay.source import BatchPublishResult, Item, RelayMessageSource, SentMessagesWithStatus
-from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors, Backoff
 from worker.runtime.tracing import DEFAULT_EXCHANGE_NAME_IN_SPANS, Tracing
 from worker.settings import Settings
+
+MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW = 20
 
 MAX_PUBLISH_BATCH_SIZE = 1000
 MIN_PUBLISH_BACKOFF_SECONDS = 0.1
 MAX_PUBLISH_BACKOFF_SECONDS = 5.0
 UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
+
+
+@dataclass(frozen=True, kw_only=True)
+class PublishingPolicy:
+    """The rules by which a publisher treats one kind of message.
+
+    Attributes:
+        kind: The name of the kind in metrics, logs and notifications.
+        uses_event_exchange: Whether the messages go to the event exchange. They are then published
+            on the relay's main connection, which has declared it. Other kinds get a connection of
+            their own, because a sender can cause messages for which the broker closes it.
+        undelivered_log_level: The level at which messages that reach no queue are logged.
+        max_internal_errors: After the broker has reported internal errors for this many messages
+            in a row, the broker itself may be at fault. The publisher then pauses after each one.
+    """
+
+    kind: str
+    uses_event_exchange: bool = False
+    undelivered_log_level: int = WARNING
+    max_internal_errors: float = MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW
+
+
+EVENT_PUBLISHING_POLICY = PublishingPolicy(
+    kind=MESSAGE_KIND_EVENT, uses_event_exchange=True, undelivered_log_level=ERROR
+)
+# A single sender can cause any number of errors, which must not slow down the replies to others.
+REPLY_PUBLISHING_POLICY = PublishingPolicy(kind=MESSAGE_KIND_REPLY, max_internal_errors=inf)
+SNAPSHOT_PUBLISHING_POLICY = PublishingPolicy(kind="snapshot")
 
 
 class BatchPublisher(Generic[Item]):

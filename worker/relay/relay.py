@@ -12,26 +12,25 @@ from persistence.engine.errors import (
     StatementRefused,
     TransactionConflict,
 )
-from persistence.outbox.rows import check_outbox_deletable
+from persistence.outbox.store import check_outbox_deletable
 from persistence.relay_session import RelayDatabaseSession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
 from worker.relay.outbox_source import create_event_outbox_source, create_reply_outbox_source
-from worker.relay.policy import (
+from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
     REPLY_PUBLISHING_POLICY,
     SNAPSHOT_PUBLISHING_POLICY,
+    BatchPublisher,
 )
-from worker.relay.publisher import BatchPublisher
 from worker.relay.retention import PURGE_INTERVAL_SECONDS, ExpiredRowPurger, retention_days_by_table
 from worker.relay.snapshot_source import SnapshotMessageSource
-from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import OutageTracker
+from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag

@@ -4,12 +4,11 @@ import json
 from typing import Any
 
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE, DeadLetter
-from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import uuid_or_none
-from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import CAUSATION_HEADER
+from worker.amqp.wire import CAUSATION_HEADER, to_storable_text
 from worker.component import Component
 from worker.processing.log_lines import outgoing_message_log_line
 from worker.runtime.logger import log

@@ -7,8 +7,7 @@ from time import monotonic
 from typing import Any, NamedTuple, Protocol
 from uuid import UUID, uuid4
 
-from persistence.processes.reports import HandlerTimeouts
-from persistence.processes.subscription_reports import SubscriptionReport
+from persistence.processes.reports import HandlerTimeouts, SubscriptionReport
 from persistence.waiting.crash_counts import CommandCrashCounts
 
 # Commands that wait for a lock are retried every two seconds. A longer pause ends the period.

@@ -15,7 +15,7 @@ from persistence.operations.status import Backlog, read_backlog
 from persistence.processes.reports import PROCESS_ROLES, PROCESS_STATES
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus
-from worker.runtime.metric_family import build_metric_family
+from worker.runtime.metrics import build_metric_family
 
 # For each query; Prometheus allows ten seconds for the whole scrape.
 BACKLOG_QUERY_TIMEOUT_SECONDS = 2.0

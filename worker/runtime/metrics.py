@@ -1,10 +1,12 @@
 """The Prometheus metrics of one process."""
 
+import collections
 from bisect import bisect_left
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import accumulate, product
-from typing import NamedTuple
+from time import monotonic
+from typing import Any, NamedTuple
 
 from prometheus_client import CollectorRegistry, Counter, Histogram, Metric
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
@@ -12,14 +14,14 @@ from prometheus_client.registry import Collector
 
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.inbox.results import COMMAND_RESULTS
-from worker.runtime.metric_family import (
-    METRIC_PREFIX,
-    MetricFamilyType,
-    MetricValue,
-    build_metric_family,
-)
+from worker.runtime.logger import log
 from worker.runtime.output import count_dropped_output_lines
-from worker.runtime.summary import ThroughputSummary
+
+METRIC_PREFIX = "component"
+
+# One number, or a number for each label value (or for each tuple of label values).
+MetricValue = float | Mapping[Any, float]
+MetricFamilyType = type[GaugeMetricFamily | CounterMetricFamily]
 
 MetricValueCallback = Callable[[], MetricValue | None]
 
@@ -30,6 +32,26 @@ OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot")
 _BATCH_SIZE_BUCKETS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
 # None is below one second, which is the resolution of AMQP timestamps.
 _COMMAND_AGE_BUCKETS_SECONDS = (1, 2, 5, 10, 20, 30, 60, 120, 300, 900, 3600, 14_400, 86_400)
+
+THROUGHPUT_LOG_INTERVAL_SECONDS = 60
+
+
+def build_metric_family(
+    name: str,
+    description: str,
+    value: MetricValue,
+    label_names: str = "",
+    family_type: MetricFamilyType = GaugeMetricFamily,
+) -> Metric:
+    """Build a Prometheus gauge or counter with the value. Spaces separate the label names."""
+    full_name = f"{METRIC_PREFIX}_{name}"
+    if not isinstance(value, Mapping):
+        return family_type(full_name, description, value)
+    metric = family_type(full_name, description, labels=label_names.split())
+    for key, number in value.items():
+        label_values = key if isinstance(key, tuple) else [key]
+        metric.add_metric(label_values, number)
+    return metric
 
 
 class _CallbackMetric(NamedTuple):
@@ -188,3 +210,37 @@ class CommandLatencyHistogram(Collector):
             list(zip(upper_bounds, cumulative_counts, strict=True)),
             self._total_seconds,
         )
+
+
+class ThroughputSummary(collections.Counter[str]):
+    """Counts processed messages by kind, and logs the totals a minute after the first message."""
+
+    _period_started_at = 0.0
+    _busy_seconds = 0.0
+
+    def add(self, counts: Mapping[str, int], seconds: float) -> None:
+        """Add a batch's message counts, and the seconds that the batch took."""
+        if not self:
+            self._period_started_at = monotonic() - seconds
+        self.update({kind: count for kind, count in counts.items() if count})
+        self._busy_seconds += seconds
+
+    def log_if_due(self) -> None:
+        """Log the throughput summary if messages have been counted for a minute."""
+        if self and monotonic() - self._period_started_at >= THROUGHPUT_LOG_INTERVAL_SECONDS:
+            self.log_and_reset()
+
+    def log_and_reset(self) -> None:
+        """Log the throughput summary, unless it is empty, and reset the message counts."""
+        if self:
+            seconds = monotonic() - self._period_started_at
+            per_second = self.total() / max(seconds, 0.001)
+            log.info(
+                "summary",
+                **self,
+                seconds=round(seconds, 1),
+                busy=round(self._busy_seconds, 1),
+                per_second=round(per_second, 1),
+            )
+        self.clear()
+        self._busy_seconds = 0.0

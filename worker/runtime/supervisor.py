@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from math import inf
 from time import monotonic, sleep
 
-from worker.runtime.backoff import Backoff
 from worker.runtime.logger import log
+from worker.runtime.outage import Backoff
 from worker.runtime.stop import StopFlag
 
 CHILD_PROCESS_POLL_SECONDS = 0.2

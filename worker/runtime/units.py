@@ -1,6 +1,15 @@
-"""Formats counts and durations for people to read."""
+"""Formats counts and durations for people, and parses the durations and times that they enter."""
+
+import re
+from datetime import UTC, datetime, time, timedelta
+from typing import Any
+
+import click
 
 _SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
+
+_DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
+_MAX_DURATION_DIGITS = 5
 
 
 def format_count_with_noun(number: int, noun: str) -> str:
@@ -14,3 +23,65 @@ def format_duration(seconds: float) -> str:
         if abs(seconds) >= 2 * unit_seconds:
             return f"{seconds / unit_seconds:.0f} {unit}"
     return f"{seconds:.0f} s"
+
+
+class _DurationParamType(click.ParamType[Any]):
+    """A Click parameter type for a duration, such as `30m`."""
+
+    name = "AGO"
+    examples = "90s, 30m, 1h or 7d"
+
+    def convert(
+        self, value: Any, parameter: click.Parameter | None, context: click.Context | None
+    ) -> timedelta | datetime:
+        number = value[:-1]
+        unit = value[-1:]
+        if unit in _DURATION_UNITS and number.isdecimal() and len(number) <= _MAX_DURATION_DIGITS:
+            return timedelta(**{_DURATION_UNITS[unit]: int(number)})
+        try:
+            return self._parse_time(value)
+        except ValueError:
+            self.fail(f"{value!r} is not a time such as {self.examples}.", parameter, context)
+        except OverflowError:
+            self.fail(f"{value} is out of the range of times.", parameter, context)
+
+    def _parse_time(self, text: str) -> datetime:
+        """Reject an absolute time with `ValueError`. Subclasses override this to parse one."""
+        raise ValueError(text)
+
+
+class _DurationOrTimeParamType(_DurationParamType):
+    """A Click parameter type for a duration or an ISO 8601 time, which is in UTC by default."""
+
+    name = "TIME"
+    examples = "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC"
+
+    def _parse_time(self, text: str) -> datetime:
+        parsed = datetime.fromisoformat(text)
+        if parsed.tzinfo is None:
+            return parsed.replace(tzinfo=UTC)
+        return parsed.astimezone(UTC)
+
+
+class _PastTimeParamType(_DurationOrTimeParamType):
+    """A Click parameter type that also takes a time of day, meaning its latest past occurrence."""
+
+    examples = "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC"
+
+    def _parse_time(self, text: str) -> datetime:
+        match = re.fullmatch(r"(\d\d?):(\d\d)", text)
+        if not match:
+            return super()._parse_time(text)
+        now = datetime.now(UTC)
+        today = datetime.combine(now, time(int(match[1]), int(match[2])), UTC)
+        return today - timedelta(days=1) if today > now else today
+
+
+DURATION_CLICK_TYPE = _DurationParamType()
+DURATION_OR_TIME_CLICK_TYPE = _DurationOrTimeParamType()
+PAST_TIME_CLICK_TYPE = _PastTimeParamType()
+
+
+def resolve_past_time(now: datetime, when: timedelta | datetime) -> datetime:
+    """Convert a duration to the time that long before `now`. Return a time unchanged."""
+    return now - when if isinstance(when, timedelta) else when

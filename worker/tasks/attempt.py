@@ -1,10 +1,11 @@
 """Runs one attempt of a task: decodes it, calls its method, and encodes the follow-ups."""
 
 import decimal
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from contextvars import Context, copy_context
+from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 from domain.exceptions import DomainError
 from domain.messages import Task
@@ -12,15 +13,76 @@ from domain.plain_errors import rejection_code
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
-from worker.amqp.storable import to_storable_text
-from worker.amqp.wire import ReceivedMessage, message_from_stored_command
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component
 from worker.definition.task_handler import TaskHandler
 from worker.dispatch import ProjectCodeGuard
 from worker.processing.decoding import CommandMessageDecoder, may_be_known_to_another_release
-from worker.processing.error_texts import masked_error_message, masked_traceback
-from worker.processing.follow_ups import FollowUpEncoder
-from worker.tasks.results import AttemptFailed, AttemptResult, FailedForGood, Succeeded
+from worker.processing.error_texts import (
+    masked_error_class_and_message,
+    masked_error_message,
+    masked_traceback,
+    traceback_without_messages,
+)
+from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
+
+
+@dataclass(frozen=True, slots=True)
+class Succeeded:
+    """The task's method has returned these follow-ups."""
+
+    follow_ups: Sequence[EncodedFollowUp]
+
+
+@dataclass(frozen=True, slots=True)
+class AttemptFailed:
+    """The attempt has raised or timed out. The task is retried until `retry_for` is over.
+
+    Attributes:
+        error_name: The class of the error. Unlike the reason, it quotes no data and can be logged.
+        reason: The error's class and message.
+        traceback: Where the error was raised, or where the thread is stuck.
+        loggable_traceback: The same without the messages of exceptions, which may quote data.
+    """
+
+    error_name: str
+    reason: str
+    traceback: str | None
+    loggable_traceback: str | None
+
+    @classmethod
+    def from_error(cls, error: Exception) -> "AttemptFailed":
+        reason = masked_error_class_and_message(error)
+        loggable_traceback = traceback_without_messages(error)
+        return cls(type(error).__name__, reason, masked_traceback(error), loggable_traceback)
+
+
+@dataclass(frozen=True, slots=True)
+class FailedForGood:
+    """Another attempt cannot help, so the task becomes a dead letter of this kind at once.
+
+    Attributes:
+        kind: The kind of the dead letter.
+        reason: The explanation for people.
+        traceback: Where the project's code has raised, if it has.
+        errors: The validation errors of each field, if the task cannot be decoded.
+    """
+
+    kind: str
+    reason: str
+    traceback: str | None = None
+    errors: Mapping[str, list[str]] = field(default_factory=dict)
+
+
+AttemptResult = Succeeded | AttemptFailed | FailedForGood
+
+
+class FinishedAttempt(NamedTuple):
+    """An attempt whose result is not recorded yet. It has taken `seconds`."""
+
+    task: ClaimedTask
+    result: AttemptResult
+    seconds: float = 0.0
 
 
 class AttemptRunner:

@@ -7,10 +7,10 @@ from uuid import UUID, uuid4
 
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from worker.component import Component
+from worker.tasks.attempt import FinishedAttempt
 from worker.tasks.decisions import failure_after_crashes
 from worker.tasks.pool import TaskThreadPool
 from worker.tasks.result_buffer import ResultBuffer
-from worker.tasks.results import FinishedAttempt
 
 # A lease lasts this much longer than the timeout, so that there is time to record the result.
 LEASE_MARGIN = timedelta(seconds=30)

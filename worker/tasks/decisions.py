@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.processing.attempts import retry_delay_after_attempts
 from worker.processing.decoding import FAILURE_KIND_CRASH
-from worker.tasks.results import FailedForGood
+from worker.tasks.attempt import FailedForGood
 
 # A task that merely ran beside one that kills its process can reach a crash count of 2.
 MIN_CRASHES_FOR_DEAD_LETTER = 3

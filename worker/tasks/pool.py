@@ -12,10 +12,15 @@ from time import monotonic
 
 from persistence.config.masking import mask_secrets
 from persistence.waiting.task_claims import ClaimedTask
-from worker.amqp.storable import to_storable_text
+from worker.amqp.wire import to_storable_text
 from worker.processing.error_texts import MAX_TRACEBACK_BYTES
-from worker.tasks.attempt import AttemptRunner
-from worker.tasks.results import AttemptFailed, AttemptResult, FinishedAttempt, Succeeded
+from worker.tasks.attempt import (
+    AttemptFailed,
+    AttemptResult,
+    AttemptRunner,
+    FinishedAttempt,
+    Succeeded,
+)
 
 
 @dataclass(eq=False)

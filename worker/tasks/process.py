@@ -15,20 +15,18 @@ from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass
-from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
 from worker.runtime.health import ProcessHealth
 from worker.runtime.logger import log
-from worker.runtime.outage import OutageTracker
+from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MainLoopWaiter
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner
-from worker.tasks.attempt_log import AttemptLog
 from worker.tasks.claiming import TaskDispatcher
 from worker.tasks.pool import TaskThreadPool
-from worker.tasks.reporting import TaskReporter
+from worker.tasks.reporting import AttemptLog, TaskReporter
 from worker.tasks.result_buffer import ResultBuffer
 from worker.tasks.wakeup import WakeUpSignals
 

@@ -21,8 +21,8 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import describe_failed_attempt
 from worker.processing.follow_ups import InvalidFollowUp, store_follow_up
 from worker.processing.recorder import CommandResultRecorder
+from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 from worker.tasks.decisions import Retry, decide_after_failed_attempt, with_unknown_result_notice
-from worker.tasks.results import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 
 
 class RecordedAttempts(NamedTuple):

@@ -1,15 +1,22 @@
-"""Finds the task that a test names, and calls its handler in the test's thread."""
+"""Finds the task that a test names, runs it in the test's thread, and records its end."""
 
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.messages import Command, Task
+from domain.plain_errors import rejection_code
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
+from worker.amqp.wire import message_from_stored_command, to_storable_text
 from worker.component import Component
 from worker.definition.task_checks import check_task_handler_settings
 from worker.definition.task_handler import QueryHandlerFactory
-from worker.tasks.attempt import isolated_context
+from worker.processing.follow_ups import FollowUpEncoder
+from worker.tasks.attempt import FailedForGood, FinishedAttempt, Succeeded, isolated_context
+from worker.tasks.recording import record_attempts
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
@@ -76,3 +83,29 @@ def call_task_handler(
     context = isolated_context()
     handler = context.run(handler_class, project_settings, queries)
     return context.run(handler.handle, task)
+
+
+def record_task_success(component: Component, task: Task, follow_ups: Sequence[FollowUp]) -> None:
+    """Replace a stored task by its follow-ups.
+
+    Raises:
+        InvalidFollowUp: One cannot be encoded and read back. The task keeps waiting.
+    """
+    claimed = _claim(component, task)
+    message = message_from_stored_command(claimed.message)
+    now = component.database.now()
+    encoded = FollowUpEncoder(component).encode(follow_ups, task, message, now)
+    record_attempts(component, [FinishedAttempt(claimed, Succeeded(encoded))])
+
+
+def record_task_rejection(component: Component, task: Task, rejection: DomainError) -> None:
+    """Turn a stored task into a dead letter of the kind `rejected`."""
+    code = rejection_code(rejection)
+    reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
+    failure = FailedForGood(DEAD_LETTER_KIND_REJECTED, reason)
+    record_attempts(component, [FinishedAttempt(_claim(component, task), failure)])
+
+
+def _claim(component: Component, task: Task) -> ClaimedTask:
+    claimer = TaskClaimer(component.database, component.settings.component_name)
+    return claimer.claim_by_id(task.command_id)

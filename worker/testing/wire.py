@@ -35,12 +35,13 @@ from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 from worker.testing.foreign_events import ForeignEventSource, translation_error
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
-from worker.testing.stored_tasks import record_task_rejection, record_task_success
 from worker.testing.tasks import (
     TaskResult,
     call_task_handler,
     due_tasks,
     follow_ups_of_given_result,
+    record_task_rejection,
+    record_task_success,
     require_due_task,
 )
 

@@ -13,7 +13,7 @@ from unittest.mock import patch
 from uuid import uuid4
 
 from worker import main
-from worker.amqp.event_intake import EventIntake
+from worker.amqp.intake import EventIntake
 from worker.processing import translation
 
 

@@ -20,7 +20,7 @@ from persistence.inbox.purge import (
 )
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.outbox import rows as outbox_rows
+from persistence.outbox import store as outbox_rows
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.relay_session import RelayDatabaseSession
 from persistence.stored_messages import OutgoingMessage, StoredCommand

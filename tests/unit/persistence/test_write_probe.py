@@ -9,7 +9,7 @@ from sqlalchemy.event import listen
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
-from persistence.outbox.rows import check_outbox_deletable
+from persistence.outbox.store import check_outbox_deletable
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork

@@ -9,7 +9,7 @@ import pytest
 import sqlalchemy as sa
 
 from domain import Command, Meta
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from persistence.tables import outbox
 from schemas import CommandSchema, fields
 from schemas.catalogue import MessageSchemaCatalogue, derive_missing_schemas_and_fields

@@ -5,8 +5,8 @@ from types import ModuleType
 import pytest
 from structlog.testing import capture_logs
 
+from persistence.config.environment import reload_url_if_from_file
 from persistence.config.masking import mask_secrets
-from persistence.config.reloadable_url import reload_url_if_from_file
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.runtime.exceptions import SettingsError

@@ -19,8 +19,7 @@ from worker.amqp.publisher import PublishStatus
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
 from worker.relay.outbox_source import create_event_outbox_source
-from worker.relay.policy import EVENT_PUBLISHING_POLICY
-from worker.relay.publisher import BatchPublisher
+from worker.relay.publisher import EVENT_PUBLISHING_POLICY, BatchPublisher
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import MAX_SPAN_LINKS, Tracing
 

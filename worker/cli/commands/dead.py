@@ -12,7 +12,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import DURATION_OR_TIME_CLICK_TYPE
+from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 
 DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS = 30
 
@@ -181,7 +181,7 @@ _purge_dead_letters_command = lazy_cli_command(
 
 _export_dead_letters_command = lazy_cli_command(
     "export",
-    "dead_export:export_dead_letters",
+    "dead:export_dead_letters",
     help="""Export dead letters as JSON lines.
 
     Each line is an exact copy of a stored dead letter. Nothing is deleted. The output file is made
@@ -201,7 +201,7 @@ _export_dead_letters_command = lazy_cli_command(
 
 _import_dead_letters_command = lazy_cli_command(
     "import",
-    "dead_export:import_dead_letters",
+    "dead:import_dead_letters",
     help="""Import dead letters from the output of `dead export`.
 
     If FILE is -, standard input is read.

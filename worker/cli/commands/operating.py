@@ -13,7 +13,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import PAST_TIME_CLICK_TYPE
+from worker.runtime.units import PAST_TIME_CLICK_TYPE
 
 doctor = lazy_cli_command(
     "doctor",
@@ -153,7 +153,7 @@ send = lazy_cli_command(
 
 snapshot = lazy_cli_command(
     "snapshot",
-    "snapshot:send_snapshot",
+    "operations:send_snapshot",
     help="""Send the current state of aggregates to a queue.
 
     Use this for a subscriber that has missed events; see docs/reference/wire-format.md. If no
@@ -170,7 +170,7 @@ snapshot = lazy_cli_command(
 
 _list_audit_log_cli_command = lazy_cli_command(
     "list",
-    "audit:list_audit_entries",
+    "on_call:list_audit_entries",
     help="List the entries of the audit log, newest first.",
     params=[
         Option(["--by"], metavar="NAME", help="Select by person or operating system user."),
@@ -191,7 +191,7 @@ _list_audit_log_cli_command = lazy_cli_command(
 
 _export_audit_log_cli_command = lazy_cli_command(
     "export",
-    "audit:export_audit_entries",
+    "on_call:export_audit_entries",
     help="Print the whole audit log as JSON lines, oldest first.",
 )
 

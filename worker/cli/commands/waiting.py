@@ -11,7 +11,7 @@ from worker.cli.commands.options import (
     LIMIT_OPTION,
     YES_OPTION,
 )
-from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
+from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 _WAITING_COMMAND_FILTER_OPTIONS = (
     Option(

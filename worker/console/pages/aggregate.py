@@ -9,8 +9,8 @@ from starlette.responses import Response
 from persistence.aggregates.reference import AggregateReference
 from persistence.inbox.reader import CommandReader
 from worker.console.errors import RequestError
-from worker.console.event_summary import summarise_event_body
-from worker.console.pages.aggregate_field import AggregateIdField
+from worker.console.pages.events import summarise_event_body
+from worker.console.pages.filters import AggregateIdField
 from worker.console.request import ConsoleRequest
 from worker.console.state import ConsoleState
 from worker.operations.aggregate_report import (

@@ -6,7 +6,7 @@ from starlette.responses import Response
 
 from persistence.operations.audit import AuditLogReader
 from worker.console.request import ConsoleRequest
-from worker.runtime.time_options import PAST_TIME_CLICK_TYPE, resolve_past_time
+from worker.runtime.units import PAST_TIME_CLICK_TYPE, resolve_past_time
 
 AUDIT_ENTRIES_PER_PAGE = 50
 

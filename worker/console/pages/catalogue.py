@@ -9,9 +9,9 @@ from starlette.responses import Response
 
 from worker.console.guard import CONTENT_SECURITY_POLICY
 from worker.console.request import JSON_MEDIA_TYPE, ConsoleRequest
-from worker.console.roles import ROLE_READ
 from worker.console.state import ConsoleState
 from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
+from worker.console.tokens import ROLE_READ
 from worker.tooling.contract.page import render_catalogue_page
 
 

@@ -8,7 +8,7 @@ from persistence.inbox.reader import MAX_SEARCHED_ROWS
 from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
-from worker.console.roles import ROLE_VIEW_MESSAGE_BODIES
+from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
 from worker.operations import history
 from worker.operations.aggregate_report import group_unfinished_commands
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST

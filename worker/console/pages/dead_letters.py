@@ -1,4 +1,4 @@
-"""The pages that list, show and export dead letters."""
+"""The pages of dead letters, and of their causes: groups that failed for the same reason."""
 
 from asyncio import Semaphore
 from collections.abc import AsyncIterator, Iterator
@@ -10,19 +10,27 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response, StreamingResponse
 
 from persistence.dead_letters.selection import DeadLetterSelection
-from worker.console.pages.letter_filters import (
+from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
+from worker.console.errors import RequestError
+from worker.console.pages.filters import (
     parse_dead_letter_filter,
     parse_dead_letter_filter_form,
 )
 from worker.console.request import ConsoleRequest
-from worker.console.roles import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
+from worker.console.tokens import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.aggregate_lookup import aggregate_of_dead_letter
-from worker.operations.letters import find_letter
+from worker.operations.letters import find_letter, measure_dead_letter_impact
 from worker.operations.tasks import CORRECTED_TASK_WARNING, REPLAYED_TASK_NOTICE, is_task_letter
+from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 
 DEAD_LETTERS_PER_PAGE = 100
 EXPORT_CHUNK_LINES = 10  # A line can be as large as a megabyte.
 SORTABLE_COLUMNS = ("id", "kind", "type", "reason")
+
+MAX_DEAD_LETTER_CAUSES_LISTED = 200
+DEAD_LETTERS_SHOWN_PER_CAUSE = 10
+DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS = 100  # For the most affected aggregates and senders.
+SORTABLE_CAUSE_COLUMNS = ("count", "kind", "type", "reason", "first_at", "last_at")
 
 
 def list_dead_letters(request: ConsoleRequest) -> Response:
@@ -110,3 +118,57 @@ async def stream_in_chunks(lines: Iterator[str], search_slots: Semaphore) -> Asy
         yield "".join(chunk)
         if len(chunk) < EXPORT_CHUNK_LINES:
             return
+
+
+def list_dead_letter_causes(request: ConsoleRequest) -> Response:
+    """List the largest groups of dead letters that match the filter."""
+    state = request.app_state
+    filters = parse_dead_letter_filter_form(request)
+    backfill_dead_letter_cause_hashes(state.component.database, state.component_name)
+    groups = state.dead_letter_groups.largest(MAX_DEAD_LETTER_CAUSES_LISTED, filters.selection)
+    causes = [request.redactor.redact_group(group) for group in groups]
+    return request.render(
+        "groups.html",
+        {"groups": request.sort_rows(causes, SORTABLE_CAUSE_COLUMNS)},
+        filters=filters,
+        kinds=state.dead_letter_groups.kinds(),
+        max_shown=MAX_DEAD_LETTER_CAUSES_LISTED,
+    )
+
+
+def show_dead_letter_cause(request: ConsoleRequest) -> Response:
+    """Render the page of dead letters with one cause: trend, aggregates, senders and examples."""
+    state = request.app_state
+    group_id = request.path_params["id"]
+    group = state.dead_letter_groups.find(group_id)
+    letters = state.dead_letters.newest(
+        DeadLetterSelection(group=group_id), DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS
+    )
+    if group is None or not letters:
+        raise RequestError(404, f"There are no dead letters with the cause {group_id}.")
+    shown_letters = letters[:DEAD_LETTERS_SHOWN_PER_CAUSE]
+    request.audit_body_access(letters=[letter.id for letter in shown_letters])
+    data = {
+        "cause": request.redactor.redact_group(group),
+        "letters": [request.redactor.redact_dead_letter(letter) for letter in shown_letters],
+        "looked_at": len(letters),
+        **measure_dead_letter_impact(state.component, letters)._asdict(),
+    }
+    if not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
+        data |= {"most_hit": [], "senders": []}
+    return request.render("cause.html", data)
+
+
+def set_cause_note_owner_or_hold(request: ConsoleRequest) -> Response:
+    """Set the note or the owner of a group of dead letters, put it on hold, or release it."""
+    group_id = request.path_params["id"]
+    fields = dict(request.fields)
+    changes: dict[str, Any] = {name: fields[name] for name in ("note", "owner") if name in fields}
+    if "on_hold" in fields:
+        changes["on_hold"] = fields["on_hold"] == "true"
+    if changes.get("on_hold"):
+        held_until = request.parse_field("held_until", DURATION_OR_TIME_CLICK_TYPE)
+        if held_until:
+            changes["held_until"] = held_until
+    request.audited_actions().annotate_group(group_id, changes)
+    return request.redirect_or_json(f"/groups/{group_id}", group=group_id, **changes)

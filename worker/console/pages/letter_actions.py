@@ -10,12 +10,11 @@ from domain.messages import CancelCommand
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.errors import PersistenceError
-from worker.console.background_replays import BackgroundReplay
 from worker.console.errors import RequestError, invalid_field_error
-from worker.console.pages.letter_filters import parse_dead_letter_filter
+from worker.console.pages.filters import parse_dead_letter_filter
 from worker.console.request import ConsoleRequest
-from worker.console.roles import ROLE_PURGE
-from worker.console.state import ConsoleState
+from worker.console.state import BackgroundReplay, ConsoleState
+from worker.console.tokens import ROLE_PURGE
 from worker.operations.actions import OperatorActions
 from worker.operations.correcting import with_corrected_body
 from worker.operations.letters import find_letter, preview_replay

@@ -6,7 +6,7 @@ from typing import Any
 from starlette.responses import RedirectResponse, Response
 
 from worker.console.request import ConsoleRequest
-from worker.console.roles import ROLE_VIEW_CATALOGUE
+from worker.console.tokens import ROLE_VIEW_CATALOGUE
 from worker.runtime.logger import log
 
 _SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}

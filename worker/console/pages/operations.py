@@ -10,7 +10,7 @@ from persistence.operations.states import RUNNING
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
-from worker.console.roles import ROLE_REPLAY
+from worker.console.tokens import ROLE_REPLAY
 
 OPERATIONS_PER_PAGE = 50
 SORTABLE_COLUMNS = ("id", "state", "asked", "applied", "failed_again", "actor")

@@ -8,18 +8,16 @@ from starlette.responses import Response
 
 from persistence.processes.reports import list_processes
 from worker.console.errors import RequestError
-from worker.console.metrics_sample import MetricsSample
 from worker.console.overview_tiles import build_tiles, build_unknown_tiles
 from worker.console.plots import build_plots
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
-from worker.console.sample_history import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLOT
+from worker.console.samples import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample
 from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
-from worker.operations import handover, process_status
+from worker.operations import handover, processes
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
-from worker.runtime.time_options import PAST_TIME_CLICK_TYPE, resolve_past_time
-from worker.runtime.units import format_duration
+from worker.runtime.units import PAST_TIME_CLICK_TYPE, format_duration, resolve_past_time
 
 STALE_SAMPLE_SECONDS = 20.0  # If the latest sample is older, the component's state is unknown.
 
@@ -63,7 +61,7 @@ def show_processes(request: ConsoleRequest) -> Response:
     """List the consumers, relays and task processes that run, or have run recently."""
     state = request.app_state
     rows = list_processes(state.read_database, state.component_name)
-    data = {"processes": [process_status.describe_process(row) for row in rows]}
+    data = {"processes": [processes.describe_process(row) for row in rows]}
     return request.render("processes.html", data)
 
 

@@ -24,7 +24,7 @@ from worker.operations.waiting import (
     planned_commands_notice,
     suggest_command_types,
 )
-from worker.runtime.time_options import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
+from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 COMMANDS_PER_PAGE = 100
 MAX_WAIT_CAUSES_LISTED = 200

@@ -7,7 +7,7 @@ from time import monotonic
 from worker.amqp.bindings import Binding, BindingRenewer
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import subscription_queue_declaration
-from worker.amqp.event_intake import EventIntake
+from worker.amqp.intake import EventIntake
 from worker.amqp.topology import declare_one
 from worker.consumer.subscriptions.takeover import SubscriptionQueueTakeover
 from worker.consumer.takeover import POLL_INTERVAL_SECONDS

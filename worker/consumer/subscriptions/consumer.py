@@ -15,10 +15,9 @@ from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.subscriptions.connection import SubscriptionConnection
 from worker.processing.batch import BatchResult
 from worker.processing.decoding import MessageBatch
-from worker.runtime.backoff import Backoff
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import AlreadyLoggedErrors, Backoff
 
 MAX_RECONNECT_DELAY_SECONDS = 10.0
 MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0

@@ -1,11 +1,14 @@
 """Checks of the RabbitMQ server: login, version and feature flags."""
 
 from collections.abc import Sequence
+from http import HTTPStatus
+from typing import Any
 
 from persistence.config.project import cli_program_name
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.management import ManagementClient
+from worker.amqp.reply_codes import AMQP_NOT_FOUND
 from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.permissions import (
@@ -103,3 +106,35 @@ def _broker_node_addresses(settings: Settings) -> str:
 def _major_and_minor(version: str) -> tuple[int, ...]:
     """Parse a version such as `3.12.1` into `(3, 12)`."""
     return tuple(int(number) for number in version.split(".")[:2] if number.isdecimal())
+
+
+def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | None, CheckFinding]:
+    """Connect to RabbitMQ's management API. Return the client and a `doctor` check result.
+
+    The client is None if the API does not answer or refuses the login.
+    """
+    management = ManagementClient(settings)
+    api = f"management API at {management.address}"
+    try:
+        management.get("overview")
+    except ManagementApiError as error:
+        if error.code in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
+            remedy = "Grant access to the API: rabbitmqctl set_user_tags USER monitoring"
+        else:
+            remedy = "Set MANAGEMENT_URL, or check with `rabbitmqctl list_policies`."
+        sentence = f"Cannot check policies and bindings. The request to the {api} failed: {error}."
+        # The API is optional. Its absence affects the exit code only if it was configured.
+        if settings.management_url:
+            return None, BROKER_CHECK_SUBJECT.unknown(sentence, remedy)
+        return None, BROKER_CHECK_SUBJECT.warning(sentence, remedy)
+    return management, BROKER_CHECK_SUBJECT.ok(f"Connected to the {api}.")
+
+
+def get_queue_or_exchange_json_or_none(management: ManagementClient, *path: str) -> Any:
+    """Return the management API's JSON for a queue or an exchange, or None if it does not exist."""
+    try:
+        return management.get_in_vhost(*path)
+    except ManagementApiError as error:
+        if error.code != AMQP_NOT_FOUND:
+            raise
+        return None

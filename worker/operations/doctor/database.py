@@ -1,5 +1,6 @@
 """Checks of the database: connection, durability settings, clock, schema and write access."""
 
+from collections import defaultdict
 from datetime import UTC, datetime
 from sqlite3 import sqlite_version
 
@@ -8,19 +9,26 @@ from persistence.config.project import cli_program_name
 from persistence.engine import errors, server
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
+from persistence.engine.errors import MappingError
 from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.number_check import check_columns_keep_numbers_exact
+from persistence.schema.privileges import Grant, find_wrong_privileges
 from persistence.schema.table_check import (
     check_tables_and_columns_exist,
     columns_without_recorded_parts,
 )
 from persistence.write_probe import check_database_writable
-from worker.operations.doctor.failover import check_postgres_failover_setup
+from schemas.errors import CatalogueError
+from worker.composition import compose
 from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.postgresql import check_postgres_failover_setup
 from worker.operations.doctor.queue_status import QueueStatus
+from worker.operations.verification import spot_check_stored_aggregates
+from worker.runtime.exceptions import SettingsError
 from worker.runtime.units import format_duration
+from worker.settings import Settings
 
 MAX_CLOCK_SKEW_SECONDS = 5.0
 
@@ -184,3 +192,55 @@ def examine_read_database(database: Database) -> FindingIterator:
         )
     else:
         yield DATABASE_CHECK_SUBJECT.ok(f"READ_DATABASE_URL ({url}) is readable.")
+
+
+def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
+    """Check the PostgreSQL roles' privileges on the audit log and the schema version table."""
+    deviations = find_wrong_privileges(database)
+    remedy = f"Run `{cli_program_name()} migrate` as the owner of the tables."
+    if deviations.excess:
+        problem = "Too many privileges on the audit log or schema version"
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            f"{problem}. Role {_describe_grants(deviations.excess, 'has')}.", remedy
+        )
+    if deviations.missing:
+        problem = "Missing privileges to redact and delete audit entries"
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            f"{problem}. Role {_describe_grants(deviations.missing, 'lacks')}.", remedy
+        )
+    if not deviations.excess and not deviations.missing:
+        yield DATABASE_CHECK_SUBJECT.ok(
+            "No role has been granted too many privileges on the audit log."
+        )
+
+
+def _describe_grants(grants: list[Grant], verb: str) -> str:
+    """Format SQL grants as text, such as `ann has DELETE on audit; bob has UPDATE on audit`."""
+    privileges: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for grant in grants:
+        privileges[grant.role, grant.target].append(grant.privilege)
+    return "; ".join(
+        f"{role} {verb} {', '.join(names)} on {target}"
+        for (role, target), names in privileges.items()
+    )
+
+
+def check_stored_aggregates_can_load(settings: Settings, database: Database) -> FindingIterator:
+    """Load stored aggregates for a few seconds, and warn about those that do not fit their class.
+
+    Raises:
+        PersistenceError: The aggregates cannot be read.
+    """
+    try:
+        aggregates = compose(settings).aggregates
+    except (SettingsError, CatalogueError, MappingError):
+        return  # `examine_settings` reports this error.
+    warnings = spot_check_stored_aggregates(aggregates, database)
+    for warning in warnings:
+        yield DATABASE_CHECK_SUBJECT.warning(
+            f"Stored aggregates do not match their class. {warning.sentence}", warning.remedy
+        )
+    if not warnings:
+        yield DATABASE_CHECK_SUBJECT.ok(
+            "A sample of the stored aggregates was loaded without errors."
+        )

@@ -4,8 +4,12 @@ from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.operations.status import WorkStatus
-from worker.operations.doctor.error_warnings import build_warning_with_error
-from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+    build_warning_with_error,
+)
 from worker.runtime.units import format_count_with_noun, format_duration
 
 

@@ -1,24 +1,70 @@
 """Runs all checks of `worker doctor`, and collects their findings in a report."""
 
+from collections.abc import Sequence
+from functools import partial
+from time import sleep
+
+from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
+from persistence.engine.errors import MappingError, PersistenceError
+from persistence.operations.status import read_work_status
+from persistence.processes.reports import STATUS_OVERDUE_SECONDS
+from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
-from worker.composition import import_definition
-from worker.operations.doctor.broker_checks import run_broker_checks
-from worker.operations.doctor.configuration import examine_settings
-from worker.operations.doctor.database import (
-    examine_read_database,
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
+from worker.amqp.management import ManagementClient
+from worker.component import Component
+from worker.composition import compose, import_definition
+from worker.operations.aggregate_lookup import find_aggregate
+from worker.operations.doctor import database
+from worker.operations.doctor.broker import (
+    check_broker_version_and_permissions,
+    check_rabbitmq_feature_flags,
+    connect_to_management_api,
+    explain_broker_error,
 )
-from worker.operations.doctor.database_checks import run_database_checks
+from worker.operations.doctor.database import (
+    check_audit_and_schema_privileges,
+    check_database_version_and_settings,
+    check_database_write_access,
+    check_parts_are_recorded,
+    check_schema_version,
+    examine_read_database,
+    explain_database_error,
+)
 from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
     BROKER_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,
     SETTINGS_CHECK_SUBJECT,
     TOPOLOGY_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
 )
-from worker.operations.doctor.readiness import check_readiness_endpoints
+from worker.operations.doctor.policies import (
+    check_queue_policies_and_bindings,
+    check_subscription_queue_policy,
+)
+from worker.operations.doctor.postgresql import check_postgres_maintenance_needs
+from worker.operations.doctor.processes import (
+    check_readiness_endpoints,
+    report_unknown_queue_consumers,
+)
+from worker.operations.doctor.queue_status import read_queue_status
+from worker.operations.doctor.queues import (
+    check_queue_existence_and_usage,
+    check_queue_or_exchange_arguments,
+    read_queue_or_exchange_state,
+)
 from worker.operations.doctor.report import DoctorReport
-from worker.operations.doctor.subscriptions import check_subscriptions
+from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
+from worker.operations.doctor.subscriptions import check_event_versions, check_subscriptions
+from worker.operations.doctor.tasks import check_tasks, report_next_run
+from worker.operations.doctor.work import check_processes_and_backlogs
+from worker.operations.schedule_status import read_schedule_status
+from worker.runtime.exceptions import BrokerUnavailable, SettingsError
 from worker.settings import Settings
 
 
@@ -52,3 +98,171 @@ def _import_bindings_if_possible() -> list[Binding]:
         return import_definition().bindings
     except Exception:  # A project's module can raise anything. `examine_settings` reports it.
         return []
+
+
+def run_database_checks(
+    settings: Settings, reader: Database, report: DoctorReport
+) -> FindingIterator:
+    """Check the database server, and the processes and backlog that its tables record."""
+    try:
+        yield from check_database_version_and_settings(reader)
+        yield check_schema_version(reader)
+        yield from check_parts_are_recorded(reader)
+    except PersistenceError as error:
+        yield explain_database_error(reader, error, report.queue_status)
+        _mark_processes_and_work_unchecked(report)
+        return
+    with settings.open_database() as writer:
+        yield check_database_write_access(writer)
+    component = _compose_if_possible(settings)
+    aggregate_finder = partial(find_aggregate, component) if component else None
+    try:
+        work = read_work_status(reader, settings.component_name, aggregate_finder)
+    except PersistenceError:
+        _mark_processes_and_work_unchecked(report)
+        raise
+    report.processes = work.processes
+    groups = DeadLetterGroups(reader, settings.component_name)
+    yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
+    if component:
+        yield from check_tasks(work, component.handler_by_task_type)
+        schedules = component.definition.schedules
+        statuses = read_schedule_status(reader, settings.component_name, schedules)
+        yield from map(report_next_run, statuses)
+        subscriptions = component.definition.subscriptions
+        yield from check_event_versions(reader, settings.component_name, subscriptions)
+    else:
+        yield BACKLOG_CHECK_SUBJECT.unknown(
+            "Cannot check tasks, schedules and stored aggregates. The component cannot be loaded.",
+            "Fix the settings problem, then run the doctor again.",
+        )
+    if report_unknown_queue_consumers(report.queue_status, work.processes, settings):
+        yield from _recheck_for_unknown_consumers(settings, reader)
+    if reader.is_postgresql:
+        yield from check_audit_and_schema_privileges(reader)
+        yield from check_postgres_maintenance_needs(reader)
+    yield from database.check_stored_aggregates_can_load(settings, reader)
+
+
+def _mark_processes_and_work_unchecked(report: DoctorReport) -> None:
+    """Report the subjects whose checks read the database as `unknown`."""
+    remedy = "Fix the database problem, then run the doctor again."
+    report.mark_unchecked(
+        PROCESSES_CHECK_SUBJECT,
+        "Cannot check the processes. Their status is stored in the database.",
+        remedy,
+    )
+    report.mark_unchecked(
+        BACKLOG_CHECK_SUBJECT,
+        "Cannot check the pending work. The outbox, waiting commands, tasks and dead letters are"
+        " stored in the database.",
+        remedy,
+    )
+
+
+def _compose_if_possible(settings: Settings) -> Component | None:
+    """Return the project's component, or None if it cannot be loaded."""
+    try:
+        return compose(settings)
+    except (SettingsError, CatalogueError, MappingError):
+        return None
+
+
+def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> FindingIterator:
+    """Wait a few seconds, and check again for unknown consumers of the command queue.
+
+    A process that has just started or stopped may not have recorded this in the database yet.
+    """
+    sleep(STATUS_OVERDUE_SECONDS)
+    second_report = DoctorReport()
+    second_report.add_findings(BROKER_CHECK_SUBJECT, run_broker_checks(settings, second_report))
+    processes = read_work_status(reader, settings.component_name).processes
+    yield from report_unknown_queue_consumers(second_report.queue_status, processes, settings)
+
+
+def run_broker_checks(
+    settings: Settings, report: DoctorReport, bindings: Sequence[Binding] = ()
+) -> FindingIterator:
+    """Check RabbitMQ, and record the missing declarations and the queue status in the report."""
+    try:
+        broker = settings.open_broker("doctor")
+    except BrokerUnavailable as error:
+        yield explain_broker_error(settings, error, bindings)
+        report.mark_unchecked(
+            TOPOLOGY_CHECK_SUBJECT,
+            "Cannot check queues, exchanges and bindings. There is no connection to RabbitMQ.",
+            "Fix the broker problem, then run the doctor again.",
+        )
+        return
+    with broker:
+        yield from check_broker_version_and_permissions(broker, settings, bindings)
+        management, management_finding = connect_to_management_api(settings)
+        yield management_finding
+        if management:
+            yield from check_rabbitmq_feature_flags(management, broker.version)
+        for declaration in queue_and_exchange_declarations(settings):
+            declared_state = read_queue_or_exchange_state(broker, declaration, management)
+            if declared_state.exists is False:
+                report.missing_declarations.append(declaration)
+            else:
+                yield check_queue_or_exchange_arguments(broker, declaration, management, settings)
+            yield from check_queue_existence_and_usage(declared_state, settings)
+            if declaration.name == settings.command_queue:
+                report.queue_status = read_queue_status(declared_state, management)
+        if management:
+            yield from check_queue_policies_and_bindings(management, settings)
+        if bindings:
+            yield from _inspect_subscriptions(broker, management, bindings, settings, report)
+
+
+def _inspect_subscriptions(
+    broker: Broker,
+    management: ManagementClient | None,
+    bindings: Sequence[Binding],
+    settings: Settings,
+    report: DoctorReport,
+) -> FindingIterator:
+    """Check the arguments and policy of the queue of subscriptions, and record its status."""
+    queue = subscription_queue_declaration(settings.component_name)
+    status = read_subscription_status(broker, management, queue, bindings)
+    if settings.declare:
+        status = add_permissions(broker, status, bindings)
+    report.subscription_status = status
+    report.missing_bindings = status.find_missing_bindings(bindings)
+    if status.queue.exists is False:
+        report.missing_declarations.append(queue)
+        return
+    yield check_queue_or_exchange_arguments(broker, queue, management, settings)
+    if management:
+        yield from check_subscription_queue_policy(management, queue.name)
+
+
+def explain_settings_error(error: SettingsError) -> CheckFinding:
+    """Return the failed `doctor` check result for an environment variable with an invalid value."""
+    return SETTINGS_CHECK_SUBJECT.wrong(
+        f"A setting is invalid. {str(error).rstrip('.')}.", "Correct the environment variable."
+    )
+
+
+def examine_settings(settings: Settings) -> FindingIterator:
+    """Check that the aggregates can be loaded, and that the prefetch count allows full batches."""
+    try:
+        component = compose(settings)
+    except SettingsError as error:
+        yield explain_settings_error(error)
+    except (CatalogueError, MappingError) as error:
+        sentence = f"The component's definition is invalid. Error: {str(error).rstrip('.')}."
+        yield SETTINGS_CHECK_SUBJECT.wrong(
+            sentence, "Correct the code. See docs/reference/mistakes.md."
+        )
+    else:
+        names = ", ".join(aggregate.name for aggregate in component.aggregates)
+        yield SETTINGS_CHECK_SUBJECT.ok(
+            f"The settings are valid. Aggregates of {settings.component_name}: {names}."
+        )
+    if settings.prefetch_count < settings.batch_size:
+        sentence = (
+            "PREFETCH_COUNT limits the size of batches."
+            f" It is {settings.prefetch_count}, and BATCH_SIZE is {settings.batch_size}."
+        )
+        yield SETTINGS_CHECK_SUBJECT.warning(sentence, "Set PREFETCH_COUNT to twice BATCH_SIZE.")

@@ -2,6 +2,8 @@
 
 from collections import Counter
 from collections.abc import Sequence
+from http import HTTPStatus
+from http.client import HTTPConnection, HTTPException
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
@@ -26,6 +28,11 @@ HEARTBEATS_UNTIL_BROKER_DROPS_CONSUMER = 3
 # Above both fractions of its time, a consumer is saturated by handlers that wait for I/O.
 SATURATED_BUSY_FRACTION = 0.9
 IO_BOUND_WAITING_FRACTION = 0.5
+
+MAX_READINESS_PORTS_TO_PROBE = 65  # The processes of `worker run` use at most this many.
+READINESS_TIMEOUT_SECONDS = 5.0
+MAX_READINESS_RESPONSE_BYTES = 4096
+_LOOPBACK_BY_WILDCARD_ADDRESS = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - not bound
 
 
 def report_unknown_queue_consumers(
@@ -189,3 +196,45 @@ def describe_consumer_states(consumers: Sequence[ProcessStatus]) -> str:
     """Return the numbers of active and standby consumers, such as `1 active, 2 standby`."""
     counts = Counter(consumer.state for consumer in consumers)
     return f"{counts[PROCESS_STATE_ACTIVE]} active, {counts[PROCESS_STATE_STANDBY]} standby"
+
+
+def check_readiness_endpoints(settings: Settings) -> FindingIterator:
+    """Request `/readyz` on consecutive ports from `HTTP_PORT`, up to the first closed port.
+
+    Processes on other machines are not checked.
+    """
+    if settings.http_port is None:
+        return
+    host = _LOOPBACK_BY_WILDCARD_ADDRESS.get(settings.http_host, settings.http_host).strip("[]")
+    end_port = min(settings.http_port + MAX_READINESS_PORTS_TO_PROBE, 2**16)
+    for port in range(settings.http_port, end_port):
+        connection = HTTPConnection(host, port, timeout=READINESS_TIMEOUT_SECONDS)
+        try:
+            problems = _fetch_readiness_problems(connection)
+        except (OSError, HTTPException):
+            return
+        if problems:
+            sentence = f"The process at port {port} is not ready. Reason: {'; '.join(problems)}."
+            yield PROCESSES_CHECK_SUBJECT.wrong(
+                sentence, "Check the log of that process. See docs/how-to/runbooks.md."
+            )
+        else:
+            yield PROCESSES_CHECK_SUBJECT.ok(f"The process at port {port} is ready.")
+
+
+def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:
+    """Return the reasons why a process is not ready, or an empty list if it is ready.
+
+    Closes the connection. Raises `OSError` or `HTTPException` if no HTTP server answers.
+    """
+    try:
+        connection.request("GET", "/readyz")
+        response = connection.getresponse()
+        body = response.read(MAX_READINESS_RESPONSE_BYTES).decode(errors="backslashreplace")
+    except TimeoutError:
+        return [f"no answer within {READINESS_TIMEOUT_SECONDS:g} s"]
+    finally:
+        connection.close()
+    if response.status == HTTPStatus.OK:
+        return []
+    return body.strip().splitlines()

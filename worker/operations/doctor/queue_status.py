@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from worker.amqp.management import ManagementClient
 from worker.amqp.topology import QueueOrExchangeStatus
-from worker.operations.doctor.management import get_queue_or_exchange_json_or_none
+from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 
 
 class QueueStatus(NamedTuple):

@@ -1,8 +1,17 @@
-"""Checks that the queues and the exchange exist, and that the queues are being consumed."""
+"""Checks that the queues and the exchange exist as they were declared, and are consumed."""
 
 from persistence.config.project import cli_program_name
-from worker.amqp.declarations import QueueOrExchangeDeclaration, dead_letter_queue_name
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp import topology
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import (
+    QueueOrExchangeDeclaration,
+    dead_letter_queue_name,
+    legacy_queue_policy_command,
+)
+from worker.amqp.management import ManagementClient
+from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED
+from worker.amqp.topology import DeclaredArgumentsComparison, QueueOrExchangeStatus
+from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,
@@ -10,6 +19,7 @@ from worker.operations.doctor.findings import (
     CheckFinding,
     FindingIterator,
 )
+from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings
 
 
@@ -62,3 +72,89 @@ def _check_command_queue_has_consumer(queue: QueueOrExchangeStatus) -> FindingIt
             " its log, or restart it.",
         )
     yield BACKLOG_CHECK_SUBJECT.ok(f"Commands ready in {name!r}: {queue.messages:,}.")
+
+
+def read_queue_or_exchange_state(
+    broker: Broker, declaration: QueueOrExchangeDeclaration, management: ManagementClient | None
+) -> QueueOrExchangeStatus:
+    """Find out whether a queue or an exchange exists, and count its messages and consumers.
+
+    RabbitMQ 4.2.6 and 4.3.0 refuse even a passive declaration to a user without the configure
+    permission. The management API is the fallback in that case.
+    """
+    state = topology.inspect_declaration(broker, declaration)
+    if state.exists is not None or management is None:
+        return state
+    details = (
+        get_queue_or_exchange_json_or_none(management, declaration.kind, declaration.name) or {}
+    )
+    message_count = details.get("messages_ready", 0)
+    consumer_count = details.get("consumers", 0)
+    return QueueOrExchangeStatus(declaration, bool(details), message_count, consumer_count)
+
+
+def check_queue_or_exchange_arguments(
+    broker: Broker,
+    declaration: QueueOrExchangeDeclaration,
+    management: ManagementClient | None,
+    settings: Settings,
+) -> CheckFinding:
+    """Check that an existing queue or exchange has the arguments that this release declares."""
+    comparison = _compare_declared_arguments(broker, declaration, management)
+    if comparison is None:
+        return TOPOLOGY_CHECK_SUBJECT.warning(
+            f"Cannot check the arguments of the {declaration}."
+            " This needs the configure permission or the management API.",
+            "Grant the permission, or set MANAGEMENT_URL.",
+        )
+    if comparison.has_legacy_arguments is None:
+        return TOPOLOGY_CHECK_SUBJECT.wrong(
+            f"The {declaration} has the wrong arguments. Difference: {comparison.difference}.",
+            "Wait until it is empty, stop the workers, delete it, and run"
+            f" `{cli_program_name()} declare`.",
+        )
+    if comparison.has_legacy_arguments:
+        return TOPOLOGY_CHECK_SUBJECT.warning(
+            f"The {declaration} can drop messages."
+            " An earlier release declared it with other arguments.",
+            f"Set a policy: {legacy_queue_policy_command(declaration.name, settings.amqp_url)}",
+        )
+    kind = declaration.arguments.get("x-queue-type", "fanout")
+    return TOPOLOGY_CHECK_SUBJECT.ok(f"The {declaration} has the expected arguments ({kind}).")
+
+
+def _compare_declared_arguments(
+    broker: Broker, declaration: QueueOrExchangeDeclaration, management: ManagementClient | None
+) -> DeclaredArgumentsComparison | None:
+    """Compare expected and actual arguments over AMQP, or else through the management API.
+
+    Return None if the user lacks the configure permission and there is no management API.
+    """
+    try:
+        return topology.declare_and_compare_arguments(broker, declaration)
+    except BrokerUnavailable as error:
+        if error.code != AMQP_ACCESS_REFUSED:
+            raise
+    if management is None:
+        return None
+    return _compare_arguments_via_management_api(management, declaration)
+
+
+def _compare_arguments_via_management_api(
+    management: ManagementClient, declaration: QueueOrExchangeDeclaration
+) -> DeclaredArgumentsComparison:
+    details = management.get_in_vhost(declaration.kind, declaration.name)
+    expected = declaration.arguments
+    if declaration.kind == "exchange":
+        expected = {"type": "fanout"}
+        actual = {"type": details["type"]}
+    else:
+        actual = {"x-queue-type": details["type"], **details["arguments"]}
+    if actual == expected or actual in declaration.legacy_arguments:
+        return DeclaredArgumentsComparison(actual != expected)
+    differences = [
+        f"{name} is {actual.get(name)!r} instead of {expected.get(name)!r}"
+        for name in sorted(expected | actual)
+        if actual.get(name) != expected.get(name)
+    ]
+    return DeclaredArgumentsComparison(None, ", ".join(differences))

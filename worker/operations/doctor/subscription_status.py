@@ -11,8 +11,8 @@ from worker.amqp.declarations import QueueOrExchangeDeclaration
 from worker.amqp.management import ManagementClient
 from worker.amqp.subscription_topology import foreign_exchange
 from worker.amqp.topology import QueueOrExchangeStatus
-from worker.operations.doctor.management import get_queue_or_exchange_json_or_none
-from worker.operations.doctor.topology import read_queue_or_exchange_state
+from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
+from worker.operations.doctor.queues import read_queue_or_exchange_state
 
 # Each is matched against a routing key in which a dot precedes every word.
 _REGEX_BY_TOPIC_WILDCARD = {"*": r"\.[^.]*", "#": r"(\..*)?"}

@@ -1,4 +1,4 @@
-"""Checks that task processes run, that they take the due tasks, and that the tasks succeed."""
+"""The `worker doctor` checks of tasks and schedules."""
 
 import shlex
 from collections import defaultdict
@@ -12,14 +12,15 @@ from persistence.processes.reports import PROCESS_STATE_GONE, ROLE_TASKS, Proces
 from persistence.waiting.reader import group_of_pending_tasks
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.definition.task_handler import TaskHandlerClass
-from worker.operations.doctor.error_warnings import build_warning_with_error
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
+from worker.operations.schedule_status import ScheduleStatus, describe_next_run
 from worker.operations.waiting import describe_states
 from worker.runtime.units import format_count_with_noun, format_duration
 
@@ -189,3 +190,8 @@ def _command_for_failed_tasks(action: str, task_type: str) -> str:
 
 def _page_of_type(task_type: str) -> str:
     return f"/waiting?{urlencode({'type': task_type})}"
+
+
+def report_next_run(schedule: ScheduleStatus) -> CheckFinding:
+    """Name a schedule's next run. The check of the waiting commands reports an overdue one."""
+    return BACKLOG_CHECK_SUBJECT.ok(describe_next_run(schedule))

@@ -1,23 +1,31 @@
 """Checks that messages keep flowing through the outbox, the waiting commands and the inbox."""
 
+from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroups
-from persistence.operations.hangs import read_consumer_progress
-from persistence.operations.status import WorkStatus
+from persistence.operations.status import WorkStatus, read_consumer_progress
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 from worker.operations.doctor.dead_letters import (
     build_dead_letter_group_warning,
     check_dead_letters,
     warn_if_held_dead_letter_groups_grew,
 )
-from worker.operations.doctor.failing_commands import build_failing_commands_warning
-from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
-from worker.operations.doctor.locks import build_lock_blocked_commands_warning
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+    build_warning_with_error,
+)
 from worker.operations.doctor.processes import (
     check_consumer_processes,
     check_outbox_relay,
 )
 from worker.operations.doctor.queue_status import QueueStatus
-from worker.operations.doctor.stalls import report_broker_nodes_down, report_stalled_consumer
+from worker.operations.doctor.stalls import (
+    build_lock_blocked_commands_warning,
+    report_broker_nodes_down,
+    report_stalled_consumer,
+)
+from worker.operations.failure_summary import describe_failing_commands
 from worker.operations.waiting import describe_states
 from worker.runtime.units import format_duration
 from worker.settings import Settings
@@ -95,3 +103,20 @@ def _check_inbox_retention(work: WorkStatus, settings: Settings) -> CheckFinding
             "The relay purges the inbox. Check that one is active, and read its log.",
         )
     return BACKLOG_CHECK_SUBJECT.ok(f"The inbox keeps commands for {retention_days:g} days.")
+
+
+def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> CheckFinding:
+    """Name the types and the error of the failing commands, the blocked ones, and the release."""
+    summary = describe_failing_commands(
+        work.failing_by_type, work.blocked, work.releases, work.failing_since
+    )
+    return build_warning_with_error(
+        summary=f"{summary} New in the last minute: {work.newly_failing:,}.",
+        error_label="Most frequent error",
+        error=work.failure,
+        remedy=f"Fix the cause: a command becomes a dead letter after {max_attempts:,} attempts."
+        " If the failures began with a deployment, roll it back."
+        f" `{cli_program_name()} waiting groups --failed` lists all errors.",
+        page="/waiting?failed=1",
+        affected_commands=work.failing + work.blocked,
+    )

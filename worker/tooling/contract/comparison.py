@@ -14,7 +14,7 @@ from worker.tooling.contract.rules import (
     SEVERITY_ERROR,
     CompatibilityRule,
 )
-from worker.tooling.contract.subscription_changes import compare_subscriptions
+from worker.tooling.contract.subscriptions import compare_subscriptions
 
 INTERNAL_COMMANDS_KEY = "x-internal-commands"  # in a document: the bodies of internal commands
 DEFAULTS_KEY = "x-constant-defaults"  # in an internal command: the paths of fields with one

@@ -4,20 +4,17 @@ import sys
 from uuid import UUID
 
 from domain.exceptions import AlreadyExists, DomainError, NotFound, VersionConflict
+from domain.ids import MAX_TEXT_ID_LENGTH
 from domain.introspection.public_events import domain_event_of
 from domain.messages import CommandAccepted, Event
 from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from schemas.contract import MessageDescription
 from schemas.fields import Timestamp
+from schemas.fields.text import STORABLE_TEXT_PATTERN, TEXT_ID_PATTERN
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEADER
 from worker.component import Aggregate, Component
 from worker.processing.builtin import NotWaiting
 from worker.processing.headers import DELAY_HEADER, DELIVER_AT_HEADER
-from worker.tooling.contract.aggregate_ids import (
-    aggregate_id_header_schema,
-    key_attribute,
-    payload_with_described_key,
-)
 from worker.tooling.contract.asyncapi import (
     asyncapi_amqp_binding,
     asyncapi_amqp_property_pointer,
@@ -35,6 +32,11 @@ _COMMAND_EXAMPLE_SUMMARIES = {"full": "With all fields.", "least": "With the req
 _UNPUBLISHED_DEAD_LETTER_KIND = "rejected"
 _EVENT_CORRELATION_DESCRIPTION = "The correlation_id of the command, or else its command_id."
 _PROPAGATED_HEADER_DESCRIPTION = "Copied to every message that the command causes."
+
+_KEY_DESCRIPTION_BY_ID_TYPE: dict[type, str] = {
+    int: "The id of the {kind}. JavaScript rounds integers above 2^53.",
+    str: "The id of the {kind}: printable characters, which are compared exactly.",
+}
 
 
 def build_asyncapi_command_message(message: MessageDescription, component: Component) -> JsonObject:
@@ -283,3 +285,31 @@ def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
 
 def _error_codes_as_json_objects(meanings: dict[str, str]) -> list[JsonObject]:
     return [{"code": code, "meaning": meaning} for code, meaning in meanings.items()]
+
+
+def aggregate_id_header_schema(aggregate: Aggregate) -> JsonObject:
+    """Return the JSON Schema of the header `aggregate-id`, which is text for any type of id."""
+    if aggregate.id_type is int:
+        return string_schema("The id of the aggregate: an integer, as text.", pattern="^-?[0-9]+$")
+    if aggregate.id_type is str:
+        return string_schema("The id of the aggregate.", minLength=1, maxLength=MAX_TEXT_ID_LENGTH)
+    return string_schema("The id of the aggregate.", format="uuid")
+
+
+def payload_with_described_key(message: MessageDescription, aggregate: Aggregate) -> JsonObject:
+    """Return the JSON Schema of a body, in which an integer or text id is described."""
+    properties = message.payload["properties"]
+    json_name = message.wire_names.get(key_attribute(message, aggregate))
+    if aggregate.id_type is UUID or json_name not in properties:
+        return message.payload
+    key_schema = dict(properties[json_name])
+    description = _KEY_DESCRIPTION_BY_ID_TYPE[aggregate.id_type].format(kind=aggregate.name)
+    key_schema.setdefault("description", description)
+    if key_schema.get("pattern") == STORABLE_TEXT_PATTERN:
+        key_schema["pattern"] = TEXT_ID_PATTERN
+    return {**message.payload, "properties": {**properties, json_name: key_schema}}
+
+
+def key_attribute(message: MessageDescription, aggregate: Aggregate) -> str:
+    """Return the attribute of a message's class that holds the id of its aggregate."""
+    return "id" if message.message is aggregate.snapshot_class else aggregate.keys[0]

@@ -7,9 +7,8 @@ import socket
 from contextlib import suppress
 from pathlib import Path
 
-from worker.tooling.dev.errors import ServerFailed
 from worker.tooling.dev.ports import LOOPBACK, find_free_port, is_port_free
-from worker.tooling.dev.processes import ServerProcess, wait_until_ready
+from worker.tooling.dev.processes import ServerFailed, ServerProcess, wait_until_ready
 
 # Erlang must use the private epmd instead of starting one, and must listen on loopback only.
 ERLANG_ISOLATION_ARGUMENTS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"

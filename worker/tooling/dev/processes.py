@@ -12,7 +12,7 @@ from time import monotonic, sleep
 from types import FrameType
 from typing import Any, NoReturn
 
-from worker.tooling.dev.errors import ServerFailed
+from worker.runtime.exceptions import UserError
 
 WORKER_COMMAND_LINE = (sys.executable, "-m", "worker")
 WORKER_COMMAND_TIMEOUT_SECONDS = 120
@@ -214,3 +214,7 @@ def start_worker_process(
     return ServerProcess(
         [*WORKER_COMMAND_LINE, command], log, environment, stop_signal=signal.SIGTERM
     )
+
+
+class ServerFailed(UserError):
+    """A server could not be started, or a child process has failed. The message has the reason."""

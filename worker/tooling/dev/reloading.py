@@ -18,8 +18,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.schema.history import applied_revisions
 from worker.settings import read_settings
 from worker.tooling.dev import processes
-from worker.tooling.dev.errors import ServerFailed
-from worker.tooling.dev.processes import ServerProcess
+from worker.tooling.dev.processes import ServerFailed, ServerProcess
 from worker.tooling.dev.progress import dev_terminal_output, show_progress_spinner
 
 # In a clone of the repository, these packages are watched. In a project, only its own package is.

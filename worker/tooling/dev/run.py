@@ -16,8 +16,7 @@ from worker.tooling.dev.addresses import (
     choose_readiness_urls,
     start_broker_and_yield_env_vars,
 )
-from worker.tooling.dev.errors import ServerFailed
-from worker.tooling.dev.processes import interrupt_on_termination_signals
+from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_signals
 from worker.tooling.dev.progress import dev_terminal_output
 from worker.tooling.dev.reloading import CodeChangeReloader, watch_saved_files
 from worker.tooling.dev.welcome import build_welcome_banner

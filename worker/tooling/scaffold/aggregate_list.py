@@ -5,8 +5,11 @@ import re
 
 from persistence.config import project
 from worker.runtime.exceptions import InvalidInput
-from worker.tooling.scaffold.imports import imported_aggregate_modules, read_python_source_file
-from worker.tooling.scaffold.layout import aggregates_module_path
+from worker.tooling.scaffold.layout import (
+    aggregates_module_path,
+    imported_aggregate_modules,
+    read_python_source_file,
+)
 
 
 class AggregatesModuleSourceCode:

@@ -14,9 +14,9 @@ from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample
 from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
-from worker.tooling.scaffold.id_types import adapt_templates_to_id_type
 from worker.tooling.scaffold.layout import aggregates_module_path, list_project_files_at
 from worker.tooling.scaffold.names import NameSpellings, identifiers_clashing_after_rename
+from worker.tooling.scaffold.sample import adapt_templates_to_id_type
 
 
 def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[str, str]:

@@ -1,5 +1,9 @@
-"""Locates the source files of the project or clone that the scaffolding edits."""
+"""Locates the source files of a project or clone, and finds those that import an aggregate."""
 
+import ast
+import re
+import tokenize
+from collections.abc import Iterator
 from pathlib import Path
 
 from persistence.config import project
@@ -10,6 +14,11 @@ from worker.runtime.project import aggregates_module_name
 AGGREGATE_LAYER_PACKAGES = ("domain", "schemas", "persistence")
 # The folder that contains the component's packages: a clone, or site-packages.
 INSTALL_FOLDER = Path(__file__).resolve().parents[3]
+
+# Captures `order` in `domain.order.Create` and in `shop.domain.order`.
+_AGGREGATE_MODULE_PATTERN = re.compile(
+    rf"(?:\w+\.)?(?:{'|'.join(AGGREGATE_LAYER_PACKAGES)})\.(\w+)"
+)
 
 
 def project_root_folder() -> Path:
@@ -43,3 +52,36 @@ def list_project_files_at(path: str) -> list[str]:
         for file in sorted(candidates)
         if file.is_file() and "__pycache__" not in file.parts
     ]
+
+
+def read_python_source_file(file: Path) -> str:
+    """Read a source file as Python does: in its declared encoding, with normalised line endings."""
+    with tokenize.open(file) as stream:
+        return stream.read()
+
+
+def imported_aggregate_modules(node: ast.AST) -> set[str]:
+    """Return the modules of `domain`, `schemas` and `persistence` that a statement imports."""
+    if isinstance(node, ast.Import):
+        dotted_names = [alias.name for alias in node.names]
+    elif isinstance(node, ast.ImportFrom):
+        dotted_names = [f"{node.module}.{alias.name}" for alias in node.names]
+    else:
+        return set()
+    matches = (_AGGREGATE_MODULE_PATTERN.match(name) for name in dotted_names)
+    return {match[1] for match in matches if match}
+
+
+def find_files_importing_aggregate(root: Path, aggregate_name: str) -> Iterator[str]:
+    """Yield the path, relative to `root`, of each file that imports a module of an aggregate."""
+    for folder in sorted(root.iterdir()):
+        is_virtual_environment = (folder / "pyvenv.cfg").exists()
+        if folder.name.startswith(".") or is_virtual_environment:
+            continue
+        for file in sorted(folder.rglob("*.py")):
+            source = read_python_source_file(file)
+            if aggregate_name not in source:
+                continue  # Do not parse unrelated files, which may not be valid Python.
+            nodes = ast.walk(ast.parse(source, str(file)))
+            if any(aggregate_name in imported_aggregate_modules(node) for node in nodes):
+                yield str(file.relative_to(root))

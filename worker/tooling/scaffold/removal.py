@@ -15,11 +15,12 @@ from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample
 from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
 from worker.tooling.scaffold.changes import FileChanges
-from worker.tooling.scaffold.imports import find_files_importing_aggregate, read_python_source_file
 from worker.tooling.scaffold.layout import (
     AGGREGATE_LAYER_PACKAGES,
     aggregates_module_path,
+    find_files_importing_aggregate,
     list_project_files_at,
+    read_python_source_file,
 )
 from worker.tooling.scaffold.names import NameSpellings
 from worker.tooling.scaffold.programs import files_restorable_from_git, format_with_ruff

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, ClassVar, NewType, TypeVar
 import pytest
 from typing_extensions import TypeAliasType
 
+from domain.introspection import DefinitionError
 from domain.introspection.attributes import (
     ParsedAnnotation,
     parse_annotation,
@@ -16,7 +17,6 @@ from domain.introspection.attributes import (
     resolve_dataclass_field_types,
     resolve_field_annotation,
 )
-from domain.introspection.definition_error import DefinitionError
 from domain.meta import Meta
 
 if TYPE_CHECKING:

@@ -5,8 +5,7 @@ import pytest
 from sqlalchemy import text
 
 from persistence.columns import Timestamp
-from persistence.config.environment import check_database_url
-from persistence.config.reloadable_url import ReloadableUrl
+from persistence.config.environment import ReloadableUrl, check_database_url
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import (
     ERROR_CLASSES_COUNTED_IN_METRICS,

@@ -11,9 +11,8 @@ from sqlalchemy import inspect, text
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.schema import migrating
-from persistence.schema.history import MigrationHistory
+from persistence.schema.history import MigrationHistory, is_builtin_migration
 from persistence.schema.migrating import apply_migrations, check_migrations_applied
-from persistence.schema.revision_names import is_builtin_migration
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 

@@ -41,9 +41,12 @@ from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.engine.locks import create_inter_process_lock
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.schema import migrating
-from persistence.schema.history import MigrationHistory, import_all_table_modules
+from persistence.schema.history import (
+    MigrationHistory,
+    import_all_table_modules,
+    is_builtin_migration,
+)
 from persistence.schema.migrating import check_migrations_applied, migrate
-from persistence.schema.revision_names import is_builtin_migration
 from persistence.tables import dead_letters
 from tests.support import interpreter
 from tests.support.component import component, rows

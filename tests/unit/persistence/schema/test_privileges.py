@@ -27,8 +27,8 @@ from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.project import ROOT
 from worker.operations.doctor import examine
+from worker.operations.doctor.database import check_audit_and_schema_privileges
 from worker.operations.doctor.findings import CheckFinding
-from worker.operations.doctor.privileges import check_audit_and_schema_privileges
 
 MASK_AN_ENTRY = "SELECT audit_masked(1, '\"[forgotten]\"')"
 DELETE_OLD_ENTRIES = "SELECT audit_ended('tests', 0, now(), 10)"

@@ -2,12 +2,12 @@
 
 import pytest
 
-from worker.amqp.correlation import (
+from worker.amqp.wire import (
     MAX_CORRELATION_HEADERS,
+    NEW_AGGREGATE_VERSION_HEADER,
     parse_correlation_header_names,
     select_correlation_headers,
 )
-from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER
 
 
 def test_text_and_integers_are_carried():

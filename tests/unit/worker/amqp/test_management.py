@@ -10,7 +10,7 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.management import ManagementClient
-from worker.operations.doctor.management import connect_to_management_api
+from worker.operations.doctor.broker import connect_to_management_api
 from worker.runtime.exceptions import ManagementApiError
 from worker.tooling.dev.ports import find_free_port
 

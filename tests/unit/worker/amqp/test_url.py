@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import (
     load_pem_private_key,
 )
 
-from persistence.config.reloadable_url import ReloadableUrl, reload_url_if_from_file
+from persistence.config.environment import ReloadableUrl, reload_url_if_from_file
 from tests.support.certificates import Authority
 from worker.amqp.url import (
     ParameterError,

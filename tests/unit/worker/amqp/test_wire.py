@@ -12,7 +12,6 @@ from pika import BasicProperties, data
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from tests.support.messages import message
 from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
-from worker.amqp.storable import to_storable_text
 from worker.amqp.wire import (
     MAX_HEADERS_PER_MESSAGE,
     ReceivedMessage,
@@ -20,6 +19,7 @@ from worker.amqp.wire import (
     amqp_properties_for_outbox_message,
     message_from_pika,
     message_from_stored_command,
+    to_storable_text,
     utc_now_iso,
 )
 

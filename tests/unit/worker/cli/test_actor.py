@@ -8,7 +8,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.operations.audit import AuditLogReader, add_audit_entry
 from tests.support.command_line import worker
-from worker.cli import actor, cli
+from worker.cli import cli, shared_options
 
 AUDITED_COMMANDS = [
     *("migrate", "declare", "send", "waiting now", "waiting cancel", "forget"),
@@ -20,7 +20,7 @@ AUDITED_COMMANDS = [
 def service_account_database(monkeypatch, migrated_sqlite_url):
     monkeypatch.setenv("DATABASE_URL", migrated_sqlite_url)
     monkeypatch.setenv("COMPONENT_NAME", "tests")
-    monkeypatch.setattr(actor, "os_user_name", lambda: "component")
+    monkeypatch.setattr(shared_options, "os_user_name", lambda: "component")
     return migrated_sqlite_url
 
 
@@ -51,9 +51,9 @@ def test_the_name_that_was_said_stands_in_the_audit(service_account_database):
 def test_a_person_whose_user_is_everybodys_is_asked_for_a_name(
     service_account_database, monkeypatch, everybody
 ):
-    monkeypatch.setattr(actor, "os_user_name", lambda: everybody)
+    monkeypatch.setattr(shared_options, "os_user_name", lambda: everybody)
     terminal = SimpleNamespace(isatty=lambda: True)
-    monkeypatch.setattr(actor, "sys", SimpleNamespace(stderr=terminal))
+    monkeypatch.setattr(shared_options, "sys", SimpleNamespace(stderr=terminal))
     result = worker("dead", "purge", "--all", "--yes")
     assert result.exit_code == 0  # as before there was the option
     assert "--as NAME" in result.stderr

@@ -9,7 +9,7 @@ from uuid import uuid4
 import pytest
 
 from domain.ids import derive_command_id
-from persistence.engine.time_series import count_per_interval
+from persistence.engine.queries import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
 from persistence.tables import outbox, retries
 from tests.sample.loans import LOAN

@@ -12,7 +12,7 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.inbox.reader import CommandReader
 from persistence.operations.lock_holders import find_lock_holders
 from persistence.operations.status import read_work_status
-from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 from tests.sample.natural_ids import INVOICE, PARCEL

@@ -30,8 +30,8 @@ from worker.operations.doctor.tasks import check_tasks
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
 from worker.processing.scheduler import WaitingCommandScheduler
+from worker.tasks.attempt import AttemptFailed, FinishedAttempt
 from worker.tasks.recording import record_attempts
-from worker.tasks.results import AttemptFailed, FinishedAttempt
 from worker.tooling.contract.stored_commands import count_undecodable_commands
 
 ID = str(uuid4())

@@ -24,18 +24,18 @@ from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
 from worker.operations import replaying
-from worker.operations.task_mentions import is_task_naming
+from worker.operations.mentions import is_task_naming
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder, undecoded_row
 from worker.processing.schedule_planner import SchedulePlanner
-from worker.tasks.recording import record_attempts
-from worker.tasks.results import (
+from worker.tasks.attempt import (
     AttemptFailed,
     AttemptResult,
     FailedForGood,
     FinishedAttempt,
     Succeeded,
 )
+from worker.tasks.recording import record_attempts
 
 MAY_BE_DONE = "work may have been done"
 PROVIDER_DOWN = AttemptFailed.from_error(OSError("the provider is down"))

@@ -11,7 +11,7 @@ from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.customers import Customers, store
 from worker.operations import verification as sampling
-from worker.operations.doctor import stored_aggregates
+from worker.operations.doctor.database import check_stored_aggregates_can_load
 
 
 @pytest.fixture
@@ -97,9 +97,7 @@ def test_the_doctor_checks_a_page_of_each_kind_even_without_time(customers, monk
     (firm,) = customers.create("firm")
     store(customers.database, "firms.seat", firm, {})
 
-    first, second = stored_aggregates.check_stored_aggregates_can_load(
-        settings(customers.url), customers.database
-    )
+    first, second = check_stored_aggregates_can_load(settings(customers.url), customers.database)
 
     assert first.state == second.state == "warning"
     assert "(address.zip) in 4 of 4 aggregates checked" in first.sentence

@@ -21,8 +21,7 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
-from worker.console.roles import ALL_ROLES
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 from worker.operations.letters import describe_dead_letter
 from worker.processing.batch import BatchProcessor
 

@@ -15,8 +15,8 @@ from persistence.engine.database import Database
 from persistence.waiting.kinds import Reason
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
-from worker.console.event_summary import summarise_event_body
 from worker.console.pages import send
+from worker.console.pages.events import summarise_event_body
 from worker.processing.decisions import Wait
 
 HTML = {"accept": "text/html"}

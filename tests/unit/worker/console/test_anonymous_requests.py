@@ -18,8 +18,7 @@ from persistence.engine.database import Database
 from tests.support.component import settings
 from tests.support.console import TestClient, console, console_of, serving
 from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, MAX_REQUEST_BYTES
-from worker.console.roles import ALL_ROLES
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
 MANY = 2**21

@@ -28,10 +28,9 @@ from worker.console import authentication
 from worker.console.authentication import Authenticator
 from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
 from worker.console.pages import events as events_pages
-from worker.console.roles import ALL_ROLES
 from worker.console.server import TRUSTED_PROXIES_ENV_VAR, warn_about_insecure_settings
 from worker.console.settings import ConsoleSettings
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
 BOB = ConsoleAccessToken("bob", frozenset({"read"}), "token-of-bob-0123456789")

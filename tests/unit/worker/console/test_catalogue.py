@@ -7,9 +7,8 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.console import TestClient, console
 from tests.support.messages import CREATE
-from worker.console.roles import ROLE_READ, ROLE_VIEW_CATALOGUE
 from worker.console.routes import CONSOLE_HTTP_ROUTES
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ROLE_READ, ROLE_VIEW_CATALOGUE, ConsoleAccessToken
 
 SHOP = ConsoleAccessToken("shop", frozenset({ROLE_VIEW_CATALOGUE}), "token-of-the-shop-0123")
 BEARER = {"authorization": f"Bearer {SHOP.secret}"}

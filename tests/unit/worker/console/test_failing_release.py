@@ -12,8 +12,7 @@ import pytest
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.processes.releases import read_running_releases
-from persistence.processes.reports import list_processes, store_status_report
-from persistence.processes.subscription_reports import SubscriptionReport
+from persistence.processes.reports import SubscriptionReport, list_processes, store_status_report
 from persistence.tables import processes, retries
 from tests.support.command_line import worker
 from tests.support.component import component, rows

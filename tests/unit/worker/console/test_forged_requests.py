@@ -12,8 +12,7 @@ from persistence.tables import dead_letter_groups, dead_letters, operations, ret
 from tests.support.component import rows
 from tests.support.console import HOST, ORIGIN, PORT, TestClient, console, store_dead_letter, wrong
 from tests.support.waiting import wait_for
-from worker.console.roles import ALL_ROLES
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 EVIL = "https://evil.example"
 RLO = "\u202e"  # what follows is shown from right to left

@@ -17,7 +17,7 @@ from tests.support.messages import CREATE, create, read
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.console import sampling
-from worker.console.metrics_sample import MetricsSample
+from worker.console.samples import MetricsSample
 from worker.console.tokens import ConsoleAccessToken
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.waiting import cancel_waiting_command

@@ -6,8 +6,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.support.console import HOST, PORT, TestClient, console
-from worker.console.roles import ALL_ROLES
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 
 ANN = ConsoleAccessToken("ann", ALL_ROLES, "token-of-ann-0123456789")
 PAGE = {"accept": "text/html"}

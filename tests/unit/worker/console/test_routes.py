@@ -16,9 +16,8 @@ from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
 from tests.support.replay_scenario import ReplayScenario
-from worker.console.roles import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES
 from worker.console.routes import CONSOLE_HTTP_ROUTES, ConsoleRoute
-from worker.console.tokens import ConsoleAccessToken
+from worker.console.tokens import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES, ConsoleAccessToken
 
 IDS = {"{id:int}": "1", "{id}": "x"}
 NONE = "\N{EN DASH}"

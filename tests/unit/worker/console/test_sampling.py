@@ -13,9 +13,8 @@ from persistence.tables import dead_letters, inbox
 from tests.support.component import component, settings
 from tests.support.console import console, console_of, serving, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
-from worker.console.metrics_sample import MetricsSample
 from worker.console.plots import svg_path_data_for_series
-from worker.console.sample_history import SAMPLES_PER_POINT_IN_24H_PLOT
+from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample
 from worker.console.sampling import MetricsSampler
 from worker.processing.batch import BatchProcessor
 

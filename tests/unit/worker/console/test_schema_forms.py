@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.console.schema_forms import command_body_from_form, form_fields_for_schema
+from worker.console.pages.send import command_body_from_form, form_fields_for_schema
 
 SCHEMA = {
     "properties": {

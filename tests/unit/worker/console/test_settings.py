@@ -6,9 +6,8 @@ from pathlib import Path
 import pytest
 
 from worker.console.authentication import Authenticator
-from worker.console.roles import ALL_ROLES
 from worker.console.settings import read_console_settings
-from worker.console.tokens import read_tokens_file
+from worker.console.tokens import ALL_ROLES, read_tokens_file
 from worker.runtime.exceptions import SettingsError
 
 LONG = "a-token-of-some-length"

@@ -30,8 +30,7 @@ from worker import Schedule
 from worker.component import Component
 from worker.console.tokens import ConsoleAccessToken
 from worker.operations.doctor.processes import check_outbox_relay
-from worker.operations.doctor.schedules import report_next_run
-from worker.operations.doctor.tasks import check_tasks
+from worker.operations.doctor.tasks import check_tasks, report_next_run
 from worker.operations.schedule_status import read_schedule_status
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from domain import Change, CommandHandler, Event, Task, handles
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from tests.sample.deliveries import DELIVERY, Delivery, DeliveryDTO, RecordScan
 from worker import Aggregate, TaskHandler, compose
 from worker.testing import World

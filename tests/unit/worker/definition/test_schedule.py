@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from schemas.base import CommandSchema
 from schemas.errors import CatalogueError
 from tests.sample import bookings, scripted

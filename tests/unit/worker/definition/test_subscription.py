@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import pytest
 
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from tests.sample.deliveries import DELIVERY, Scanned, scanned
 from tests.support.component import settings
 from worker import Subscription

@@ -10,7 +10,7 @@ from uuid import uuid4
 
 import pytest
 
-from domain.introspection.definition_error import DefinitionError
+from domain.introspection import DefinitionError
 from persistence.stored_messages import StoredCommand
 from schemas.errors import CatalogueError
 from worker import Component, compose, read_settings

@@ -17,7 +17,7 @@ from tests.support.command_line import worker
 from tests.support.component import component
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
-from worker.console import recent_views
+from worker.console import state
 from worker.console.tokens import ConsoleAccessToken
 from worker.processing.batch import BatchProcessor
 
@@ -67,7 +67,7 @@ def test_a_look_at_bodies_is_one_entry_by_either_door(filled, words):
 
 
 def test_a_later_look_at_the_same_page_is_another_entry(filled, monkeypatch):
-    monkeypatch.setattr(recent_views, "REPEATED_VIEW_SECONDS", 0)
+    monkeypatch.setattr(state, "REPEATED_VIEW_SECONDS", 0)
     with console(filled) as client:
         client.get("/letters")
         client.get("/letters")

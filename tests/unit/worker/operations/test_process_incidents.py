@@ -8,7 +8,7 @@ from uuid import UUID
 from persistence.processes import conditions
 from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from tests.support.processes import SIGN
-from worker.operations.process_incidents import list_process_incidents
+from worker.operations.processes import list_process_incidents
 from worker.runtime import activity
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)

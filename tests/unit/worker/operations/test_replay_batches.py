@@ -6,14 +6,14 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from worker.operations import replay_batches
+from worker.operations import replaying
 
 
 def batches(owners: Sequence[int], sizes: Sequence[int]) -> list[list[int]]:
     """Return the batches; the nth letter belongs to the nth owner."""
     ids = range(len(owners))
     return list(
-        replay_batches.plan_replay_batches(
+        replaying.plan_replay_batches(
             ids, lambda some: {i: ("owner", owners[i]) for i in some}, sizes
         )
     )
@@ -41,12 +41,12 @@ def test_each_goes_once_and_none_before_an_earlier_one_of_its_aggregate(owners, 
 
 
 def test_no_more_than_so_many_are_looked_at_for_one_batch(monkeypatch: pytest.MonkeyPatch):
-    monkeypatch.setattr(replay_batches, "MAX_POSTPONED_PER_BATCH", 5)
+    monkeypatch.setattr(replaying, "MAX_POSTPONED_PER_BATCH", 5)
     asked: list[int] = []
 
     def owners(ids: Sequence[int]) -> dict[int, str]:
         asked.extend(ids)
         return dict.fromkeys(ids, "the same")
 
-    assert next(replay_batches.plan_replay_batches(range(100), owners, [2])) == [0]
+    assert next(replaying.plan_replay_batches(range(100), owners, [2])) == [0]
     assert len(asked) < 10

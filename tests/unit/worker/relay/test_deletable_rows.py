@@ -5,7 +5,7 @@ from uuid import UUID
 from hypothesis import given
 from hypothesis import strategies as st
 
-from persistence.outbox.rows import OutboxRow
+from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage
 from worker.amqp.publisher import PublishStatus
 from worker.relay.outbox_source import deletable_outbox_event_ids

@@ -10,22 +10,19 @@ from structlog.testing import capture_logs
 
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
-from persistence.outbox.rows import OutboxRow
-from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY, OutboxRow
 from persistence.stored_messages import OutgoingMessage
 from tests.support.component import settings
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.relay import outbox_source
 from worker.relay import publisher as module
-from worker.relay.policy import (
+from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
     MAX_BROKER_INTERNAL_ERRORS_IN_A_ROW,
-    REPLY_PUBLISHING_POLICY,
-)
-from worker.relay.publisher import (
     MAX_PUBLISH_BACKOFF_SECONDS,
     MAX_PUBLISH_BATCH_SIZE,
+    REPLY_PUBLISHING_POLICY,
     BatchPublisher,
 )
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable

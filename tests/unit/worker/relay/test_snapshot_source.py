@@ -23,8 +23,7 @@ from tests.support.orders import orders_component
 from worker.amqp.publisher import PublishStatus
 from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import CommandMessageDecoder
-from worker.relay.snapshot_messages import SnapshotMessage
-from worker.relay.snapshot_source import SnapshotMessageSource
+from worker.relay.snapshot_source import SnapshotMessage, SnapshotMessageSource
 
 MAX_PAGES = 20
 UNUSED_SESSION: Any = None

@@ -11,8 +11,8 @@ import pytest
 from structlog.testing import capture_logs
 
 from tests.support.project import PYTHON, ROOT, environment
-from worker.runtime import summary as module
-from worker.runtime.summary import ThroughputSummary
+from worker.runtime import metrics as module
+from worker.runtime.metrics import ThroughputSummary
 
 START = """
 import os, sys, warnings, logging, threading

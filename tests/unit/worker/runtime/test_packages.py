@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
-from worker.cli.extras import OPTIONAL_PACKAGES
+from worker.cli.errors import OPTIONAL_PACKAGES
 
 
 @pytest.fixture

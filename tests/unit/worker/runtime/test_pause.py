@@ -6,10 +6,9 @@ from structlog.testing import capture_logs
 from persistence.engine.database import Database
 from worker.runtime import pause as module
 from worker.runtime import stop as stop_module
-from worker.runtime.backoff import OutageRetrier
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import ProcessHealth
-from worker.runtime.outage import OutageTracker
+from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, MainLoopWaiter
 from worker.runtime.stop import StopFlag
 

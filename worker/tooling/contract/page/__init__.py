@@ -16,7 +16,7 @@ from worker.tooling.contract.page.field_tables import (
     types_of as types_of,  # also used by the console
 )
 from worker.tooling.contract.page.markup import backticks_to_html, highlight_syntax, python_literal
-from worker.tooling.contract.subscription_changes import subscription_channels
+from worker.tooling.contract.subscriptions import subscription_channels
 
 _MAX_SAFE_JAVASCRIPT_INTEGER = 2**53 - 1
 

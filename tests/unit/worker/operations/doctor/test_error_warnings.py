@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.operations.doctor.error_warnings import build_warning_with_error
+from worker.operations.doctor.findings import build_warning_with_error
 
 PLACE = " (at shop/order.py:12 in pay)"
 

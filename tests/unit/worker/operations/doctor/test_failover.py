@@ -2,8 +2,8 @@
 
 import pytest
 
-from persistence.engine.replication import PostgresReplicationStatus, SynchronousStandbys
-from worker.operations.doctor.failover import check_replication_is_synchronous
+from persistence.engine.server import PostgresReplicationStatus, SynchronousStandbys
+from worker.operations.doctor.postgresql import check_replication_is_synchronous
 
 
 @pytest.mark.parametrize(

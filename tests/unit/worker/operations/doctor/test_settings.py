@@ -4,7 +4,7 @@ import pytest
 
 from schemas.errors import CatalogueError
 from tests.support.component import settings
-from worker.operations.doctor.configuration import examine_settings
+from worker.operations.doctor.examination import examine_settings
 from worker.operations.doctor.findings import FINDING_OK, FINDING_WARNING, FINDING_WRONG
 from worker.runtime.units import format_duration
 
@@ -25,7 +25,7 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
     def compose(_: object) -> None:
         raise CatalogueError("two aggregates are named entity")
 
-    monkeypatch.setattr("worker.operations.doctor.configuration.compose", compose)
+    monkeypatch.setattr("worker.operations.doctor.examination.compose", compose)
     (finding,) = examine_settings(settings())
     assert finding.state == FINDING_WRONG
     assert "two aggregates are named entity" in finding.sentence

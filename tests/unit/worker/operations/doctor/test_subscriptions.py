@@ -6,8 +6,13 @@ from datetime import UTC, datetime
 import pytest
 
 from persistence.engine.database import Database
-from persistence.processes.reports import ProcessStatus, list_processes, store_status_report
-from persistence.processes.subscription_reports import EventArrivals, SubscriptionReport
+from persistence.processes.reports import (
+    EventArrivals,
+    ProcessStatus,
+    SubscriptionReport,
+    list_processes,
+    store_status_report,
+)
 from tests.sample.deliveries import scanned
 from tests.support.component import settings
 from tests.support.processes import SIGN
@@ -15,13 +20,12 @@ from worker import Subscription
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import subscription_queue_declaration
 from worker.amqp.topology import QueueOrExchangeStatus
-from worker.operations.doctor.event_versions import warn_of_other_versions
 from worker.operations.doctor.subscription_status import (
     ForeignExchangeStatus,
     SubscriptionStatus,
     binding_routes,
 )
-from worker.operations.doctor.subscriptions import check_subscriptions
+from worker.operations.doctor.subscriptions import check_subscriptions, warn_of_other_versions
 
 NOW = 1_800_000_000.0
 BINDING = Binding("carrier", "Scanned")

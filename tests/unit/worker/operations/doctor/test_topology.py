@@ -9,8 +9,8 @@ from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.amqp.topology import QueueOrExchangeStatus
 from worker.operations.doctor import broker as broker_checks
 from worker.operations.doctor import policies as policies_checks
+from worker.operations.doctor import queues
 from worker.operations.doctor import queues as queues_checks
-from worker.operations.doctor import topology
 from worker.operations.doctor.findings import CheckFinding
 from worker.runtime.exceptions import ManagementApiError
 
@@ -51,7 +51,7 @@ class Pages:
 def blind(monkeypatch):
     """Nothing may be looked at, as on RabbitMQ 4.3 without the configure right."""
     monkeypatch.setattr(
-        topology.topology,
+        queues.topology,
         "inspect_declaration",
         lambda _, declaration: QueueOrExchangeStatus(declaration, None),
     )
@@ -59,22 +59,22 @@ def blind(monkeypatch):
 
 def test_the_management_api_tells_it(blind):
     pages = Pages(messages_ready=3, consumers=2)
-    assert topology.read_queue_or_exchange_state(None, COMMANDS, pages) == QueueOrExchangeStatus(
+    assert queues.read_queue_or_exchange_state(None, COMMANDS, pages) == QueueOrExchangeStatus(
         COMMANDS, True, 3, 2
     )
 
 
 def test_what_the_management_api_does_not_know_is_missing(blind):
-    assert topology.read_queue_or_exchange_state(None, COMMANDS, Pages(404)).exists is False
+    assert queues.read_queue_or_exchange_state(None, COMMANDS, Pages(404)).exists is False
 
 
 def test_any_other_answer_is_none(blind):
     with pytest.raises(ManagementApiError):
-        topology.read_queue_or_exchange_state(None, COMMANDS, Pages(500))
+        queues.read_queue_or_exchange_state(None, COMMANDS, Pages(500))
 
 
 def test_without_it_nobody_says_that_all_is_well(blind):
-    seen = topology.read_queue_or_exchange_state(None, COMMANDS, None)
+    seen = queues.read_queue_or_exchange_state(None, COMMANDS, None)
     (finding,) = queues_checks.check_queue_existence_and_usage(seen, OURS)
     assert finding.state == "unknown"
 
@@ -188,7 +188,7 @@ def test_a_broker_that_cannot_dead_letter_safely_is_too_old(monkeypatch, version
 
     Connected.version = version
     for trial in ("may_configure", "may_read", "may_write"):
-        monkeypatch.setattr(topology.topology, trial, lambda *_: True)
+        monkeypatch.setattr(queues.topology, trial, lambda *_: True)
     assert (
         next(broker_checks.check_broker_version_and_permissions(Connected(), OURS)).state == state
     )

@@ -8,8 +8,7 @@ import pytest
 
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.operations.hangs import ConsumerProgress
-from persistence.operations.status import read_work_status
+from persistence.operations.status import ConsumerProgress, read_work_status
 from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
 from tests.support.component import component, settings
 from tests.support.console import store_dead_letter, wrong
@@ -20,10 +19,10 @@ from worker.operations.doctor.findings import CheckFinding
 from worker.operations.doctor.processes import (
     check_consumer_processes,
     check_outbox_relay,
+    check_readiness_endpoints,
     report_unknown_queue_consumers,
 )
 from worker.operations.doctor.queue_status import QueueStatus
-from worker.operations.doctor.readiness import check_readiness_endpoints
 from worker.operations.doctor.stalls import report_stalled_consumer
 from worker.runtime.health_server import HealthServer, start_health_server
 from worker.settings import Settings

@@ -14,8 +14,7 @@ from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.composition import compose
-from worker.tooling.contract.accepted import AcceptedBreakingChange
-from worker.tooling.contract.check import check_contract_compatibility
+from worker.tooling.contract.check import AcceptedBreakingChange, check_contract_compatibility
 from worker.tooling.contract.comparison import compare_asyncapi_documents
 from worker.tooling.contract.document import build_asyncapi_document
 from worker.tooling.contract.rules import (

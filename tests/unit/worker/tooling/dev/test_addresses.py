@@ -11,8 +11,8 @@ from worker.console.settings import ConsoleSettings
 from worker.console.tokens import ConsoleAccessToken
 from worker.settings import read_settings
 from worker.tooling.dev import addresses
-from worker.tooling.dev.errors import ServerFailed
 from worker.tooling.dev.ports import find_free_port
+from worker.tooling.dev.processes import ServerFailed
 from worker.tooling.dev.servers import provide_rabbitmq
 
 

@@ -8,7 +8,7 @@ import pytest
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.waiting import wait_for
 from worker.tooling.dev import processes, reloading, run
-from worker.tooling.dev.errors import ServerFailed
+from worker.tooling.dev.processes import ServerFailed
 
 KILLED = """
 import os, signal, sys

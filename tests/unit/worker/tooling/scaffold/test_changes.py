@@ -8,7 +8,7 @@ from tests.support.project import ROOT
 from worker.runtime.exceptions import InvalidInput
 from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
 from worker.tooling.scaffold.changes import apply_file_changes, print_planned_file_changes
-from worker.tooling.scaffold.imports import read_python_source_file
+from worker.tooling.scaffold.layout import read_python_source_file
 from worker.tooling.scaffold.programs import format_with_ruff
 
 

@@ -15,7 +15,7 @@ from tests.support.project import PYTHON, ROOT
 from tests.support.tls_servers import rights
 from worker.cli import scaffolding
 from worker.cli.errors import message_for_user_fixable_error
-from worker.tooling.scaffold import new_project, requirement
+from worker.tooling.scaffold import new_project
 from worker.tooling.scaffold.programs import run_program
 
 
@@ -73,15 +73,15 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     clone.mkdir()
     run_program(clone, "git", "init", "--quiet")
     commit = installed.commit(clone)
-    monkeypatch.setattr(requirement, "release", lambda: f"0.1.0+g{commit[:9]}.d20270131")
+    monkeypatch.setattr(new_project, "release", lambda: f"0.1.0+g{commit[:9]}.d20270131")
     told = {}
     there = SimpleNamespace(read_text=lambda _: json.dumps(told))
-    monkeypatch.setattr(requirement, "distribution", lambda _: there)
+    monkeypatch.setattr(new_project, "distribution", lambda _: there)
 
     def source(**given):
         told.clear()
         told.update(given)
-        return requirement.find_pip_install_url()
+        return new_project.find_pip_install_url()
 
     vcs = {"vcs": "git", "commit_id": "abc"}
     assert source(url="https://a.test/d", vcs_info=vcs) == "git+https://a.test/d@abc"
@@ -109,14 +109,14 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     ],
 )
 def test_a_repository_is_named_as_pip_wants_it_and_without_secrets(monkeypatch, typed, url):
-    monkeypatch.setattr(requirement, "release", lambda: "0.1.0+gabc")
-    assert requirement.to_pip_url(typed) == url
+    monkeypatch.setattr(new_project, "release", lambda: "0.1.0+gabc")
+    assert new_project.to_pip_url(typed) == url
 
 
 def install_from(monkeypatch: pytest.MonkeyPatch, origin: dict[str, object]) -> None:
     """Make the component look as if pip had installed it from `origin`."""
     found = SimpleNamespace(version="0.1.0+gabc", read_text=lambda _: json.dumps(origin))
-    monkeypatch.setattr(requirement, "distribution", lambda _: found)
+    monkeypatch.setattr(new_project, "distribution", lambda _: found)
 
 
 def dependencies_of(project: Path) -> list[str]:

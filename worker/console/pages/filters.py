@@ -1,19 +1,21 @@
-"""Reads the request fields that select dead letters."""
+"""Reads the request fields that name an aggregate, or that select dead letters."""
 
+from collections.abc import Callable
 from typing import Any, NamedTuple
 
 import click
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.dead_letters.selection import DeadLetterSelection
-from worker.console.pages.aggregate_field import (
-    TYPE_WITHOUT_ID_FIELD,
-    AggregateIdField,
-    FieldParser,
-)
+from worker.component import Component
 from worker.console.request import MAX_DATABASE_INTEGER, ConsoleRequest
 from worker.operations.actions import dead_letter_selection_from_options
-from worker.operations.aggregate_lookup import restrict_to_aggregate
-from worker.runtime.time_options import DURATION_OR_TIME_CLICK_TYPE
+from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
+from worker.runtime.exceptions import InvalidInput
+from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
+
+# `parse_field` of a request, which raises, or `parse_filter_field`, which notes errors for a form.
+FieldParser = Callable[[str, click.ParamType[Any]], Any]
 
 FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
     "kind": click.STRING,
@@ -25,6 +27,41 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
 }
 # The type of the aggregate's id depends on the component, so these two are parsed apart.
 AGGREGATE_FIELDS = ("aggregate", "aggregate_type")
+
+
+class AggregateIdField(click.ParamType[list[AggregateReference]]):
+    """Converts the text of a field to the aggregates that can have this id, one for each type.
+
+    Args:
+        component: The component whose aggregates are meant.
+        aggregate_type: If given, only an aggregate of this type is meant.
+    """
+
+    name = "aggregate id"
+
+    def __init__(self, component: Component, aggregate_type: str | None) -> None:
+        self._component = component
+        self._aggregate_type = aggregate_type
+
+    def convert(
+        self, value: str, param: click.Parameter | None, ctx: click.Context | None
+    ) -> list[AggregateReference]:
+        try:
+            return parse_aggregate_id(self._component, value, self._aggregate_type)
+        except InvalidInput as error:
+            self.fail(str(error), param, ctx)
+
+
+class _TypeWithoutIdField(click.ParamType[str]):
+    """Refuses every value. A filter that ignored a type without an id would select too much."""
+
+    name = "aggregate type"
+
+    def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
+        self.fail("Enter the id of the aggregate too.", param, ctx)
+
+
+TYPE_WITHOUT_ID_FIELD = _TypeWithoutIdField()
 
 
 class DeadLetterFilter(NamedTuple):

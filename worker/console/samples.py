@@ -1,17 +1,52 @@
-"""The samples of the last hour and the last day, for the overview's plots."""
+"""A measurement of the component, and those of the last hour and day, for the overview."""
 
 from collections import deque
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
 from persistence.dead_letters.status import DEAD_LETTER_SERIES
 from persistence.engine.database import Database
-from persistence.engine.time_series import MAX_CHARTED_ROWS, count_per_interval
-from persistence.operations.status import COMMAND_SERIES
-from worker.console.metrics_sample import MetricsSample
+from persistence.engine.queries import MAX_CHARTED_ROWS, count_per_interval
+from persistence.operations.status import COMMAND_SERIES, WorkStatus
 
 POINTS_PER_PLOT = 720  # One hour of samples.
 SAMPLES_PER_POINT_IN_24H_PLOT = 24  # Two minutes.
+
+
+@dataclass
+class MetricsSample:
+    """The measurements of the component at one time. A value is None if it could not be read.
+
+    The field names are keys of the JSON API.
+
+    Attributes:
+        at: The time of the measurement.
+        rates: Commands per second, by result (such as `applied`). Commands that were stored to
+            wait for a date, such as deadlines, and unfinished tasks are `scheduled`.
+        work: The backlog and the processes, as the database records them.
+        dead: The number of dead letters.
+        oldest_waiting: The age of the oldest waiting command, in seconds.
+        relay: Whether a relay is running.
+        database_error: The reason why the database could not be read.
+        queued: The number of ready messages in the command queue.
+        held: The number of unacknowledged messages, according to the management API.
+        consumers: The number of consumers of the command queue.
+        broker_error: The reason why the broker could not be reached.
+        queued_events: The number of ready messages in the queue of subscriptions.
+    """
+
+    at: datetime
+    rates: dict[str, float] = field(default_factory=dict)
+    work: WorkStatus | None = None
+    dead: int | None = None
+    oldest_waiting: float | None = None
+    relay: bool | None = None
+    database_error: str | None = None
+    queued: int | None = None
+    held: int | None = None
+    consumers: int | None = None
+    broker_error: str | None = None
+    queued_events: int | None = None
 
 
 class SampleHistory:

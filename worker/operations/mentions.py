@@ -1,4 +1,4 @@
-"""Decide whether a stored task names an aggregate. A task belongs to none, so it has no key."""
+"""Finds the tasks and dead letters that name an aggregate."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -18,8 +18,9 @@ from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.definition.task_checks import derive_task_schemas
-from worker.operations.aggregate_lookup import possible_aggregates, type_prefix
+from worker.operations.aggregate_lookup import belongs_to, possible_aggregates, type_prefix
 from worker.operations.decoding import upcast_body
+from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.inspection import aggregate_of_message_type
 
 
@@ -152,3 +153,30 @@ def named_values(name: str, value: Any) -> Iterator[tuple[str, Any]]:
             yield from named_values(name, member)
     elif value is not None:
         yield name, value
+
+
+def is_about_aggregate(
+    component: Component, aggregate: AggregateReference, stored: StoredCommand
+) -> bool:
+    """Return whether a message belongs to an aggregate, or is a task or an event that names it."""
+    return (
+        is_task_naming(component, aggregate, stored)
+        or is_event_naming(component, aggregate, stored)
+        or belongs_to(component, aggregate, stored)
+    )
+
+
+def is_event_naming(
+    component: Component, aggregate: AggregateReference, stored: StoredCommand
+) -> bool:
+    """Return whether a stored message is a foreign event that has this aggregate's id in a field.
+
+    This also finds events that cannot be translated. `has_id_among` explains which fields count.
+    """
+    if stored_foreign_event(stored) is None:
+        return False
+    try:
+        values = named_values("", parse_json_body(stored.body))
+    except Undecodable:  # A body that is no JSON has no fields.
+        return False
+    return has_id_among(component, aggregate, values)

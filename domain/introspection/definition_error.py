@@ -1,8 +1,0 @@
-"""The error for a mistake in the definition of a project's class."""
-
-
-class DefinitionError(TypeError):
-    """A command, event, DTO or handler is defined in a way that the component cannot use.
-
-    The message names the class, the field and the remedy. The command line prints it as one line.
-    """
