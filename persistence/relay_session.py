@@ -7,8 +7,8 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.locks import LockHoldingConnection
-from persistence.engine.marks import LowWaterMark, TableScanStartPosition
+from persistence.engine.locks import LockSession
+from persistence.engine.marks import LowWaterMark, ScanStart
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.purge import (
     INBOX_PURGE_RULE,
@@ -30,7 +30,7 @@ from persistence.outbox.store import (
 from persistence.stored_messages import OutgoingMessage
 
 
-class RelayDatabaseSession(LockHoldingConnection):
+class RelaySession(LockSession):
     """The connection that holds the relay's lock. If it is lost, another relay may take over."""
 
     def __init__(self, database: Database, component: str) -> None:
@@ -41,8 +41,8 @@ class RelayDatabaseSession(LockHoldingConnection):
             for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
         }
         # The position of the oldest row that is left in each table.
-        self._purge_marks: dict[PurgeRule, TableScanStartPosition[Any]] = {
-            INBOX_PURGE_RULE: TableScanStartPosition(INBOX_PURGE_RULE.initial_mark)
+        self._purge_marks: dict[PurgeRule, ScanStart[Any]] = {
+            INBOX_PURGE_RULE: ScanStart(INBOX_PURGE_RULE.initial_mark)
         }
 
     def _configure_session(self) -> None:
@@ -122,7 +122,7 @@ class RelayDatabaseSession(LockHoldingConnection):
 
     def purge(self, rule: PurgeRule, days: float) -> int:
         """Delete a batch of rows older than `days` from a purge rule's table; return the count."""
-        mark = self._purge_marks.setdefault(rule, TableScanStartPosition(rule.initial_mark))
+        mark = self._purge_marks.setdefault(rule, ScanStart(rule.initial_mark))
         statements = rule.statements
         if self._database.is_postgresql and rule.on_postgresql:
             statements = rule.on_postgresql

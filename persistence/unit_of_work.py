@@ -14,27 +14,27 @@ from domain.aggregate_root import D
 from domain.follow_ups import FollowUp
 from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.columns_map import (
-    SingleTableIdentityMap,
+    ColumnsMap,
     is_mapped_to_plain_columns_only,
 )
 from persistence.aggregates.identity_map import (
-    EventWithAggregateVersion,
     IdentityMap,
-    RemovedAggregateVersionStore,
+    RemovedVersions,
+    SavedEvent,
 )
 from persistence.aggregates.mapping_checks import (
     check_dto_table_mapping,
     enable_value_checks_before_write,
 )
-from persistence.aggregates.objects_map import ORMIdentityMap
+from persistence.aggregates.objects_map import ObjectsMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
 from persistence.engine.bulk import (
-    TableRowsToWrite,
-    WriteStatementWithCallback,
-    plan_combined_database_writes,
+    TableRows,
+    WriteStatement,
+    plan_writes,
 )
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
@@ -92,9 +92,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: UnitOfWorkSession | None = None
         self.uses_savepoints = False
         self._is_written = False
-        self._combined_update: TableRowsToWrite | None = None
+        self._combined_update: TableRows | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
-        self._saved_events: list[EventWithAggregateVersion] = []  # of the current command
+        self._saved_events: list[SavedEvent] = []  # of the current command
         self.follow_ups: list[FollowUp] = []
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
@@ -165,16 +165,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             enable_value_checks_before_write(dto_class)
             removed_versions = None
             if removable:
-                removed_versions = RemovedAggregateVersionStore(
-                    self._transaction, self._component, name
-                )
+                removed_versions = RemovedVersions(self._transaction, self._component, name)
             arguments = (dto_class, name, removed_versions, self._saved_events)
             if is_mapped_to_plain_columns_only(dto_class):
-                self._identity_maps[dto_class] = SingleTableIdentityMap(
-                    self._transaction, *arguments
-                )
+                self._identity_maps[dto_class] = ColumnsMap(self._transaction, *arguments)
             else:
-                self._identity_maps[dto_class] = ORMIdentityMap(self.session, *arguments)
+                self._identity_maps[dto_class] = ObjectsMap(self.session, *arguments)
         return self._identity_maps[dto_class]
 
     def command(self) -> AbstractContextManager[None]:
@@ -235,7 +231,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
             raise
 
-    def saved_events(self) -> list[EventWithAggregateVersion]:
+    def saved_events(self) -> list[SavedEvent]:
         """Return the events of the current command, in the order in which they were saved."""
         return self._saved_events
 
@@ -306,18 +302,16 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         inserts = [buffer.pending_inserts for buffer in buffers]
         channel = relay_lock_and_channel_name(self._component)
         payload = " ".join(self.outbox.kinds)
-        writes: list[WriteStatementWithCallback | TableRowsToWrite] = [
+        writes: list[WriteStatement | TableRows] = [
             self.inbox.pending_updates,
             *self.waiting.changes,
             *inserts,
         ]
         if update := self._combined_update:
-            for step in plan_combined_database_writes(
-                self._transaction, [update, *writes], channel, payload
-            ):
+            for step in plan_writes(self._transaction, [update, *writes], channel, payload):
                 yield partial(self._run_write_step_or_repeat_batch, step, update.table)
         else:
-            yield from plan_combined_database_writes(self._transaction, writes, channel, payload)
+            yield from plan_writes(self._transaction, writes, channel, payload)
         yield self.waiting.write_postponements
         yield self.waiting.advance_wait_lists
 

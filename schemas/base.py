@@ -6,10 +6,10 @@ from typing import Any, ClassVar
 from domain.messages import Command, Event
 from schemas.fields import Timestamp, Uuid
 from schemas.fields.base import said
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 
 
-class MessageSchema(FastMarshmallowSchema):
+class MessageSchema(FastSchema):
     """The common base class of the schemas of commands and events.
 
     Attributes:

@@ -24,7 +24,7 @@ from schemas.fields.rounding import make_field_refuse_rounding
 _get_schema_version = attrgetter("version")
 
 
-class MessageSchemaCatalogue:
+class SchemaCatalogue:
     """An index of all message schemas of a component. Creating it validates them.
 
     Args:

@@ -10,7 +10,7 @@ from domain.introspection.attributes import dataclass_field_has_default, qualifi
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 
 _COMPUTED_FIELD_TYPES = (fields.Constant, fields.Function, fields.Method)  # they read no attribute
 
@@ -39,7 +39,7 @@ def check_schema_matches_message_class(schema: CommandSchema | EventSchema) -> N
             _check_fields_match_class(field.schema, field.schema.part)
 
 
-def _check_fields_match_class(schema: FastMarshmallowSchema, message: type[Any]) -> None:
+def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
     """Check that a schema requires each field without a default, and has no unknown field."""
     is_event = isinstance(schema, EventSchema)
     unmatched = {field.attribute or name: field for name, field in schema.fields.items()}

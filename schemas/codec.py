@@ -11,7 +11,7 @@ from domain.ids import AggregateId, AggregateIdType, why_id_is_invalid
 from domain.messages import Command, CommandID, Event, InternalCommand, Task
 from schemas import json_body
 from schemas.base import CommandSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields import Uuid
 from schemas.fields.fast_schema import normalize_nulls_and_whole_floats
@@ -47,7 +47,7 @@ class MessageCodec:
 
     def __init__(
         self,
-        catalogue: MessageSchemaCatalogue,
+        catalogue: SchemaCatalogue,
         checked_keys: Mapping[type[Command], IdTypesByField] | None = None,
     ) -> None:
         self._catalogue = catalogue

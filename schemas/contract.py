@@ -11,7 +11,7 @@ from marshmallow import RAISE, Schema, fields
 from domain.messages import InternalCommand
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema, MessageSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.checks import walk_schema_fields
 from schemas.defaults import constant_defaults
 from schemas.fields.containers import set_item_sort_key
@@ -175,7 +175,7 @@ class MessageContract(NamedTuple):
     parts: dict[str, JsonObject]
 
 
-def build_message_contract(catalogue: MessageSchemaCatalogue) -> MessageContract:
+def build_message_contract(catalogue: SchemaCatalogue) -> MessageContract:
     """Generate the JSON Schema and the examples of every message in the catalogue."""
     command_converter = JsonSchemaConverter(for_events=False)
     event_converter = JsonSchemaConverter(for_events=True)

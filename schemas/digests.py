@@ -17,9 +17,8 @@ from schemas.fields.numbers import INT64_LIMIT
 MAX_CHARS_HASHED_FOR_NUMBER_VARIANTS = 2**16
 _ORJSON_SAFE_VALUE_TYPES = {str, bool}  # orjson and json write these alike, unlike numbers
 _encode_canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":")).encode
-_UPPERCASE_UUID_PREFIX_PATTERN = re.compile(
-    '"[0-9a-f-]*+[A-F]'
-)  # a quick test before the full pattern
+# A quick test before the full pattern.
+_UPPERCASE_UUID_PREFIX_PATTERN = re.compile('"[0-9a-f-]*+[A-F]')
 _QUOTED_UUID_PATTERN = re.compile('"[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"')
 
 

@@ -199,9 +199,7 @@ class Component:
             raise Undecodable("invalid", reason)
         return tuple(dict.fromkeys(names))
 
-    def unit_of_work(
-        self, heartbeat: dispatch.HeartbeatCallback = dispatch.noop_heartbeat
-    ) -> UnitOfWork:
+    def unit_of_work(self, heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat) -> UnitOfWork:
         """Create a unit of work on the component's database.
 
         Args:
@@ -215,8 +213,8 @@ class Component:
     def handlers(
         self,
         unit_of_work: UnitOfWork,
-        heartbeat: dispatch.HeartbeatCallback = dispatch.noop_heartbeat,
-    ) -> dispatch.CommandDispatcher:
+        heartbeat: dispatch.Heartbeat = dispatch.noop_heartbeat,
+    ) -> dispatch.Dispatcher:
         """Create the command handlers of all aggregates, with their dependencies and listeners.
 
         Args:
@@ -226,7 +224,7 @@ class Component:
         Returns:
             An object that passes each command to its handler.
         """
-        return dispatch.CommandDispatcher(
+        return dispatch.Dispatcher(
             self.aggregates, self.aggregate_by_command, self.settings, unit_of_work, heartbeat
         )
 

@@ -8,7 +8,7 @@ from uuid import UUID
 import schemas.builtin
 from domain.introspection.public_events import domain_event_of, is_generated_event
 from domain.messages import Command
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
 from worker.amqp.permissions import check_sender_rule_command_types
@@ -153,7 +153,7 @@ def build_message_codec(definition: ComponentDefinition) -> MessageCodec:
 
 def build_message_catalogue(
     parts: ComponentDefinition | Iterable[Aggregate],
-) -> MessageSchemaCatalogue:
+) -> SchemaCatalogue:
     """Build and validate the catalogue of schemas of all messages, built-in ones included.
 
     Raises:
@@ -167,14 +167,14 @@ def build_message_catalogue(
     check_task_definitions(definition)
     aggregate_schemas = (entry.schemas for entry in entries)
     task_schemas = map(derive_task_schemas, definition.task_handlers)
-    result = MessageSchemaCatalogue(
+    result = SchemaCatalogue(
         chain(schemas.builtin.BUILTIN_SCHEMAS, *aggregate_schemas, *task_schemas)
     )
     check_aggregate_definitions(entries, result)
     return result
 
 
-def _add_schema_of_runs(catalogue: MessageSchemaCatalogue, definition: ComponentDefinition) -> None:
+def _add_schema_of_runs(catalogue: SchemaCatalogue, definition: ComponentDefinition) -> None:
     """Add the schema of runs. Without schedules too, since an earlier release may have had some.
 
     Raises:

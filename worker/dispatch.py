@@ -16,7 +16,7 @@ from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
-HeartbeatCallback = Callable[[], None]
+Heartbeat = Callable[[], None]
 
 MAX_LISTENER_ROUNDS = 10  # of events that listeners save in answer to each other
 
@@ -25,7 +25,7 @@ def noop_heartbeat() -> None:
     """Do nothing. This is the heartbeat for code that has no broker connection to keep alive."""
 
 
-class CommandDispatcher:
+class Dispatcher:
     """The command handlers and repositories of all aggregates, bound to one unit of work."""
 
     def __init__(
@@ -34,7 +34,7 @@ class CommandDispatcher:
         aggregate_by_command: Mapping[type[Command], Aggregate],
         settings: Settings,
         unit_of_work: UnitOfWork,
-        heartbeat: HeartbeatCallback,
+        heartbeat: Heartbeat,
     ) -> None:
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command

@@ -31,7 +31,7 @@ from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.value_checks import check_rows_before_storing
 
 
-class SingleTableIdentityMap(IdentityMap[D]):
+class ColumnsMap(IdentityMap[D]):
     """The fast identity map for DTOs that are plain columns of one table.
 
     It bypasses the ORM's session, undoes a command from copies of the values, and writes in bulk.
@@ -99,7 +99,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
 
-    def take_small_update(self) -> bulk.TableRowsToWrite | None:
+    def take_small_update(self) -> bulk.TableRows | None:
         if len(
             self._tracked
         ) >= bulk.MIN_ROWS_FOR_COPY or not self._transaction.database.can_combine_writes(
@@ -117,7 +117,7 @@ class SingleTableIdentityMap(IdentityMap[D]):
             self._table, values, self._transaction.database.engine.name
         )
         self._mark_written(changed)
-        return bulk.TableRowsToWrite(self._table, checked, key=(self._column_keys["id"],))
+        return bulk.TableRows(self._table, checked, key=(self._column_keys["id"],))
 
     def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         if new := [

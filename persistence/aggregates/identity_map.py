@@ -23,12 +23,12 @@ from domain.ids import (
 from domain.messages import Event
 from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
+    AggregateLoader,
     AggregateLoadError,
     AggregateLoadFailure,
-    FaultTolerantAggregateLoader,
 )
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
-from persistence.engine.bulk import TableRowsToWrite, insert_rows
+from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
@@ -65,7 +65,7 @@ _DELETE_REMOVED_VERSIONS = (
 )
 
 
-class RemovedAggregateVersionStore:
+class RemovedVersions:
     """Reads and writes the table `removed`, which keeps the last version of removed aggregates.
 
     Only the transaction that has locked an aggregate's row writes its entry.
@@ -115,7 +115,7 @@ class RemovedAggregateVersionStore:
         }
 
 
-class EventWithAggregateVersion(NamedTuple):
+class SavedEvent(NamedTuple):
     """An event, with its aggregate and the version that the event gave it."""
 
     event: Event
@@ -164,12 +164,8 @@ class IdentityMap(ABC, Generic[D]):
     _transaction: Transaction
     _dto_class: type[D]
     _aggregate_type: str
-    _removed_versions: (
-        RemovedAggregateVersionStore | None
-    )  # None: no aggregate of this type is ever removed
-    _saved_events: list[
-        EventWithAggregateVersion
-    ]  # of the current command, also those of other types
+    _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
+    _saved_events: list[SavedEvent]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
         self._id_type = _id_type_of_mapped_dto(self._dto_class)
@@ -194,9 +190,7 @@ class IdentityMap(ABC, Generic[D]):
             return set()
         with translate_driver_errors():
             load_all = partial(self._lock_and_load_aggregates, wait=wait)
-            loader = FaultTolerantAggregateLoader(
-                self._transaction.connection, self._dto_class, load_all
-            )
+            loader = AggregateLoader(self._transaction.connection, self._dto_class, load_all)
             dtos, failures = loader.load(list(ids))
             self._unloadable |= failures
             ids -= failures.keys()
@@ -287,7 +281,7 @@ class IdentityMap(ABC, Generic[D]):
         """Whether the transaction has looked up any aggregate of this type."""
         return bool(self._tracked)
 
-    def take_small_update(self) -> TableRowsToWrite | None:
+    def take_small_update(self) -> TableRows | None:
         """Return changed rows if they fit one small UPDATE, and mark them written; else None."""
         return None
 
@@ -362,9 +356,7 @@ class IdentityMap(ABC, Generic[D]):
         version = entry.last_version if entry.dto is None and entry.last_version else dto.version
         for event in events:
             version += 1
-            self._saved_events.append(
-                EventWithAggregateVersion(event, self._aggregate_type, entry.key, version)
-            )
+            self._saved_events.append(SavedEvent(event, self._aggregate_type, entry.key, version))
         self._set_version(dto, version)
         entry.is_changed = True
         return entry

@@ -60,7 +60,7 @@ class AggregateLoadError(Exception):
         self.__cause__ = failure.error
 
 
-class LoadedAggregatesAndFailures(NamedTuple, Generic[T]):
+class LoadedAggregates(NamedTuple, Generic[T]):
     """The aggregates that were loaded, and the failures of the others, by id."""
 
     values: dict[AggregateId, T]
@@ -68,7 +68,7 @@ class LoadedAggregatesAndFailures(NamedTuple, Generic[T]):
 
 
 @dataclass(frozen=True)
-class FaultTolerantAggregateLoader(Generic[T]):
+class AggregateLoader(Generic[T]):
     """Loads many aggregates at once, and isolates those that cannot be loaded.
 
     Attributes:
@@ -83,10 +83,10 @@ class FaultTolerantAggregateLoader(Generic[T]):
     load_all: Callable[[Sequence[AggregateId]], dict[AggregateId, T]]
     fields: Collection[str] | None = None
 
-    def load(self, ids: Sequence[AggregateId]) -> LoadedAggregatesAndFailures[T]:
+    def load(self, ids: Sequence[AggregateId]) -> LoadedAggregates[T]:
         """Load aggregates by id; return them and the unreadable ones. Raise database errors."""
         try:
-            return LoadedAggregatesAndFailures(self.load_all(ids), {})
+            return LoadedAggregates(self.load_all(ids), {})
         except BaseException as error:
             load_error = as_load_error(error)
         failures = self._find_failing_fields(ids)
@@ -99,7 +99,7 @@ class FaultTolerantAggregateLoader(Generic[T]):
         others = [aggregate_id for aggregate_id in ids if aggregate_id not in failures]
         middle = len(others) // 2
         parts = [others] if failures else [others[:middle], others[middle:]]
-        result = LoadedAggregatesAndFailures[T]({}, failures)
+        result = LoadedAggregates[T]({}, failures)
         for part in filter(None, parts):
             loaded = self.load(part)
             result.values.update(loaded.values)

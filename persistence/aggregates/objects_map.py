@@ -31,7 +31,7 @@ from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.queries import ColumnInListCondition
 
 
-class ORMIdentityMap(IdentityMap[D]):
+class ObjectsMap(IdentityMap[D]):
     """The identity map that loads and writes aggregates through the ORM's session.
 
     New aggregates join the session only when they are written. If a failed command has changed an

@@ -12,9 +12,9 @@ from domain.ids import AggregateId
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
+    AggregateLoader,
     AggregateLoadFailure,
-    FaultTolerantAggregateLoader,
-    LoadedAggregatesAndFailures,
+    LoadedAggregates,
 )
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
@@ -105,7 +105,7 @@ class SnapshotPageReader:
 
     def _load_aggregates(
         self, connection: sa.Connection, ids: Sequence[AggregateId]
-    ) -> LoadedAggregatesAndFailures[dict[str, Any]]:
+    ) -> LoadedAggregates[dict[str, Any]]:
         columns = {name: self.mapping.column(name) for name in (*self.fields, "version")}
         key = self.mapping.column("id")
         query = sa.select(key, *(column.label(name) for name, column in columns.items()))
@@ -115,6 +115,4 @@ class SnapshotPageReader:
             rows = connection.execute(query, {"ids": some_ids}).all()
             return {row[0]: dict(zip(columns, row[1:], strict=True)) for row in rows}
 
-        return FaultTolerantAggregateLoader(
-            connection, self.mapping.dto, load_all, fields=columns
-        ).load(ids)
+        return AggregateLoader(connection, self.mapping.dto, load_all, fields=columns).load(ids)

@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 from domain.ids import AggregateId
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
+    AggregateLoader,
     AggregateLoadFailure,
-    FaultTolerantAggregateLoader,
     as_load_error,
     table_name_of_mapped_class,
 )
@@ -77,7 +77,7 @@ def _verify_page_of_aggregates(
     ids: Sequence[AggregateId],
 ) -> list[StoredAggregateProblem]:
     with Session(connection, autoflush=False) as session:
-        loader = FaultTolerantAggregateLoader(
+        loader = AggregateLoader(
             connection,
             dto_class,
             lambda some_ids: load_dtos_with_child_objects(session, dto_class, some_ids),

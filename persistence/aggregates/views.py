@@ -13,8 +13,8 @@ from domain.plain_errors import plain_error
 from domain.query_handler import V, check_filter_names
 from persistence.aggregates.id_columns import id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
+    AggregateLoader,
     AggregateLoadError,
-    FaultTolerantAggregateLoader,
 )
 from persistence.engine.database import Database
 from persistence.engine.errors import is_database_failure, translate_driver_errors
@@ -66,7 +66,7 @@ class SQLViews(Views[V]):
             rows = connection.execute(query, {"ids": some_ids}).all()
             return {row.id: self._view(**row._mapping) for row in rows}
 
-        loader = FaultTolerantAggregateLoader(connection, self._dto, load_all, self._columns)
+        loader = AggregateLoader(connection, self._dto, load_all, self._columns)
         failures = loader.load(ids).failures
         if failures:
             raise AggregateLoadError(next(iter(failures.values())))

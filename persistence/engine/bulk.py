@@ -21,12 +21,12 @@ from persistence.engine.value_checks import check_rows_before_storing
 
 MIN_ROWS_FOR_COPY = 100  # COPY needs more round trips, and is faster only from this many rows.
 
-RowValuesByColumn = dict[str, Any]  # values by the keys of their columns
+RowValues = dict[str, Any]  # values by the keys of their columns
 
 ReturningStatement = ReturningInsert[Any] | ReturningUpdate[Any] | ReturningDelete[Any]
 
 
-class TableRowsToWrite(NamedTuple):
+class TableRows(NamedTuple):
     """Rows to write to one table.
 
     Attributes:
@@ -37,11 +37,11 @@ class TableRowsToWrite(NamedTuple):
     """
 
     table: sa.Table
-    rows: Sequence[RowValuesByColumn]
+    rows: Sequence[RowValues]
     key: tuple[str, ...] = ()
 
 
-class WriteStatementWithCallback(NamedTuple):
+class WriteStatement(NamedTuple):
     """A write statement that returns one column, with a callback for the returned values."""
 
     statement: ReturningStatement
@@ -49,9 +49,7 @@ class WriteStatementWithCallback(NamedTuple):
     on_result: Callable[[Sequence[Any]], None]
 
 
-def insert_rows(
-    transaction: Transaction, table: sa.Table, rows: Sequence[RowValuesByColumn]
-) -> None:
+def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowValues]) -> None:
     """Insert rows that all have the same columns.
 
     Raises:
@@ -82,7 +80,7 @@ def insert_rows(
 
 
 def update_rows(
-    transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[RowValuesByColumn]
+    transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[RowValues]
 ) -> None:
     """Update rows that are identified by the columns in `key`.
 
@@ -104,7 +102,7 @@ def update_rows(
         # A name that contains the longest column key cannot clash with any column.
         longest_key = max(column_keys, key=len)
         key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
-        new_values: RowValuesByColumn = {
+        new_values: RowValues = {
             name: sa.bindparam(name) for name in column_keys if name not in key
         }
         update = table.update().values(new_values)
@@ -161,14 +159,14 @@ class InsertBuffer:
             return int(self._transaction.execute(statement, {"ids": list(ids)}).rowcount)
 
     @property
-    def pending_inserts(self) -> TableRowsToWrite:
+    def pending_inserts(self) -> TableRows:
         """The buffered new rows of this batch, with the table to insert them into."""
-        return TableRowsToWrite(self._table, self._rows)
+        return TableRows(self._table, self._rows)
 
 
-def plan_combined_database_writes(
+def plan_writes(
     transaction: Transaction,
-    writes: Iterable[WriteStatementWithCallback | TableRowsToWrite],
+    writes: Iterable[WriteStatement | TableRows],
     channel: str,
     payload: str,
 ) -> Iterator[Callable[[], None]]:
@@ -183,10 +181,10 @@ def plan_combined_database_writes(
         channel: The PostgreSQL channel to notify.
         payload: The payload of the notification. If it is empty, none is sent.
     """
-    small_writes: list[WriteStatementWithCallback | TableRowsToWrite] = []
+    small_writes: list[WriteStatement | TableRows] = []
     separate_inserts = []
     for write in writes:
-        if isinstance(write, WriteStatementWithCallback):
+        if isinstance(write, WriteStatement):
             small_writes.append(write)
         elif not write.rows:
             continue
@@ -206,13 +204,13 @@ def plan_combined_database_writes(
 
 def _execute_writes_combined_if_possible(
     transaction: Transaction,
-    writes: Iterable[WriteStatementWithCallback | TableRowsToWrite],
+    writes: Iterable[WriteStatement | TableRows],
     channel: str,
     payload: str,
 ) -> None:
     """Run small database writes: as one statement with NOTIFY on PostgreSQL, singly on SQLite."""
     changes = [
-        _build_write_statement_for_rows(*write) if isinstance(write, TableRowsToWrite) else write
+        _build_write_statement_for_rows(*write) if isinstance(write, TableRows) else write
         for write in writes
     ]
     if not transaction.is_postgresql:
@@ -243,8 +241,8 @@ def _combine_statements_as_ctes(
 
 
 def _build_write_statement_for_rows(
-    table: sa.Table, rows: Sequence[RowValuesByColumn], key: tuple[str, ...]
-) -> WriteStatementWithCallback:
+    table: sa.Table, rows: Sequence[RowValues], key: tuple[str, ...]
+) -> WriteStatement:
     """Build the INSERT or UPDATE for rows, with a callback that checks the written row count."""
     statement = _build_countable_write_statement(table, tuple(rows[0]), key)
     parameters = row_encoding.encode_rows_as_json_parameter(table, rows)
@@ -252,7 +250,7 @@ def _build_write_statement_for_rows(
     def check_count(returned_values: Sequence[Any]) -> None:
         check_affected_row_count(table, len(rows), len(returned_values), key)
 
-    return WriteStatementWithCallback(statement, parameters, check_count)
+    return WriteStatement(statement, parameters, check_count)
 
 
 @cache

@@ -132,7 +132,7 @@ def _try_flock(file: IO[bytes], mode: int) -> bool:
     return False
 
 
-class LockHoldingConnection:
+class LockSession:
     """A dedicated autocommit connection that holds locks. Closing it releases all of them.
 
     Every method may raise a `PersistenceError`. The session cannot be used after that.

@@ -20,7 +20,7 @@ Value = TypeVar("Value")
 Result = TypeVar("Result")
 
 
-class TableScanStartPosition(Generic[Value]):
+class ScanStart(Generic[Value]):
     """The id or time (`value`) at which a query for a table's oldest rows starts to scan."""
 
     def __init__(self, lowest: Value) -> None:
@@ -40,7 +40,7 @@ class TableScanStartPosition(Generic[Value]):
         return result
 
 
-class LowWaterMark(TableScanStartPosition[int]):
+class LowWaterMark(ScanStart[int]):
     """A self-advancing scan start id, which stays below every present or future id of a table.
 
     A lower id may be committed after a higher one. So the mark rises to the lowest id found only

@@ -139,7 +139,7 @@ class SynchronousStandbys:
 
 
 @dataclass(frozen=True)
-class PostgresReplicationStatus:
+class ReplicationStatus:
     """The replication status of a primary PostgreSQL server: its standbys and idle slots.
 
     Attributes:
@@ -155,7 +155,7 @@ class PostgresReplicationStatus:
     idle_slots: tuple[str, ...] = ()
 
 
-def read_replication_status(database: Database) -> PostgresReplicationStatus | None:
+def read_replication_status(database: Database) -> ReplicationStatus | None:
     """Read a PostgreSQL server's replication status, or return None if it is a standby itself.
 
     Raises:
@@ -173,6 +173,4 @@ def read_replication_status(database: Database) -> PostgresReplicationStatus | N
             other_receivers.append(name)
     idle_slots = tuple(name for (name,) in database.read(_SELECT_IDLE_REPLICATION_SLOTS))
     synchronous = SynchronousStandbys.parse(setting)
-    return PostgresReplicationStatus(
-        synchronous, tuple(standbys), tuple(other_receivers), idle_slots
-    )
+    return ReplicationStatus(synchronous, tuple(standbys), tuple(other_receivers), idle_slots)

@@ -45,10 +45,8 @@ class ColumnValueCheck(NamedTuple):
 
 def enable_column_value_check(column: sa.Column[Any], field: str) -> None:
     """Mark a column so that values which it would store inexactly are refused before a write."""
-    column.info = {
-        **column.info,
-        _COLUMN_INFO_KEY_FOR_DTO_FIELD: field,
-    }  # columns may share one dictionary
+    # Columns may share one dictionary.
+    column.info = {**column.info, _COLUMN_INFO_KEY_FOR_DTO_FIELD: field}
     _value_checks_by_column_key.cache_clear()
 
 

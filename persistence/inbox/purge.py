@@ -1,4 +1,4 @@
-"""The statements that purge ended commands from the inbox. `RelayDatabaseSession` runs them."""
+"""The statements that purge ended commands from the inbox. `RelaySession` runs them."""
 
 from datetime import timedelta
 from typing import NamedTuple

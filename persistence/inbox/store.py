@@ -9,7 +9,7 @@ from uuid import UUID
 from sqlalchemy import Executable, Select, bindparam, cast, null, select, union_all
 
 from domain.ids import AggregateId
-from persistence.engine.bulk import TableRowsToWrite
+from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite
 from persistence.engine.queries import (
@@ -107,13 +107,13 @@ class Inbox:
         self._entries[entry.command_id] = entry
 
     @property
-    def pending_inserts(self) -> TableRowsToWrite:
-        return TableRowsToWrite(
+    def pending_inserts(self) -> TableRows:
+        return TableRows(
             inbox, self._build_rows_to_write(self._recorded.difference(self._state_when_read))
         )
 
     @property
-    def pending_updates(self) -> TableRowsToWrite:
+    def pending_updates(self) -> TableRows:
         """The inbox rows to update, each on condition that it is unchanged since it was read.
 
         Two consumers can have the same retry if a connection is lost during a slow handler. Only
@@ -122,9 +122,7 @@ class Inbox:
         rows = self._build_rows_to_write(self._recorded.intersection(self._state_when_read))
         for row in rows:
             row["was_status"], row["was_attempt"] = self._state_when_read[row["command_id"]]
-        return TableRowsToWrite(
-            inbox, rows, (*_INBOX_PRIMARY_KEY_NAMES, "was_status", "was_attempt")
-        )
+        return TableRows(inbox, rows, (*_INBOX_PRIMARY_KEY_NAMES, "was_status", "was_attempt"))
 
     def _build_rows_to_write(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
         component = self._component

@@ -11,7 +11,7 @@ from sqlalchemy import Connection, Update, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from persistence.dead_letters.reader import select_latest_cause
-from persistence.engine.bulk import RowValuesByColumn
+from persistence.engine.bulk import RowValues
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, translate_driver_errors
 from persistence.engine.personal_data import RedactableData
@@ -101,7 +101,7 @@ class SnapshotRequest(NamedTuple):
 
     def to_operation_row(
         self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]
-    ) -> RowValuesByColumn:
+    ) -> RowValues:
         """Build the snapshot's row for `operations`. The relay sends it after the commit."""
         return {
             "component": component,
@@ -250,7 +250,7 @@ class OperationStore:
 
 
 def insert_replay_or_snapshot_row(
-    connection: Connection | Session, now: datetime, row: RowValuesByColumn
+    connection: Connection | Session, now: datetime, row: RowValues
 ) -> int:
     """Insert the row of a new replay or snapshot in the caller's transaction; return its id."""
     values = row | {"began_at": now, "seen_at": now, "state": states.RUNNING}

@@ -35,11 +35,8 @@ PROCESS_STATE_ACTIVE = "active"
 PROCESS_STATE_STANDBY = "standby"
 PROCESS_STATE_GONE = "gone"  # the process has stopped reporting without an orderly shutdown
 PROCESS_STATE_STOPPED = "stopped"  # the process has shut down in an orderly way
-PROCESS_STATES = (
-    PROCESS_STATE_ACTIVE,
-    PROCESS_STATE_STANDBY,
-    PROCESS_STATE_GONE,
-)  # the states that the metrics count
+# The states that the metrics count.
+PROCESS_STATES = (PROCESS_STATE_ACTIVE, PROCESS_STATE_STANDBY, PROCESS_STATE_GONE)
 
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
@@ -109,7 +106,7 @@ class SubscriptionReport:
         )
 
 
-class ProcessConditionPeriod(NamedTuple):
+class ConditionPeriod(NamedTuple):
     """A period in which a process was in one condition, such as active or without the broker.
 
     Attributes:
@@ -171,7 +168,7 @@ class ProcessStatusReport:
     held: int
     busy: float
     waiting: float
-    spans: list[ProcessConditionPeriod]
+    spans: list[ConditionPeriod]
     command: UUID | None
     has_stopped: bool
     project_release: str | None = field(default=None, kw_only=True)
@@ -213,16 +210,16 @@ class ProcessStatus(ProcessStatusReport):
         return PROCESS_STATE_ACTIVE if self.is_active else PROCESS_STATE_STANDBY
 
     @property
-    def trouble(self) -> ProcessConditionPeriod | None:
+    def trouble(self) -> ConditionPeriod | None:
         """The problem that keeps the process from working, such as a lost broker, or None.
 
         Its `began` counts back from now.
         """
         if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
-            return ProcessConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
+            return ConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
         for span in self.spans:
             if span.ended is None and span.what != PROCESS_STATE_ACTIVE:
-                return ProcessConditionPeriod(span.what, span.began + self.silent)
+                return ConditionPeriod(span.what, span.began + self.silent)
         return None
 
     def __str__(self) -> str:
@@ -351,7 +348,7 @@ def list_processes(
     for row in rows.values():
         latest_start = latest_starts[row["host"], row["name"]]
         row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
-        row["spans"] = [ProcessConditionPeriod(*span) for span in row["spans"]]
+        row["spans"] = [ConditionPeriod(*span) for span in row["spans"]]
         if row["subscriptions"]:
             row["subscriptions"] = SubscriptionReport.from_json(row["subscriptions"])
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())

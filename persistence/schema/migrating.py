@@ -106,9 +106,8 @@ def apply_migrations(
 ) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
-        check_database_is_supported(
-            database
-        )  # The lock below needs real sessions, which a pooler may not give.
+        # The lock below needs real sessions, which a pooler may not give.
+        check_database_is_supported(database)
     database.dispose()  # Open connections have cached the old tables.
     without_deadline = Database(database.configured_url, deadline=None)
     with (

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.marks import EARLIEST_TIME, TableScanStartPosition
+from persistence.engine.marks import EARLIEST_TIME, ScanStart
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
@@ -62,7 +62,7 @@ class DueCommands:
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
         self._component = component
-        self._earliest_due_at = TableScanStartPosition(EARLIEST_TIME)
+        self._earliest_due_at = ScanStart(EARLIEST_TIME)
         self._sweep_start = _LOWEST_UUID
 
     def continue_places(self) -> None:

@@ -17,7 +17,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.config.masking import mask_secrets
-from persistence.engine.bulk import RowValuesByColumn
+from persistence.engine.bulk import RowValues
 from persistence.tables import UNDATED_COMMAND_SQL, retries
 from persistence.waiting.kinds import (
     FROM_SENDER,
@@ -74,11 +74,9 @@ def decode_row(values: Sequence[Any]) -> WaitingCommand:
     return WaitingCommand(row_id, command_id, attempt, wait, reason, error, starts, addresses)
 
 
-def encode_row(
-    command: NewWaitingCommand, wait: WaitKind, reason: Reason, place: int
-) -> RowValuesByColumn:
+def encode_row(command: NewWaitingCommand, wait: WaitKind, reason: Reason, place: int) -> RowValues:
     """Return the columns of a new row. Outside a list, `place` only tells when the wait began."""
-    row: RowValuesByColumn = {
+    row: RowValues = {
         "command_id": command.command_id,
         "attempt": command.attempt,
         "body": command.message.body,

@@ -9,7 +9,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.config.masking import mask_secrets
-from persistence.engine.bulk import InsertBuffer, RowValuesByColumn, WriteStatementWithCallback
+from persistence.engine.bulk import InsertBuffer, RowValues, WriteStatement
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
@@ -166,7 +166,7 @@ class WaitingCommandStore(InsertBuffer):
         parameters = wait_list_query_parameters(self._component, keys, now)
         return inbox.read_together_with(command_ids, query, parameters)
 
-    def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValuesByColumn | None:
+    def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValues | None:
         for row in self._rows:
             if (row["command_id"], row["attempt"]) == (command_id, attempt):
                 return row
@@ -232,13 +232,13 @@ class WaitingCommandStore(InsertBuffer):
         self._postponements.append(change)
 
     @property
-    def changes(self) -> list[WriteStatementWithCallback]:
+    def changes(self) -> list[WriteStatement]:
         """The DELETE statement for finished waiting commands, which runs before the inserts."""
         if not self._settled:
             return []
         parameters = {"own": self._component, "ids": list(self._settled)}
         return [
-            WriteStatementWithCallback(
+            WriteStatement(
                 _DELETE_SETTLED_WAITING_COMMANDS, parameters, self._mark_wait_lists_to_advance
             )
         ]

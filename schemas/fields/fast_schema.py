@@ -19,7 +19,7 @@ _FIELD_METHODS_SKIPPED_BY_FAST_PATH = (
 )
 
 
-class FastMarshmallowSchema(Schema):
+class FastSchema(Schema):
     """A marshmallow schema whose `read` and `write` bypass `load` and `dump` if possible.
 
     The fast path takes half the time. It calls the fields directly, and is used if the schema has

@@ -22,15 +22,15 @@ from domain.introspection.attributes import (
 from domain.messages import Event
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 from schemas.fields.json_names import check_json_names_are_unique, declared_json_names
 from schemas.fields.numbers import Boolean, Decimal, Float, Integer
 from schemas.fields.text import Date, Enum, Literal, Text, Timestamp, Uuid
 
-S = TypeVar("S", bound="FastMarshmallowSchema")
+S = TypeVar("S", bound="FastSchema")
 
 
-class PartSchema(FastMarshmallowSchema):
+class PartSchema(FastSchema):
     """The base class for the schema of a dataclass nested in a message, such as an order item.
 
     Declare only the fields that need a special form: the others are derived from the dataclass. Use

@@ -20,7 +20,7 @@ from sqlalchemy import select
 from domain.follow_ups import follow_ups_from_result
 from domain.messages import Task
 from persistence.engine import locks
-from persistence.engine.bulk import TableRowsToWrite
+from persistence.engine.bulk import TableRows
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
 from persistence.inbox import results
 from persistence.inbox.store import Inbox
@@ -34,13 +34,13 @@ from tests.support.misbehaving import held
 from worker.amqp.wire import message_from_stored_command
 from worker.cli import main
 from worker.consumer import batch_runner, database_outage
-from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.takeover import QueueTakeover
+from worker.consumer.batcher import Batcher
+from worker.consumer.takeover import Takeover
 from worker.definition.task_handler import TaskHandler
 from worker.processing import handler_runner
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
 from worker.tasks import recording
@@ -54,7 +54,7 @@ def mutate(owner: object, name: str, replacement: object) -> None:
 
 def ack_before_commit() -> None:
     """Acknowledge the second batch before it is applied, and then crash."""
-    take_new = BatchLoop._take_new
+    take_new = Batcher._take_new
     batches = []
 
     def take_and_acknowledge(self: Any, *arguments: Any) -> Any:
@@ -67,7 +67,7 @@ def ack_before_commit() -> None:
             os._exit(1)
         return batch
 
-    mutate(BatchLoop, "_take_new", take_and_acknowledge)
+    mutate(Batcher, "_take_new", take_and_acknowledge)
 
 
 def no_inbox() -> None:
@@ -119,7 +119,7 @@ def consume_without_lock() -> None:
         locks._AdvisoryLock, "_try_acquire", lambda self: self._key in of_consumers or take(self)
     )
     # Else it would wait for a while until the others have left the queue.
-    mutate(QueueTakeover, "wait_for_queue", lambda *_, **__: None)
+    mutate(Takeover, "wait_for_queue", lambda *_, **__: None)
 
 
 def delete_past_a_nack() -> None:
@@ -145,13 +145,13 @@ def inbox_without_condition() -> None:
     """What is known of a command is changed by whoever comes, whatever it has become."""
     changed = Inbox.pending_updates.fget
 
-    def in_any_state(inbox: Inbox) -> TableRowsToWrite:
+    def in_any_state(inbox: Inbox) -> TableRows:
         table, rows, key = changed(inbox)  # type: ignore[misc]  # a property has its function
         bare = [
             {name: row[name] for name in row if not name.startswith(EXPECTED_OLD_VALUE_KEY_PREFIX)}
             for row in rows
         ]
-        return TableRowsToWrite(
+        return TableRows(
             table,
             bare,
             tuple(name for name in key if not name.startswith(EXPECTED_OLD_VALUE_KEY_PREFIX)),
@@ -159,7 +159,7 @@ def inbox_without_condition() -> None:
 
     mutate(Inbox, "pending_updates", property(in_any_state))
     # Else it would hear before it writes that its connection, and with it the command, has gone.
-    mutate(MainLoopWaiter, "keep_alive_if_due", lambda self: None)
+    mutate(Pause, "keep_alive_if_due", lambda self: None)
 
 
 def rows_without_locks() -> None:
@@ -190,7 +190,7 @@ def no_watchdog() -> None:
 def back_after_a_read() -> None:
     """Consider an outage of the database over as soon as a read succeeds."""
     mutate(database_outage, "check_database_writable", require_schema)
-    mutate(database_outage.DatabaseOutageWaiter, "_dry_run_next_batch", lambda self: None)
+    mutate(database_outage.DatabaseOutage, "_dry_run_next_batch", lambda self: None)
 
 
 def follow_ups_after_commit() -> None:

@@ -18,8 +18,8 @@ from tests.sample.thing_table import things
 from tests.support.component import Sabotage, component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 
 
 class Bug(Exception):
@@ -35,11 +35,11 @@ class BatchHarness:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        self.processor = BatchProcessor(component(database))
+        self.processor = Processor(component(database))
 
     def sabotage(self, sabotage: Sabotage, **settings: Any) -> None:
         """Have this called once a command has been saved; it may raise."""
-        self.processor = BatchProcessor(component(self.database, sabotage, **settings))
+        self.processor = Processor(component(self.database, sabotage, **settings))
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
         return self.processor.apply(batch)

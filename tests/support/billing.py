@@ -17,8 +17,8 @@ from tests.support.messages import message
 from worker import Subscription
 from worker.amqp.intake import as_foreign_event
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, undecoded_row
+from worker.processing.decoding import CommandDecoder, undecoded_row
+from worker.processing.processor import Processor
 from worker.processing.translation import EventTranslator
 
 _release_numbers = count()
@@ -70,12 +70,12 @@ class Billing:
         """Process one event. Its `message_id` is its `Id`."""
         body = {"Id": event_id, "OrderId": order_id, "Amount": amount}
         event = as_foreign_event(message(None, body, message_id=event_id), exchange, "OrderPaid")
-        BatchProcessor(self.component).apply([EventTranslator(self.component).decode(event)])
+        Processor(self.component).apply([EventTranslator(self.component).decode(event)])
 
     def send_to_command_queue(self, type: str, body: dict[str, Any], **headers: Any) -> None:
         command = message(type, body, message_id=str(uuid4()), headers=headers)
-        decoded = CommandMessageDecoder(self.component.codec, 10_000).decode(command)
-        BatchProcessor(self.component).apply([decoded])
+        decoded = CommandDecoder(self.component.codec, 10_000).decode(command)
+        Processor(self.component).apply([decoded])
 
     def apply_due_commands(self) -> None:
         commands = DueCommands(self.database, "tests")
@@ -83,7 +83,7 @@ class Billing:
         messages = commands.messages(row.id for row in due)
         if due:
             batch = [undecoded_row(row, messages[row.id]) for row in due]
-            BatchProcessor(self.component).apply(batch)
+            Processor(self.component).apply(batch)
 
     def cents_by_order(self) -> dict[int, int]:
         """Apply the due commands, and return the balances."""

@@ -23,7 +23,7 @@ from worker.console.server import build_uvicorn_config
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
 from worker.console.tokens import ConsoleAccessToken
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.settings import Settings
 from worker.tooling.dev.ports import find_free_port
 
@@ -78,7 +78,7 @@ def console(
 
 def store_dead_letter(database: Database, body: Any, type: str = "thing.UpdateValue") -> int:
     """Store a message as a dead letter, and return the id of the dead letter."""
-    BatchProcessor(component(database)).apply([read(type, body)])
+    Processor(component(database)).apply([read(type, body)])
     return DeadLetterReader(database, "tests").newest(ALL_DEAD_LETTERS, 1)[0].id
 
 

@@ -5,7 +5,7 @@ from uuid import UUID
 from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.messages import CREATE, create, read
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def create_waiting_command(database: Database) -> UUID:
@@ -15,5 +15,5 @@ def create_waiting_command(database: Database) -> UUID:
         raise RuntimeError("a bug")
 
     body = create()
-    BatchProcessor(component(database, fail)).apply([read(CREATE, body)])
+    Processor(component(database, fail)).apply([read(CREATE, body)])
     return UUID(body["command_id"])

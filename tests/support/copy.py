@@ -7,7 +7,7 @@ from importlib.util import cache_from_source
 from pathlib import Path
 
 from tests.support.project import ROOT
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.layout import find_files_importing_aggregate
 from worker.tooling.scaffold.names import NameSpellings
 from worker.tooling.scaffold.programs import format_with_ruff
@@ -28,7 +28,7 @@ def copy_repository(folder: Path) -> None:
         if (ROOT / name).is_file():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, folder / name, follow_symlinks=False)
-    for package in AggregatesModuleSourceCode((folder / FILE).read_text()).entries_by_name:
+    for package in AggregateList((folder / FILE).read_text()).entries_by_name:
         if package != SAMPLE_AGGREGATE_NAME:
             _remove_aggregate(folder, package)
     for migration in (folder / "persistence" / "migrations" / "versions").glob("*.py"):
@@ -43,7 +43,7 @@ def _remove_aggregate(folder: Path, package: str) -> None:
         for path in (folder / "contract").rglob("*.json")
         if f'"{package}.' in path.read_text() or path.name.startswith(f"{package}.")
     ]
-    without = AggregatesModuleSourceCode((folder / FILE).read_text()).without_entry(package)
+    without = AggregateList((folder / FILE).read_text()).without_entry(package)
     own = [
         folder / path
         for path in (

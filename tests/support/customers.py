@@ -15,8 +15,8 @@ from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker.amqp.wire import ReceivedMessage
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 
 
 def command(type: str, aggregate_id: UUID, **fields: Any) -> ReceivedMessage:
@@ -54,12 +54,12 @@ class Customers:
         self._component = compose(settings(self.url, max_attempts=1), AGGREGATES)
         self._component.database.dispose()
         self._component.database = database
-        self._reader = CommandMessageDecoder(self._component.codec, MAX_BYTES)
+        self._reader = CommandDecoder(self._component.codec, MAX_BYTES)
 
     def apply(self, *messages: ReceivedMessage) -> dict[str, int]:
         """Apply one batch, and count its commands by their results."""
         batch = [self._reader.decode(each) for each in messages]
-        return dict(Counter(BatchProcessor(self._component).apply(batch)))
+        return dict(Counter(Processor(self._component).apply(batch)))
 
     def create(self, kind: str = "customer", count: int = 1) -> list[UUID]:
         ids = [uuid4() for _ in range(count)]

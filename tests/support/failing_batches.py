@@ -13,12 +13,12 @@ from tests.support.component import component, rows
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, UPDATE, create, message
 from worker.amqp.intake import Delivery
-from worker.consumer.batch_size import BatchSizer
-from worker.processing.batch import BatchProcessor, BatchResult
+from worker.consumer.pending import BatchSizer
 from worker.processing.decisions import Wait
 from worker.processing.decoding import MessageBatch
-from worker.processing.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy, LongLockTracker
-from worker.runtime.activity import MainThreadActivity
+from worker.processing.processor import BatchResult, Processor
+from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy, LongLocks
+from worker.runtime.activity import Activity
 
 # Called with the delivery tags of a batch before it runs. It raises to make the batch fail.
 Objection = Callable[[list[int]], None]
@@ -42,8 +42,8 @@ class FailingBatchLoop:
         self.component = component(database)
         self.intake = FakeIntake()
         self.sizer = BatchSizer(50, 10)
-        self.locks = LongLockTracker()
-        self.activity = MainThreadActivity()
+        self.locks = LongLocks()
+        self.activity = Activity()
         self.results: Counter[str] = Counter()
         self.tags: dict[UUID, int] = {}
         self.tried: list[list[int]] = []
@@ -56,16 +56,16 @@ class FailingBatchLoop:
         """Build the loop for a new subscription of the same process."""
         before_batch = self._before_batch
 
-        class Processor(BatchProcessor):
+        class FailingProcessor(Processor):
             def apply(
-                self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
+                self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS
             ) -> BatchResult:
                 before_batch(batch, lock_policy)
                 return super().apply(batch, lock_policy)
 
             def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
                 if batch[0].is_suspected_poison:
-                    before_batch(batch, WAIT_FOR_LOCKS_POLICY)
+                    before_batch(batch, WAIT_FOR_LOCKS)
                 return super().defer(batch, wait)
 
         parts = LoopParts(
@@ -75,7 +75,7 @@ class FailingBatchLoop:
             sizer=self.sizer,
             locks=self.locks,
             activity=self.activity,
-            processor_class=Processor,
+            processor_class=FailingProcessor,
         )
         self.scheduler = parts.scheduler
         self.loop = parts.loop
@@ -113,7 +113,7 @@ class FailingBatchLoop:
         """Return why the commands wait, in the order in which they were stored."""
         return [row["reason"] for row in rows(self.component.database, retries)]
 
-    def _before_batch(self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy) -> None:
+    def _before_batch(self, batch: MessageBatch, lock_policy: LockPolicy) -> None:
         tags = [self.tags[item.command_id] for item in batch if item.command_id]
         self.tried.append(tags)
         self.waited.append(lock_policy.waits)

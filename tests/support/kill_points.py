@@ -14,16 +14,16 @@ from typing import Any
 from alembic.operations import Operations
 
 from persistence.inbox.store import Inbox
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.unit_of_work import UnitOfWork
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.cli import main
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.relay.publisher import BatchPublisher
 
 CONSUMER_POINTS = {
-    "after receive": (BatchProcessor, "apply", "before"),
+    "after receive": (Processor, "apply", "before"),
     "after inbox read": (Inbox, "read_together_with", "after"),
     "before flush": (UnitOfWork, "write", "before"),
     "before commit": (UnitOfWork, "write", "after"),
@@ -31,9 +31,9 @@ CONSUMER_POINTS = {
     "after ack": (Intake, "acknowledge", "after"),
 }
 RELAY_POINTS = {
-    "relay after read": (RelayDatabaseSession, "read_oldest", "after"),
+    "relay after read": (RelaySession, "read_oldest", "after"),
     "after publish before confirm": (BatchPublisher, "_publish_next_batch", "after"),
-    "after confirm before delete": (RelayDatabaseSession, "delete_outbox", "before"),
+    "after confirm before delete": (RelaySession, "delete_outbox", "before"),
 }
 MIGRATION_POINTS = {"during migration": (Operations, "create_table", "after")}
 # Two arrive also with nothing to do; these count only with something to lose.

@@ -12,8 +12,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from tests.support.retrying import make_due
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor, BatchResult
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
+from worker.processing.processor import BatchResult, Processor
 
 AGGREGATES = (*natural_ids.AGGREGATES, *reviewed_loans.AGGREGATES)
 
@@ -25,9 +25,9 @@ class Lending:
         self.database = database
         url = database.url.render_as_string(hide_password=False)
         self.component = compose(settings(url), AGGREGATES)
-        self.processor = BatchProcessor(self.component)
+        self.processor = Processor(self.component)
         max_bytes = self.component.settings.max_message_bytes
-        self._decoder = CommandMessageDecoder(self.component.codec, max_bytes)
+        self._decoder = CommandDecoder(self.component.codec, max_bytes)
 
     def delivery(self, command_type: str, **fields: Any) -> DecodedMessage:
         """Return a command as the consumer reads it from the queue."""

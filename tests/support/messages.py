@@ -11,7 +11,7 @@ from schemas.codec import MessageCodec
 from tests.sample.things import THING
 from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.composition import build_message_catalogue
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
 
 MAX_BYTES = 10_000
 CREATE, UPDATE = "thing.Create", "thing.UpdateValue"
@@ -45,4 +45,4 @@ def message(type: str | None, body: Any, **properties: Any) -> ReceivedMessage:
 
 def read(type: str | None, body: Any, **properties: Any) -> DecodedMessage:
     """Return what the reader makes of such a message."""
-    return CommandMessageDecoder(codec(), MAX_BYTES).decode(message(type, body, **properties))
+    return CommandDecoder(codec(), MAX_BYTES).decode(message(type, body, **properties))

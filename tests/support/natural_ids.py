@@ -14,8 +14,8 @@ from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker import Aggregate
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
 from worker.testing.wire import Published
 
 TEXT_IDS = [
@@ -48,11 +48,11 @@ class Warehouse:
         self, type: str, headers: dict[str, Any] | None = None, **fields: Any
     ) -> DecodedMessage:
         body = {"command_id": str(uuid4()), **fields}
-        decoder = CommandMessageDecoder(self.component.codec, MAX_BYTES)
+        decoder = CommandDecoder(self.component.codec, MAX_BYTES)
         return decoder.decode(message(type, body, headers=headers))
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
-        return BatchProcessor(self.component).apply(batch)
+        return Processor(self.component).apply(batch)
 
     def create(self, kind: str, ids: Sequence[AggregateId]) -> None:
         self.apply_to_each(kind, CREATE[kind], ids)

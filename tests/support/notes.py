@@ -19,7 +19,7 @@ from tests.support.messages import message
 from worker import Aggregate
 from worker.amqp.intake import Delivery
 from worker.composition import compose
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
 
 WRITE = "note.Write"
 REMIND = "note.Remind"
@@ -71,7 +71,7 @@ class Notes:
         self.parts = LoopParts(self.component)
         self.processor = self.parts.processor
         max_bytes = self.component.settings.max_message_bytes
-        self._decoder = CommandMessageDecoder(self.component.codec, max_bytes)
+        self._decoder = CommandDecoder(self.component.codec, max_bytes)
 
     def remind(self, text: str = "reminded", **values: Any) -> scripted.Remind:
         return scripted.Remind(note_id=self.note_id, text=text, **values)

@@ -24,7 +24,7 @@ from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
 from worker.composition import compose
-from worker.consumer.batch_size import BatchSizer
+from worker.consumer.pending import BatchSizer
 
 # Called with each command that has been handled, and the session; may raise.
 Mischief = Callable[[Command, Session], None]

@@ -19,8 +19,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 
 PUT = "record.Put"
 _table_numbers = count()
@@ -95,9 +95,9 @@ class Records:
 
         A body gets the ids that it lacks. Raises `Refused` if the batch cannot be stored.
         """
-        reader = CommandMessageDecoder(self.component.codec, 1_000_000)
+        reader = CommandDecoder(self.component.codec, 1_000_000)
         batch = [reader.decode(message(PUT, _with_ids(body))) for body in bodies]
-        BatchProcessor(self.component).apply(batch)
+        Processor(self.component).apply(batch)
         database = self.component.database
         rows = database.read(outbox.select().order_by(outbox.c.id))
         database.write(outbox.delete())

@@ -14,8 +14,8 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.operations.replaying import Replay
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 
 
 class ReplayScenario:
@@ -25,7 +25,7 @@ class ReplayScenario:
         self.database = database
         self.broken: dict[UUID, Exception] = {}
         self.component = component(database, self._sabotage, max_attempts=2)
-        self.processor = BatchProcessor(self.component)
+        self.processor = Processor(self.component)
         self.views = DeadLetterReader(database, "tests")
         self.operations = OperationStore(database, "tests")
         self.batches: list[list[DecodedMessage]] = []

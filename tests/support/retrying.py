@@ -7,7 +7,7 @@ from persistence.tables import retries
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.messages import MAX_BYTES, codec
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)  # by every clock: ours and the database's differ
 
@@ -22,7 +22,7 @@ def make_due(database: Database) -> None:
 
 def read_due(database: Database, most: int = 1000) -> list[DecodedMessage]:
     """Return the commands that are due, as a consumer reads them."""
-    decoder = CommandMessageDecoder(codec(), MAX_BYTES)
+    decoder = CommandDecoder(codec(), MAX_BYTES)
     commands = DueCommands(database, "tests")
     rows = [candidate.row for candidate in commands.due_rows(database.now(), most)]
     messages = commands.messages(row.id for row in rows)

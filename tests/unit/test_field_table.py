@@ -20,7 +20,7 @@ from domain.introspection.attributes import parse_annotation
 from domain.meta import Meta
 from persistence.columns.json_types import json_converter_for_type
 from persistence.mapping import Mapping
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 from schemas.fields.parts import PartSchema, add_schema_fields_from_dataclass, make_schema_class
 from schemas.json_body import to_compact_json
 from tests.support import pages
@@ -65,8 +65,8 @@ def value_of(row: Row) -> Any:
     return schema_of(row).read({"field": json.loads(row.wire)})["field"]
 
 
-def schema_of(row: Row) -> FastMarshmallowSchema:
-    return type("One", (FastMarshmallowSchema,), {"field": eval(row.field, FIELDS)})()
+def schema_of(row: Row) -> FastSchema:
+    return type("One", (FastSchema,), {"field": eval(row.field, FIELDS)})()
 
 
 def test_every_field_has_a_row():
@@ -82,7 +82,7 @@ def test_every_column_of_ours_has_a_row():
 @every_row
 def test_field_and_column_follow_from_the_python_type(row):
     one = make_dataclass("One", [("field", eval(row.python, PYTHON))])
-    schema = add_schema_fields_from_dataclass(FastMarshmallowSchema, one)()
+    schema = add_schema_fields_from_dataclass(FastSchema, one)()
     assert schema.fields["field"].json_schema() == schema_of(row).fields["field"].json_schema()
     (column,) = Mapping(one, Table("one", MetaData())).table.c
     assert repr(column.type) == repr(eval(row.column, dict(COLUMNS)))

@@ -19,7 +19,7 @@ from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Uuid as UuidField
@@ -66,7 +66,7 @@ accounts = Table(
     Column("balance", ExactDecimal(18, 2), nullable=False),
     Column("version", Integer, nullable=False),
 )
-CODEC = MessageCodec(MessageSchemaCatalogue([PaySchema, PaidSchema]))
+CODEC = MessageCodec(SchemaCatalogue([PaySchema, PaidSchema]))
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from tests.support.messages import MAX_BYTES, message
 from tests.support.project import ROOT
 from worker.aggregates import AGGREGATES
 from worker.composition import build_message_catalogue
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
 
 PAGE = (ROOT / "docs" / "reference" / "wire-format.md").read_text()
 SHOWN = dict(re.findall(r"^```json ([\w.]+)\n(.*?)^```$", PAGE, re.MULTILINE | re.DOTALL))
@@ -22,7 +22,7 @@ EVENTS = {schema.type: schema for schema in OURS.by_class.values()}
 
 @pytest.mark.parametrize("type", COMMANDS)
 def test_a_command_of_the_page_is_read(type: str) -> None:
-    reader = CommandMessageDecoder(MessageCodec(OURS), MAX_BYTES)
+    reader = CommandDecoder(MessageCodec(OURS), MAX_BYTES)
     assert reader.decode(message(type, SHOWN[type].encode())).error is None
 
 

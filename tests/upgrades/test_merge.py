@@ -17,7 +17,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import where_it_is_there
 from tests.upgrades.release import Release
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.programs import format_with_ruff
 
 CLONED = Release("dade5c8")
@@ -63,13 +63,13 @@ def clones(tmp_path_factory: pytest.TempPathFactory) -> Clones:
     run(folder, "git", "clone", "--quiet", str(before), str(merged))
     run(merged, "git", "fetch", "--quiet", str(ours), "HEAD")
     listed = merged / LISTED
-    entry = AggregatesModuleSourceCode(listed.read_text(), LISTED).entries_by_name["order"]
+    entry = AggregateList(listed.read_text(), LISTED).entries_by_name["order"]
     lines = listed.read_text().splitlines()
     imports = "\n".join(line for line in lines if re.match(r"(from|import) .*\border\b", line))
     run(merged, "sh", "-c", "git merge --quiet --no-edit FETCH_HEAD || true")
     if "<<<<<<<" in listed.read_text():  # both have changed it
         run(merged, "git", "checkout", "--theirs", LISTED)
-        text = AggregatesModuleSourceCode(listed.read_text(), LISTED).with_entry(entry, imports)
+        text = AggregateList(listed.read_text(), LISTED).with_entry(entry, imports)
         listed.write_text(format_with_ruff(merged, {LISTED: text})[LISTED])
         commit(merged)
     return Clones(before, merged)

@@ -10,7 +10,7 @@ from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
 from pika.exceptions import NoFreeChannels
 
-from worker.amqp.connection import BufferedPikaConnection, translate_pika_error
+from worker.amqp.connection import BufferedConnection, translate_pika_error
 from worker.amqp.url import (
     CONNECT_TIMEOUT_SECONDS,
     build_connection_parameters,
@@ -56,7 +56,7 @@ class Broker(AbstractContextManager["Broker"]):
         self._while_waiting: Callable[[], None] = while_waiting
         self._reply_timeout_seconds = 2 * CONNECT_TIMEOUT_SECONDS
         # All connections on this I/O loop. Each is removed when it closes.
-        self._loop_connections: list[BufferedPikaConnection] = []
+        self._loop_connections: list[BufferedConnection] = []
         self._is_secondary = primary is not None
         if primary is not None:
             self._while_waiting = primary._while_waiting
@@ -64,7 +64,7 @@ class Broker(AbstractContextManager["Broker"]):
             self._loop_connections = primary._loop_connections
         try:
             self.node_url = choose_reachable_broker_url(url)
-            self._connection = BufferedPikaConnection(
+            self._connection = BufferedConnection(
                 build_connection_parameters(self.node_url, name, heartbeat),
                 on_open_error_callback=self._on_connection_closed,
                 on_close_callback=self._on_connection_closed,
@@ -261,7 +261,7 @@ class Broker(AbstractContextManager["Broker"]):
             self._while_waiting()
             self.step(BROKER_REPLY_POLL_SECONDS)
 
-    def _on_connection_closed(self, connection: BufferedPikaConnection, reason: object) -> None:
+    def _on_connection_closed(self, connection: BufferedConnection, reason: object) -> None:
         if connection in self._loop_connections:
             self._loop_connections.remove(connection)
         self.mark_failed(translate_pika_error(reason))

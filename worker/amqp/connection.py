@@ -55,7 +55,7 @@ _ADVICE_BY_ERROR_PATTERN = {
 }
 
 
-class BufferedPikaConnection(SelectConnection):
+class BufferedConnection(SelectConnection):
     """A pika connection that reads and writes in large chunks, instead of frame by frame.
 
     Attributes:

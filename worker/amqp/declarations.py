@@ -34,7 +34,7 @@ class BrokerSettings:
         return self.single_active_consumer is not False
 
 
-class QueueOrExchangeDeclaration(NamedTuple):
+class Declaration(NamedTuple):
     """A record of how to declare a queue or exchange: its name, current and legacy arguments."""
 
     kind: str  # `queue` or `exchange`
@@ -64,7 +64,7 @@ def consumer_lock_queue_names(settings: BrokerSettings) -> list[str]:
     return [f"{settings.command_queue}.lock{number}" for number in (1, 2, 3)]
 
 
-def subscription_token_name(queue: QueueOrExchangeDeclaration) -> str:
+def subscription_token_name(queue: Declaration) -> str:
     """Return the name of the exclusive queue that marks the reader of the subscriptions."""
     return f"{queue.name}.lock"
 
@@ -74,7 +74,7 @@ def exceeds_amqp_name_limit(name: str) -> bool:
     return len(name.encode(errors="surrogateescape")) > MAX_AMQP_NAME_BYTES
 
 
-def queue_and_exchange_declarations(settings: BrokerSettings) -> list[QueueOrExchangeDeclaration]:
+def queue_and_exchange_declarations(settings: BrokerSettings) -> list[Declaration]:
     """Return the declarations of the event exchange, dead-letter queue and command queue."""
     quorum: dict[str, Any] = {"x-queue-type": "quorum"}
     # A policy may limit the dead-letter queue. When it is full, further messages then stay in the
@@ -98,15 +98,15 @@ def queue_and_exchange_declarations(settings: BrokerSettings) -> list[QueueOrExc
     # Earlier releases used the first on RabbitMQ 3, and the second on RabbitMQ 4.
     legacy_arguments = [quorum, {**quorum, "x-delivery-limit": -1}]
     return [
-        QueueOrExchangeDeclaration("exchange", settings.event_exchange, {}),
-        QueueOrExchangeDeclaration(
+        Declaration("exchange", settings.event_exchange, {}),
+        Declaration(
             "queue", dead_letter_queue_name(settings), dead_letter_arguments, legacy_arguments
         ),
-        QueueOrExchangeDeclaration("queue", settings.command_queue, command_arguments),
+        Declaration("queue", settings.command_queue, command_arguments),
     ]
 
 
-def subscription_queue_declaration(component_name: str) -> QueueOrExchangeDeclaration:
+def subscription_queue_declaration(component_name: str) -> Declaration:
     """Return the declaration of the queue that receives the events of all subscriptions.
 
     It has no dead-letter exchange: the messages of the dead-letter queue are read as commands.
@@ -116,7 +116,7 @@ def subscription_queue_declaration(component_name: str) -> QueueOrExchangeDeclar
         "x-delivery-limit": NO_DELIVERY_LIMIT,
         "x-overflow": "reject-publish",
     }
-    return QueueOrExchangeDeclaration("queue", f"{component_name}.subscriptions", arguments)
+    return Declaration("queue", f"{component_name}.subscriptions", arguments)
 
 
 def binding_declarations(
@@ -138,7 +138,7 @@ def legacy_queue_policy_command(queue: str, amqp_url: str) -> str:
 
 
 def render_rabbitmq_definitions_json(
-    wanted: Sequence[QueueOrExchangeDeclaration],
+    wanted: Sequence[Declaration],
     vhost: str,
     bindings: Sequence[BindingDeclaration] = (),
 ) -> str:
@@ -164,7 +164,7 @@ def render_rabbitmq_definitions_json(
 
 
 def render_topology_operator_yaml(
-    wanted: Sequence[QueueOrExchangeDeclaration],
+    wanted: Sequence[Declaration],
     vhost: str,
     bindings: Sequence[BindingDeclaration] = (),
 ) -> str:

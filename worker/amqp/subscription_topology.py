@@ -5,7 +5,7 @@ from enum import StrEnum
 
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import BrokerSettings, QueueOrExchangeDeclaration
+from worker.amqp.declarations import BrokerSettings, Declaration
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_NOT_FOUND
 from worker.amqp.topology import declare_one, inspect_declaration
 from worker.runtime.exceptions import BrokerUnavailable
@@ -27,7 +27,7 @@ _OBSTACLE_BY_REPLY_CODE: dict[int | None, BindingObstacle] = {
 def declare_subscription_queue(
     broker: Broker,
     settings: BrokerSettings,
-    queue: QueueOrExchangeDeclaration,
+    queue: Declaration,
     bindings: Sequence[Binding],
 ) -> dict[Binding, BindingObstacle]:
     """Declare and bind the queue; with `DECLARE=false`, check that it and the exchanges exist.
@@ -50,9 +50,9 @@ def declare_subscription_queue(
     return obstacles
 
 
-def foreign_exchange(name: str) -> QueueOrExchangeDeclaration:
+def foreign_exchange(name: str) -> Declaration:
     """Return a declaration by which a foreign exchange can be inspected. Never declare it."""
-    return QueueOrExchangeDeclaration("exchange", name, {})
+    return Declaration("exchange", name, {})
 
 
 def _bind(broker: Broker, queue: str, binding: Binding) -> BindingObstacle | None:

@@ -17,13 +17,11 @@ from worker.amqp.reply_codes import (
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
 
-_CONSUMER_LOCK_QUEUE_ARGUMENTS = {
-    "x-queue-type": "classic",
-    "x-max-length": 0,
-}  # It stores no messages.
+# It stores no messages.
+_CONSUMER_LOCK_QUEUE_ARGUMENTS = {"x-queue-type": "classic", "x-max-length": 0}
 
 
-class ConsumerLockQueueClaim(Enum):
+class Token(Enum):
     """The result of trying to declare the exclusive queue that marks the active consumer."""
 
     OURS = auto()
@@ -31,7 +29,7 @@ class ConsumerLockQueueClaim(Enum):
     REFUSED = auto()  # for a missing permission, or a limit on the number of queues
 
 
-def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
+def claim_token(broker: Broker, queue: str) -> Token:
     """Try to declare the exclusive queue that marks the active consumer, and to keep it in use.
 
     Without the right to read, the queue is declared, but counts as refused: it may expire, so a
@@ -41,7 +39,7 @@ def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
     """
     if exceeds_amqp_name_limit(queue):
         _log_lock_queue_refusal(queue, "the name is too long")
-        return ConsumerLockQueueClaim.REFUSED
+        return Token.REFUSED
     try:
         broker.call_on_temporary_channel(
             "queue_declare", queue=queue, exclusive=True, arguments=_CONSUMER_LOCK_QUEUE_ARGUMENTS
@@ -49,12 +47,12 @@ def claim_token(broker: Broker, queue: str) -> ConsumerLockQueueClaim:
         broker.consume_and_discard(queue)
     except BrokerUnavailable as error:
         if error.code == AMQP_RESOURCE_LOCKED:
-            return ConsumerLockQueueClaim.TAKEN
+            return Token.TAKEN
         if error.code not in (AMQP_ACCESS_REFUSED, AMQP_NOT_FOUND, AMQP_PRECONDITION_FAILED):
             raise
         _log_lock_queue_refusal(queue, str(error))
-        return ConsumerLockQueueClaim.REFUSED
-    return ConsumerLockQueueClaim.OURS
+        return Token.REFUSED
+    return Token.OURS
 
 
 def _log_lock_queue_refusal(queue: str, reason: str) -> None:

@@ -12,7 +12,7 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import (
     BrokerSettings,
-    QueueOrExchangeDeclaration,
+    Declaration,
     legacy_queue_policy_command,
     queue_and_exchange_declarations,
 )
@@ -24,7 +24,7 @@ from worker.amqp.reply_codes import (
 )
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import LoggedErrors
 
 QUEUE_TYPE_ARGUMENT = "x-queue-type"
 DEFAULT_EXCHANGE_NAME = "amq.default"  # its name in permissions; on the wire, the name is empty
@@ -42,10 +42,10 @@ _TOPOLOGY_MISMATCH_ADVICE_BY_KIND = {
 }
 
 
-class QueueOrExchangeStatus(NamedTuple):
+class DeclarationStatus(NamedTuple):
     """Whether a queue or an exchange exists on the broker, with its message and consumer counts."""
 
-    declaration: QueueOrExchangeDeclaration
+    declaration: Declaration
     exists: bool | None  # None if the user has no permission to check
     messages: int = 0
     consumers: int = 0
@@ -71,7 +71,7 @@ class TopologyDeclarer:
         self._settings = settings
         self._used_kind = used_kind
         self._has_declared_once = False
-        self._logged_errors = AlreadyLoggedErrors()
+        self._logged_errors = LoggedErrors()
 
     def declare(self, broker: Broker) -> None:
         """Declare the queues and exchange. A mismatch is fatal at startup, and later an outage."""
@@ -107,9 +107,7 @@ def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -
             declare_one(broker, settings, declaration)
 
 
-def declare_one(
-    broker: Broker, settings: BrokerSettings, declaration: QueueOrExchangeDeclaration
-) -> None:
+def declare_one(broker: Broker, settings: BrokerSettings, declaration: Declaration) -> None:
     """Declare one queue or exchange, or verify that it exists, with the errors of `declare`."""
     if not settings.declare:
         _require_queue_or_exchange_exists(broker, declaration, "DECLARE is false")
@@ -131,7 +129,7 @@ def declare_one(
 
 
 def _require_queue_or_exchange_exists(
-    broker: Broker, declaration: QueueOrExchangeDeclaration, why_not_declared: str
+    broker: Broker, declaration: Declaration, why_not_declared: str
 ) -> None:
     """Raise `BrokerUnavailable` if a queue or exchange that cannot be declared is missing."""
     exists = inspect_declaration(broker, declaration).exists
@@ -159,19 +157,17 @@ def _warn_about_legacy_queue(queue: str, amqp_url: str) -> None:
     )
 
 
-def inspect_declaration(
-    broker: Broker, declaration: QueueOrExchangeDeclaration
-) -> QueueOrExchangeStatus:
+def inspect_declaration(broker: Broker, declaration: Declaration) -> DeclarationStatus:
     """Check with a passive declare whether a queue or exchange exists, and read its counts."""
     try:
         reply = _declare_queue_or_exchange(broker, declaration, arguments=None)
     except BrokerUnavailable as error:
         if error.code == AMQP_NOT_FOUND:
-            return QueueOrExchangeStatus(declaration, exists=False)
+            return DeclarationStatus(declaration, exists=False)
         if error.code == AMQP_ACCESS_REFUSED:
-            return QueueOrExchangeStatus(declaration, exists=None)
+            return DeclarationStatus(declaration, exists=None)
         raise
-    return QueueOrExchangeStatus(
+    return DeclarationStatus(
         declaration,
         exists=True,
         messages=getattr(reply, "message_count", 0),
@@ -180,7 +176,7 @@ def inspect_declaration(
 
 
 def declare_and_compare_arguments(
-    broker: Broker, declaration: QueueOrExchangeDeclaration
+    broker: Broker, declaration: Declaration
 ) -> DeclaredArgumentsComparison:
     """Declare a queue or exchange, and report whether its arguments are current, old or unknown.
 
@@ -207,7 +203,7 @@ def declare_and_compare_arguments(
 
 
 def _find_declare_argument_mismatch(
-    broker: Broker, declaration: QueueOrExchangeDeclaration, arguments: dict[str, Any]
+    broker: Broker, declaration: Declaration, arguments: dict[str, Any]
 ) -> str | None:
     """Declare a queue or exchange; return the broker's error if its arguments differ, or None."""
     try:
@@ -220,7 +216,7 @@ def _find_declare_argument_mismatch(
 
 
 def _declare_queue_or_exchange(
-    broker: Broker, declaration: QueueOrExchangeDeclaration, arguments: dict[str, Any] | None
+    broker: Broker, declaration: Declaration, arguments: dict[str, Any] | None
 ) -> Any:
     """Declare a queue or exchange, passively if `arguments` is None. Return the broker's reply."""
     options: dict[str, Any] = {declaration.kind: declaration.name, "passive": arguments is None}
@@ -230,7 +226,7 @@ def _declare_queue_or_exchange(
     return broker.call_on_temporary_channel(method, durable=True, arguments=arguments, **options)
 
 
-def may_configure(broker: Broker, declaration: QueueOrExchangeDeclaration) -> bool:
+def may_configure(broker: Broker, declaration: Declaration) -> bool:
     """Return whether the RabbitMQ user may configure a queue or exchange, without changing it."""
     invalid_arguments = _PERMISSION_PROBE_ARGUMENTS_BY_KIND[declaration.kind]
     return _broker_permits_request(

@@ -145,9 +145,8 @@ def _print_replay_confirmation(
         return
     arguments = f"command {result.command_id}" if result.command_id else "dead operations"
     click.echo(f"The component will process {description}. To see the outcome:")
-    click.echo(
-        f"{cli_program_name()} {arguments}"
-    )  # on a line of its own, so that it is easy to copy
+    # On a line of its own, so that it is easy to copy.
+    click.echo(f"{cli_program_name()} {arguments}")
 
 
 def _print_replay_preview(actions: OperatorActions, letter_ids: list[int]) -> None:

@@ -11,7 +11,7 @@ from rich.text import Text
 
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import (
-    QueueOrExchangeDeclaration,
+    Declaration,
     binding_declarations,
     queue_and_exchange_declarations,
     render_rabbitmq_definitions_json,
@@ -81,7 +81,7 @@ def _render_whole_topology(settings: Settings) -> dict[str, str]:
 
 
 def _render_broker_declarations(
-    required: Sequence[QueueOrExchangeDeclaration], bindings: Sequence[Binding], settings: Settings
+    required: Sequence[Declaration], bindings: Sequence[Binding], settings: Settings
 ) -> dict[str, str]:
     """Render queue and exchange declarations in each supported format, keyed by its name."""
     vhost = parse_first_amqp_url(settings.amqp_url).vhost

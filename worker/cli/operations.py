@@ -83,7 +83,7 @@ def show_replay_or_snapshot_progress(
 ) -> Iterator[ReplayProgressCallback]:
     """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
     with printing.progress_bar(printing.console) as update_bar:
-        reporter = _ReplayOrSnapshotProgressPrinter(update_bar, has_tasks=has_tasks)
+        reporter = _ProgressPrinter(update_bar, has_tasks=has_tasks)
         previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
         try:
             yield reporter.report
@@ -91,7 +91,7 @@ def show_replay_or_snapshot_progress(
             signal.signal(signal.SIGINT, previous_handler)
 
 
-class _ReplayOrSnapshotProgressPrinter:
+class _ProgressPrinter:
     """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
     def __init__(

@@ -27,7 +27,7 @@ from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
-from worker.relay.relay import OutboxRelay
+from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
     BrokerUnavailable,
@@ -35,12 +35,12 @@ from worker.runtime.exceptions import (
     TaskThreadsStuck,
     TopologyMismatch,
 )
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.output import exit_immediately
-from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, ProcessStatusReporter
+from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, Presence
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag, exit_if_threads_remain
 from worker.runtime.supervisor import ChildProcess, kill_child_processes, supervise_child_processes
@@ -143,7 +143,7 @@ def run_consumer(**supervisor_options: Any) -> None:
 
 def run_relay(**supervisor_options: Any) -> None:
     """Run a relay in this process until it is stopped."""
-    _run_with_metrics_and_watchdog(OutboxRelay, ROLE_RELAY, "relay", **supervisor_options)
+    _run_with_metrics_and_watchdog(Relay, ROLE_RELAY, "relay", **supervisor_options)
 
 
 def run_tasks(**supervisor_options: Any) -> None:
@@ -155,7 +155,7 @@ def run_tasks(**supervisor_options: Any) -> None:
 
 
 def _run_with_metrics_and_watchdog(
-    process_class: type[Consumer | OutboxRelay | TaskProcess],
+    process_class: type[Consumer | Relay | TaskProcess],
     role: str,
     command_name: str,
     *,
@@ -201,7 +201,7 @@ def _run_with_metrics_and_watchdog(
         codec = component.codec
         command_types = [*codec.command_types(), *sorted(codec.internal_command_types)]
         metrics = Metrics(component_name, command_types)
-        health = ProcessHealth(
+        health = Health(
             health_database, settings.heartbeat, metrics, uses_broker=role != ROLE_TASKS
         )
         metrics.add_collector(
@@ -218,7 +218,7 @@ def _run_with_metrics_and_watchdog(
         if settings.http_port:
             with _bind_error_as_settings_error("HTTP", settings.http_host, settings.http_port):
                 start_health_server(health, settings.http_host, settings.http_port)
-        presence = ProcessStatusReporter(
+        presence = Presence(
             presence_database,
             component_name,
             role,

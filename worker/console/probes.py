@@ -13,7 +13,7 @@ from persistence.waiting.counts import read_longest_wait_seconds
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
 from worker.amqp.management import ManagementClient
-from worker.amqp.topology import QueueOrExchangeStatus, inspect_declaration
+from worker.amqp.topology import DeclarationStatus, inspect_declaration
 from worker.component import Component
 from worker.console.samples import MetricsSample
 from worker.operations.aggregate_lookup import find_aggregate
@@ -117,7 +117,7 @@ class BrokerProbe:
             sample.consumers = status.consumers
             sample.held = status.unacknowledged
 
-    def _read_queue_status(self, queue: QueueOrExchangeStatus) -> QueueStatus | None:
+    def _read_queue_status(self, queue: DeclarationStatus) -> QueueStatus | None:
         """Read a queue's message counts, skipping the management API for a while if it fails."""
         if monotonic() >= self._retry_management_at:
             try:

@@ -257,9 +257,8 @@ class ConsoleRequest(Request):
         column = sort.removeprefix("-")
         if column not in sortable_columns:
             raise RequestError(422, f"Sort by one of these: {', '.join(sortable_columns)}.")
-        get_cell = make_attrgetter(
-            JINJA_ENVIRONMENT, column
-        )  # Works for objects and for dictionaries.
+        # Works for objects and for dictionaries.
+        get_cell = make_attrgetter(JINJA_ENVIRONMENT, column)
 
         def sort_key(row: T) -> tuple[bool, str, Any]:
             # Empty cells come last. Ids of different Python types cannot be compared directly.

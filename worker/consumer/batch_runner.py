@@ -3,22 +3,22 @@
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
-from worker.consumer.active import ActiveConsumerLock, NotActive
-from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
-from worker.consumer.database_outage import DatabaseOutageWaiter
-from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
+from worker.consumer.batcher import Batcher
+from worker.consumer.counting import ConsumerMetrics, SenderCounter
+from worker.consumer.database_outage import DatabaseOutage
+from worker.consumer.dead_letter_queue import DeadLetterQueue
+from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
-from worker.processing.batch import BatchResult
-from worker.runtime.activity import MainThreadActivity
+from worker.processing.processor import BatchResult
+from worker.runtime.activity import Activity
 from worker.runtime.logger import log
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 
 # After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
 # would close the channel of a consumer that acknowledges nothing.
 GIVE_BACK_AFTER_SECONDS = 300.0
 
-BatchSource = BatchLoop | DeadLetterQueueConsumer | SubscriptionConsumer
+BatchSource = Batcher | DeadLetterQueue | SubscriptionConsumer
 
 
 class BatchRunner:
@@ -26,12 +26,12 @@ class BatchRunner:
 
     def __init__(
         self,
-        lock: ActiveConsumerLock,
-        outage: DatabaseOutageWaiter,
+        lock: ConsumerLock,
+        outage: DatabaseOutage,
         counting: ConsumerMetrics,
-        senders: CommandsPerSenderCounter,
-        activity: MainThreadActivity,
-        pause: MainLoopWaiter,
+        senders: SenderCounter,
+        activity: Activity,
+        pause: Pause,
     ) -> None:
         self._lock = lock
         self._outage = outage

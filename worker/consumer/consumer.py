@@ -21,38 +21,35 @@ from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.consumer.active import ActiveConsumerLock, NotActive
-from worker.consumer.batch_loop import BatchLoop
 from worker.consumer.batch_runner import BatchRunner, BatchSource
-from worker.consumer.batch_size import BatchSizer
-from worker.consumer.counting import CommandsPerSenderCounter, ConsumerMetrics
-from worker.consumer.database_outage import DatabaseOutageWaiter
-from worker.consumer.dead_letter_queue import DeadLetterQueueConsumer
-from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.notifications import DueCommandNotificationListener
+from worker.consumer.batcher import Batcher
+from worker.consumer.counting import ConsumerMetrics, SenderCounter
+from worker.consumer.database_outage import DatabaseOutage
+from worker.consumer.dead_letter_queue import DeadLetterQueue
+from worker.consumer.lock import ConsumerLock, NotActive
+from worker.consumer.notifications import DueListener
+from worker.consumer.pending import BatchSizer, Deliveries
 from worker.consumer.subscription_monitor import SubscriptionMonitor
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
 from worker.consumer.subscriptions.factory import SubscriptionConsumerFactory
-from worker.consumer.takeover import QueueTakeover
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
-from worker.processing.locks import LongLockTracker
+from worker.consumer.takeover import Takeover
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
+from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.scheduler import Scheduler
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.outage import OutageRetrier
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 from worker.runtime.stop import StopFlag
 
 # Between two reads while `MAX_BATCH_BYTES` of messages are held.
 READ_INTERVAL_WHEN_FULL_SECONDS = 0.1
 DRAIN_POLL_SECONDS = 0.05
-RECONNECT_DELAY_RANGE_SECONDS = (
-    0.1,
-    0.5,
-)  # a random time in this range, so that consumers do not act in step
+# A random time in this range, so that consumers do not act in step.
+RECONNECT_DELAY_RANGE_SECONDS = (0.1, 0.5)
 
 
 class Consumer:
@@ -66,10 +63,10 @@ class Consumer:
         health: Where the process reports its state.
     """
 
-    def __init__(self, component: Component, stop: StopFlag, health: ProcessHealth) -> None:
+    def __init__(self, component: Component, stop: StopFlag, health: Health) -> None:
         settings = component.settings
         database = component.database
-        pause = MainLoopWaiter(stop, health)
+        pause = Pause(stop, health)
         self._component = component
         self._settings = settings
         self._stop = stop
@@ -79,25 +76,23 @@ class Consumer:
         self._topology = TopologyDeclarer(settings, "queue")
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False
-        self._lock = ActiveConsumerLock(settings, pause)
-        self._takeover = QueueTakeover(settings, database, self._lock, health, pause)
+        self._lock = ConsumerLock(settings, pause)
+        self._takeover = Takeover(settings, database, self._lock, health, pause)
 
-        self._decoder = CommandMessageDecoder(component.codec, settings.max_message_bytes)
-        self._processor = BatchProcessor(component, health.activity, pause.keep_alive_if_due)
+        self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
+        self._processor = Processor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._known_locks = LongLockTracker()
+        self._known_locks = LongLocks()
         self._subscriptions = SubscriptionConsumerFactory(
             component, self._processor, self._known_locks, health.activity, pause.keep_alive_if_due
         )
         self._events: SubscriptionConsumer | None = None  # while active, if it has subscriptions
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
-        self._dead_letter_queue = DeadLetterQueueConsumer(
+        self._dead_letter_queue = DeadLetterQueue(
             settings, self._processor, connect_for_dead_letters, self._new_delivery_source
         )
-        self._database_outage = DatabaseOutageWaiter(
-            database, self._processor, health, pause, self._lock
-        )
-        self._senders = CommandsPerSenderCounter(database, settings.component_name, health.metrics)
+        self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
+        self._senders = SenderCounter(database, settings.component_name, health.metrics)
         event_counts = self._subscriptions.translator.counts
         monitor = SubscriptionMonitor(component, event_counts, self._refused_bindings)
         monitor.register(health)
@@ -166,7 +161,7 @@ class Consumer:
         commands = self._new_batch_loop(intake, scheduler)
         try:
             with self._reading_subscribed_events(broker, scheduler):
-                listener = DueCommandNotificationListener(broker, self._lock, scheduler.wake_up)
+                listener = DueListener(broker, self._lock, scheduler.wake_up)
                 with closing(listener):
                     self._consume(broker, intake, commands, scheduler, listener)
                 self._drain(intake, commands)
@@ -179,9 +174,9 @@ class Consumer:
         self,
         broker: Broker,
         intake: Intake,
-        commands: BatchLoop,
-        scheduler: WaitingCommandScheduler,
-        notifications: DueCommandNotificationListener,
+        commands: Batcher,
+        scheduler: Scheduler,
+        notifications: DueListener,
     ) -> None:
         """Wait for commands and run them in batches, in a loop, until a stop is requested."""
         self._health.set_serving(True)
@@ -196,7 +191,7 @@ class Consumer:
             self._set_not_ready_if_tables_locked(commands)
         self._health.set_serving(False)
 
-    def _wait_for_work(self, broker: Broker, intake: Intake, commands: BatchLoop) -> None:
+    def _wait_for_work(self, broker: Broker, intake: Intake, commands: Batcher) -> None:
         """Wait for a message or a due command, then read all messages that have arrived.
 
         So batches grow with the load, and no command waits for a batch to fill.
@@ -222,13 +217,13 @@ class Consumer:
             return True
         return intake.unacknowledged_bytes >= MAX_BATCH_BYTES
 
-    def _set_not_ready_if_tables_locked(self, commands: BatchLoop) -> None:
+    def _set_not_ready_if_tables_locked(self, commands: Batcher) -> None:
         if not self._database_outage.seconds:  # An outage reports its own reason.
             self._health.not_ready_reason = (
                 NOT_READY_TABLE_LOCKED if commands.is_blocked_by_locked_tables else None
             )
 
-    def _drain(self, intake: Intake, commands: BatchLoop) -> None:
+    def _drain(self, intake: Intake, commands: Batcher) -> None:
         """At shutdown, stop taking messages and finish the commands that were already delivered."""
         log.info("draining", commands=len(intake))
         self._dead_letter_queue.stop()
@@ -301,9 +296,7 @@ class Consumer:
             broker.drop_connection()
 
     @contextmanager
-    def _reading_subscribed_events(
-        self, broker: Broker, scheduler: WaitingCommandScheduler
-    ) -> Iterator[None]:
+    def _reading_subscribed_events(self, broker: Broker, scheduler: Scheduler) -> Iterator[None]:
         """Read the queue of subscriptions during the block, if the component has any."""
         connect = partial(self._connect, "subscriptions", broker)
         self._events = self._subscriptions.create(connect, scheduler)
@@ -319,20 +312,20 @@ class Consumer:
         events = self._events
         return events.refused_bindings if events else None
 
-    def _new_scheduler(self) -> WaitingCommandScheduler:
+    def _new_scheduler(self) -> Scheduler:
         database = self._component.database
         name = self._settings.component_name
         planner = SchedulePlanner(self._component)
         is_in_charge = self._lock.acquire_waiting_commands
-        return WaitingCommandScheduler(database, name, is_in_charge, planner.store_next_runs)
+        return Scheduler(database, name, is_in_charge, planner.store_next_runs)
 
-    def _new_batch_loop(self, intake: Intake, scheduler: WaitingCommandScheduler) -> BatchLoop:
+    def _new_batch_loop(self, intake: Intake, scheduler: Scheduler) -> Batcher:
         deliveries = self._new_delivery_source(intake)
-        return BatchLoop(
+        return Batcher(
             self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks
         )
 
-    def _new_delivery_source(self, intake: Intake) -> QueueDeliveries:
-        return QueueDeliveries(
+    def _new_delivery_source(self, intake: Intake) -> Deliveries:
+        return Deliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )

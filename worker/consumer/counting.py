@@ -12,14 +12,14 @@ from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.outbox.store import MESSAGE_KIND_RETRY
 from persistence.waiting.kinds import FROM_SENDER, Reason
 from worker.amqp.wire import to_storable_text
-from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.headers import read_schema_version
 from worker.processing.older_releases import is_legacy_retry_message
-from worker.runtime.health import ProcessHealth
+from worker.processing.processor import BatchResult
+from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import LoggedErrors
 from worker.runtime.showing import format_with_secrets_masked
 
 _FINAL_COMMAND_RESULTS = {APPLIED, REJECTED, FAILED}  # so the command has an outcome
@@ -39,7 +39,7 @@ _TypeVersionAndSenderIds = tuple[str | None, int | None, str | None, str | None]
 class ConsumerMetrics:
     """Updates the consumer's Prometheus metrics: batch size and time, command results and ages."""
 
-    def __init__(self, database: Database, health: ProcessHealth) -> None:
+    def __init__(self, database: Database, health: Health) -> None:
         self._database = database
         self._metrics = health.metrics
         self._activity = health.activity
@@ -91,7 +91,7 @@ class ConsumerMetrics:
         )
 
 
-class CommandsPerSenderCounter:
+class SenderCounter:
     """Counts commands by type, version and sender: `app_id`, or `user_id` if there is none."""
 
     def __init__(self, database: Database, component_name: str, metrics: Metrics) -> None:
@@ -102,13 +102,13 @@ class CommandsPerSenderCounter:
         self._unwritten: Counter[SenderCountKey] = Counter()
         self._known: set[SenderCountKey] = set()
         self._due = monotonic() + SENDER_COUNTS_FLUSH_INTERVAL_SECONDS
-        self._logged = AlreadyLoggedErrors()
+        self._logged = LoggedErrors()
 
     def count(self, commands: Iterable[DecodedMessage]) -> None:
         """Add processed commands to the counts by sender, leaving out republished retries."""
         messages = [each.message for each in commands if each.command is not None]
         self._new_counts.update(
-            (m.type, schema_version_from_headers(m.headers), m.app_id, m.user_id)
+            (m.type, read_schema_version(m.headers), m.app_id, m.user_id)
             for m in messages
             if not (m.headers and is_legacy_retry_message(m))
         )

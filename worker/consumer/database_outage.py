@@ -7,18 +7,18 @@ from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
 from persistence.write_probe import check_database_writable
-from worker.consumer.active import LOCK_POLL_SECONDS, ActiveConsumerLock
-from worker.processing.batch import BatchProcessor
+from worker.consumer.lock import LOCK_POLL_SECONDS, ConsumerLock
 from worker.processing.decoding import MessageBatch
-from worker.runtime.health import ProcessHealth
+from worker.processing.processor import Processor
+from worker.runtime.health import Health
 from worker.runtime.outage import OutageRetrier, OutageTracker
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 from worker.runtime.schema_check import require_schema
 
 MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN = 16
 
 
-class DatabaseOutageWaiter(OutageRetrier):
+class DatabaseOutage(OutageRetrier):
     """Waits, with a backoff, until the database takes the consumer's work.
 
     An outage is over when the operation that failed works again, not when a test query does.
@@ -27,10 +27,10 @@ class DatabaseOutageWaiter(OutageRetrier):
     def __init__(
         self,
         database: Database,
-        processor: BatchProcessor,
-        health: ProcessHealth,
-        pause: MainLoopWaiter,
-        active: ActiveConsumerLock,
+        processor: Processor,
+        health: Health,
+        pause: Pause,
+        active: ConsumerLock,
     ) -> None:
         handled = (
             errors.DatabaseUnavailable,

@@ -9,12 +9,12 @@ from persistence.engine import errors
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.intake import Intake
-from worker.consumer.deliveries import QueueDeliveries
-from worker.processing.batch import BatchProcessor, BatchResult
+from worker.consumer.pending import Deliveries
 from worker.processing.decoding import MessageBatch
+from worker.processing.processor import BatchResult, Processor
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors, Backoff
+from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings
 
 MAX_RECONNECT_DELAY_SECONDS = 60.0
@@ -29,7 +29,7 @@ _DATABASE_ERRORS_CAUSED_BY_MESSAGE = (
 )
 
 
-class DeadLetterQueueConsumer:
+class DeadLetterQueue:
     """Moves messages from the broker's dead-letter queue to the database, on its own connection.
 
     No command from this queue is ever applied, or stored to be applied later. If the database
@@ -47,9 +47,9 @@ class DeadLetterQueueConsumer:
     def __init__(
         self,
         settings: Settings,
-        processor: BatchProcessor,
+        processor: Processor,
         connect: Callable[[Broker], Broker],
-        deliveries_of: Callable[[Intake], QueueDeliveries],
+        deliveries_of: Callable[[Intake], Deliveries],
     ) -> None:
         self._settings = settings
         self._processor = processor
@@ -63,8 +63,8 @@ class DeadLetterQueueConsumer:
         self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_DELAY_SECONDS)
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_DATABASE_RETRY_DELAY_SECONDS)
-        self._logged_losses = AlreadyLoggedErrors()
-        self._logged_refusals = AlreadyLoggedErrors()
+        self._logged_losses = LoggedErrors()
+        self._logged_refusals = LoggedErrors()
         self._stopped = False
 
     @property

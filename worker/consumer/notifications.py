@@ -4,13 +4,13 @@ import os
 from collections.abc import Callable
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockHoldingConnection
+from persistence.engine.locks import LockSession
 from worker.amqp.broker import Broker
-from worker.consumer.active import ActiveConsumerLock
+from worker.consumer.lock import ConsumerLock
 from worker.runtime.logger import log
 
 
-class DueCommandNotificationListener:
+class DueListener:
     """Listens for PostgreSQL notifications that a stored command is due, and wakes the consumer.
 
     Args:
@@ -19,13 +19,11 @@ class DueCommandNotificationListener:
         wake_up: Called when commands may have become due.
     """
 
-    def __init__(
-        self, broker: Broker, lock: ActiveConsumerLock, wake_up: Callable[[], None]
-    ) -> None:
+    def __init__(self, broker: Broker, lock: ConsumerLock, wake_up: Callable[[], None]) -> None:
         self._broker = broker
         self._lock = lock
         self._wake_up = wake_up
-        self._session: LockHoldingConnection | None = None
+        self._session: LockSession | None = None
         self._descriptor: int | None = None
 
     def read(self) -> None:
@@ -50,7 +48,7 @@ class DueCommandNotificationListener:
             os.close(self._descriptor)
             self._descriptor = None
 
-    def _watch_session_socket(self, session: LockHoldingConnection | None) -> None:
+    def _watch_session_socket(self, session: LockSession | None) -> None:
         if session is self._session:
             return
         self.close()

@@ -1,4 +1,4 @@
-"""Commands that were taken from one source, the queue or the table, and are not settled yet."""
+"""Commands between their delivery and their batch: how they are decoded, held and divided."""
 
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -6,11 +6,69 @@ from math import inf
 from time import monotonic
 from uuid import UUID
 
-from worker.consumer.batch_size import BatchSizer
-from worker.processing.decoding import DecodedMessage, MessageBatch
+from worker.amqp.intake import Intake
+from worker.dispatch import Heartbeat
+from worker.processing.crash_probe import find_crashing_messages
+from worker.processing.decoding import DecodedMessage, MessageBatch, MessageDecoder
+from worker.runtime.activity import Activity
+
+FIRST_BATCH_SIZE = 256
+BATCH_SPLIT_PARTS_AFTER_TIMEOUT = 32
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
 BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
+
+
+class BatchSizer:
+    """Finds the batch size, up to `max_size`, that takes about `target_seconds`.
+
+    The size at most doubles, because one fast batch proves little. The time that even a single
+    command takes (network, disk) is subtracted: smaller batches would only pay it more often.
+
+    A batch that has exceeded a deadline is repeated in small parts. If a single command is too
+    slow, each part with it takes the whole deadline again, and halves would need more such parts.
+    """
+
+    def __init__(self, max_size: int, target_seconds: float) -> None:
+        self._max_size = max_size
+        self._target_seconds = target_seconds
+        self._overhead_seconds = 0.0
+        self._size = min(FIRST_BATCH_SIZE, max_size)
+        self._part_size = 1
+        self._commands_left_in_parts = 0
+
+    @property
+    def size(self) -> int:
+        return self._part_size if self._commands_left_in_parts > 0 else self._size
+
+    def note_duration(self, commands: int, seconds: float) -> None:
+        """Adjust the batch size to the time that the last committed batch has taken."""
+        if commands == 1:
+            # Count only so much as overhead: a longer time may be that of a slow command.
+            self._overhead_seconds = 4 * self._target_seconds
+        self._overhead_seconds = min(self._overhead_seconds, seconds)
+        seconds -= self._overhead_seconds
+        fitting_size = self._fitting_size(commands, seconds)
+        if self._commands_left_in_parts > 0:
+            self._commands_left_in_parts -= commands
+        elif seconds > self._target_seconds:
+            self._size = fitting_size
+        elif commands >= self._size:
+            self._size = min(self._max_size, 2 * commands, fitting_size)
+
+    def split_into_parts(self, commands: int, seconds: float) -> None:
+        """Shrink the batch size, so that a batch that timed out is repeated in small parts."""
+        self._size = min(max(1, commands // 2), self._fitting_size(commands, seconds))
+        self._part_size = max(1, commands // BATCH_SPLIT_PARTS_AFTER_TIMEOUT)
+        self._commands_left_in_parts = commands
+
+    def halve(self, commands: int) -> None:
+        """Halve the next batch, to find the command that makes it fail."""
+        self._size = max(1, commands // 2)
+        self._commands_left_in_parts = 0
+
+    def _fitting_size(self, commands: int, seconds: float) -> int:
+        return max(1, int(commands * self._target_seconds / max(seconds, 1e-6)))
 
 
 class PendingCommands:
@@ -77,7 +135,7 @@ class PendingCommands:
         return first.command_id not in slow_ids and other.command_id not in slow_ids
 
 
-class LockBlockedDuplicateCommands:
+class BlockedDuplicates:
     """Holds duplicate commands for a later retry, while the original's stored row is locked.
 
     Their `reply_to` cannot be stored yet, so they stay unacknowledged. They change no aggregate, so
@@ -107,3 +165,53 @@ class LockBlockedDuplicateCommands:
         items = self._items
         self._items = []
         return items
+
+
+class Deliveries:
+    """Takes, decodes and acknowledges one queue's messages. May raise `BrokerUnavailable`."""
+
+    def __init__(
+        self,
+        intake: Intake,
+        decoder: MessageDecoder,
+        activity: Activity,
+        heartbeat: Heartbeat,
+    ) -> None:
+        self._intake = intake
+        self._decoder = decoder
+        self._activity = activity
+        self._heartbeat = heartbeat
+
+    def __len__(self) -> int:
+        """Return the number of messages that have arrived and are not taken yet."""
+        return len(self._intake)
+
+    def take(self, limit: int) -> list[DecodedMessage]:
+        """Take and decode the next messages, in their order.
+
+        A message that has returned to the queue twice is first decoded in a child process, because
+        decoding it may be what ends its consumers.
+        """
+        deliveries = self._intake.take(limit)
+        suspects = [delivery for delivery in deliveries if delivery.maybe_poison]
+        messages = [delivery.message for delivery in suspects]
+        crashing = find_crashing_messages(messages, self._decoder.decode, self._heartbeat)
+        crashing_tags = {suspects[index].tag for index in crashing}
+        items = [
+            self._decoder.describe_crashing_message(delivery.message, delivery.tag)
+            if delivery.tag in crashing_tags
+            else self._decoder.decode(delivery.message, delivery.tag, delivery.maybe_poison)
+            for delivery in deliveries
+        ]
+        if self._activity.previously_hung_commands:
+            items = [self._mark_suspect_if_hung_before(item) for item in items]
+        return items
+
+    def acknowledge(self, items: MessageBatch) -> None:
+        """Acknowledge messages whose transaction has been committed."""
+        if items:
+            self._intake.acknowledge([item.delivery_tag for item in items])
+
+    def _mark_suspect_if_hung_before(self, item: DecodedMessage) -> DecodedMessage:
+        has_hung = item.command_id in self._activity.previously_hung_commands
+        return item._replace(is_suspected_poison=True) if has_hung else item

@@ -7,7 +7,7 @@ from persistence.processes.reports import EventArrivals, SubscriptionReport
 from worker.amqp.bindings import Binding
 from worker.component import Component
 from worker.processing.translation import OTHER_EVENTS_LABEL, EventFate
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 
 EventCounts = Mapping[tuple[str, str, str], int]  # by exchange, name and fate
 
@@ -36,7 +36,7 @@ class SubscriptionMonitor:
         self._reported_counts: EventCounts = {}
         self._last_seen_at: dict[tuple[str, str, str], float] = {}
 
-    def register(self, health: ProcessHealth) -> None:
+    def register(self, health: Health) -> None:
         """Add the metrics and the report to the process, if the component has subscriptions."""
         if not self._bindings:
             return

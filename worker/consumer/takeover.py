@@ -7,7 +7,7 @@ commands overtake them. The queue's count of consumers alone does not tell when 
 - While the queue has no leader that answers, the broker reports no consumers and no messages.
 
 So the active consumer also holds a token: an exclusive queue, which RabbitMQ deletes when the
-connection ends. `judge_if_queue_has_other_consumer` is the rule, and `QueueTakeover` applies it.
+connection ends. `judge_occupancy` is the rule, and `Takeover` applies it.
 
 RabbitMQ 4.3 keeps the token of a node that is down, and requeues that node's deliveries after a
 minute. The next consumer waits that out, takes a spare token, and records its name in the database.
@@ -24,14 +24,14 @@ from persistence.engine.errors import PersistenceError
 from persistence.processes import reports
 from persistence.processes.conditions import WAITING_FOR_QUEUE_TAKEOVER
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import QueueOrExchangeDeclaration, consumer_lock_queue_names
-from worker.amqp.token import ConsumerLockQueueClaim, claim_token
+from worker.amqp.declarations import Declaration, consumer_lock_queue_names
+from worker.amqp.token import Token, claim_token
 from worker.amqp.topology import inspect_declaration
-from worker.consumer.active import ActiveConsumerLock
-from worker.runtime.health import ProcessHealth
+from worker.consumer.lock import ConsumerLock
+from worker.runtime.health import Health
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.outage import LoggedErrors
+from worker.runtime.pause import Pause
 from worker.settings import Settings
 
 POLL_INTERVAL_SECONDS = 0.2
@@ -43,7 +43,7 @@ MISSED_HEARTBEATS_UNTIL_DISCONNECT = 3  # RabbitMQ has dropped a silent connecti
 LOST_BROKER_NODE_TIMEOUT_SECONDS = 90.0
 
 
-class PreviousConsumersTokenUse(Enum):
+class Predecessors(Enum):
     """Whether other consumers ran recently, and whether all held an exclusive queue as a lock."""
 
     NONE = auto()
@@ -51,7 +51,7 @@ class PreviousConsumersTokenUse(Enum):
     SOME_WITHOUT_TOKEN = auto()  # or the database does not say
 
 
-class QueueOccupancy(Enum):
+class Occupancy(Enum):
     """Whether the queue is free of other consumers. The value is the reason, for the log."""
 
     FREE = "the queue has no other consumer"
@@ -61,41 +61,38 @@ class QueueOccupancy(Enum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class ObservedQueueState:
+class QueueState:
     """The command queue's consumer and message counts, as seen while waiting to take it over.
 
     `consumers` is None if the broker does not show the queue.
     """
 
-    token: ConsumerLockQueueClaim
+    token: Token
     consumers: int | None
     ready_messages: int
-    predecessors: PreviousConsumersTokenUse
+    predecessors: Predecessors
 
 
-def judge_if_queue_has_other_consumer(seen: ObservedQueueState) -> QueueOccupancy:
+def judge_occupancy(seen: QueueState) -> Occupancy:
     """Judge whether the previous consumer has left the command queue.
 
     `PROBABLY_FREE` must last until requeuing is over.
     """
-    if seen.token is ConsumerLockQueueClaim.TAKEN:
-        return QueueOccupancy.TOKEN_IS_TAKEN
+    if seen.token is Token.TAKEN:
+        return Occupancy.TOKEN_IS_TAKEN
     if seen.consumers is None:
-        return QueueOccupancy.PROBABLY_FREE
+        return Occupancy.PROBABLY_FREE
     if seen.consumers == 0:
         # Only a leader reports messages. Two zeros may also mean that there is no leader.
-        if seen.ready_messages or seen.predecessors is PreviousConsumersTokenUse.NONE:
-            return QueueOccupancy.FREE
-        return QueueOccupancy.PROBABLY_FREE
-    if (
-        seen.token is ConsumerLockQueueClaim.OURS
-        and seen.predecessors is not PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
-    ):
-        return QueueOccupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
-    return QueueOccupancy.HAS_CONSUMER
+        if seen.ready_messages or seen.predecessors is Predecessors.NONE:
+            return Occupancy.FREE
+        return Occupancy.PROBABLY_FREE
+    if seen.token is Token.OURS and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN:
+        return Occupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
+    return Occupancy.HAS_CONSUMER
 
 
-class QueueTakeover:
+class Takeover:
     """Waits until the command queue is free, and reports a long wait in the log and in `/readyz`.
 
     Args:
@@ -110,20 +107,20 @@ class QueueTakeover:
         self,
         settings: Settings,
         database: Database,
-        lock: ActiveConsumerLock,
-        health: ProcessHealth,
-        pause: MainLoopWaiter,
+        lock: ConsumerLock,
+        health: Health,
+        pause: Pause,
     ) -> None:
         self._settings = settings
         self._database = database
         self._lock = lock
         self._health = health
         self._pause = pause
-        self._queue = QueueOrExchangeDeclaration("queue", settings.command_queue, {})
+        self._queue = Declaration("queue", settings.command_queue, {})
         self._token_names = consumer_lock_queue_names(settings)
         self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * settings.heartbeat
         self._has_subscribed = False
-        self._logged = AlreadyLoggedErrors()
+        self._logged = LoggedErrors()
         health.activity.uses_token = settings.keeps_order  # until the broker refuses it
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
@@ -143,33 +140,31 @@ class QueueTakeover:
         try:
             token_name = self._last_recorded_token_queue_name()
             token = self._wait_until_old_consumer_left(broker, token_name)
-            if token is ConsumerLockQueueClaim.TAKEN:
+            if token is Token.TAKEN:
                 token_name, token = self._claim_any_exclusive_token_queue(broker)
-            self._health.activity.uses_token = (
-                token is ConsumerLockQueueClaim.OURS and self._store_token_queue_name(token_name)
+            self._health.activity.uses_token = token is Token.OURS and self._store_token_queue_name(
+                token_name
             )
         finally:
             self._health.not_ready_reason = None
             self._logged.clear()
         self._has_subscribed = True
 
-    def _wait_until_old_consumer_left(
-        self, broker: Broker, token_name: str
-    ) -> ConsumerLockQueueClaim:
+    def _wait_until_old_consumer_left(self, broker: Broker, token_name: str) -> Token:
         """Poll until the previous consumer has left the command queue, or a time limit has passed.
 
         Return whether this consumer has claimed the exclusive queue that serves as its token.
         """
         started_at = occupied_at = monotonic()
-        token = ConsumerLockQueueClaim.TAKEN
+        token = Token.TAKEN
         while True:
-            if token is ConsumerLockQueueClaim.TAKEN:
+            if token is Token.TAKEN:
                 token = claim_token(broker, token_name)
                 occupied_at = monotonic()
-            verdict = judge_if_queue_has_other_consumer(self._observe_queue_state(broker, token))
-            if verdict is QueueOccupancy.FREE:
+            verdict = judge_occupancy(self._observe_queue_state(broker, token))
+            if verdict is Occupancy.FREE:
                 return token
-            if verdict is not QueueOccupancy.PROBABLY_FREE:
+            if verdict is not Occupancy.PROBABLY_FREE:
                 occupied_at = monotonic()
             if monotonic() - occupied_at >= BROKER_REQUEUE_WAIT_SECONDS:
                 return token
@@ -182,41 +177,37 @@ class QueueTakeover:
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
-    def _max_takeover_wait_seconds(self, verdict: QueueOccupancy) -> float:
+    def _max_takeover_wait_seconds(self, verdict: Occupancy) -> float:
         """Return the maximum seconds to wait for another consumer to leave the command queue.
 
         A foreign program, or the token of a lost node, may stay for ever.
         """
         match verdict:
-            case QueueOccupancy.HAS_CONSUMER:
+            case Occupancy.HAS_CONSUMER:
                 return self._drop_seconds
-            case QueueOccupancy.TOKEN_IS_TAKEN:
+            case Occupancy.TOKEN_IS_TAKEN:
                 return max(self._drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
             case _:
                 return inf
 
-    def _claim_any_exclusive_token_queue(
-        self, broker: Broker
-    ) -> tuple[str, ConsumerLockQueueClaim]:
+    def _claim_any_exclusive_token_queue(self, broker: Broker) -> tuple[str, Token]:
         for name in self._token_names:
             token = claim_token(broker, name)
-            if token is not ConsumerLockQueueClaim.TAKEN:
+            if token is not Token.TAKEN:
                 break
         return name, token
 
-    def _observe_queue_state(
-        self, broker: Broker, token: ConsumerLockQueueClaim
-    ) -> ObservedQueueState:
+    def _observe_queue_state(self, broker: Broker, token: Token) -> QueueState:
         predecessors = self._classify_previous_consumers()
         queue = inspect_declaration(broker, self._queue)
-        return ObservedQueueState(
+        return QueueState(
             token=token,
             consumers=None if queue.exists is None else queue.consumers,
             ready_messages=queue.messages,
             predecessors=predecessors,
         )
 
-    def _classify_previous_consumers(self) -> PreviousConsumersTokenUse:
+    def _classify_previous_consumers(self) -> Predecessors:
         activity = self._health.activity
         recent_seconds = self._drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
         try:
@@ -225,14 +216,14 @@ class QueueTakeover:
             )
         except PersistenceError as error:
             self._log_database_error(error)
-            return PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
+            return Predecessors.SOME_WITHOUT_TOKEN
         consumers = [each for each in known if each.role == reports.ROLE_CONSUMER]
         others = [each for each in consumers if each.id != activity.process_id]
         if not others and not self._has_subscribed:
-            return PreviousConsumersTokenUse.NONE
+            return Predecessors.NONE
         if activity.uses_token and all(each.uses_token or each.has_stopped for each in others):
-            return PreviousConsumersTokenUse.ALL_USE_TOKENS
-        return PreviousConsumersTokenUse.SOME_WITHOUT_TOKEN
+            return Predecessors.ALL_USE_TOKENS
+        return Predecessors.SOME_WITHOUT_TOKEN
 
     def _last_recorded_token_queue_name(self) -> str:
         names = self._token_names
@@ -256,16 +247,15 @@ class QueueTakeover:
         except PersistenceError as error:
             self._log_database_error(error)
             return False
-        return (
-            self._last_recorded_token_queue_name() == token_name
-        )  # This process may have no row yet.
+        # This process may have no row yet.
+        return self._last_recorded_token_queue_name() == token_name
 
     def _log_database_error(self, error: PersistenceError) -> None:
         """Log a warning that the table of processes cannot be used, once per distinct error."""
         if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 
-    def _report_wait_reason(self, verdict: QueueOccupancy) -> None:
+    def _report_wait_reason(self, verdict: Occupancy) -> None:
         self._health.not_ready_reason = f"{WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue

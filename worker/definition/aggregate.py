@@ -253,9 +253,8 @@ class Aggregate:
     def _derive_id_field_name(self) -> None:
         if not self.keys:
             for command in derivation.sorted_command_classes(self.handler):
-                resolve_dataclass_field_types(
-                    command
-                )  # report an unresolvable type, which may be that of the key
+                # Report an unresolvable type, which may be that of the key.
+                resolve_dataclass_field_types(command)
             names = [self.name, self.aggregate.__name__]
             key = find_aggregate_id_field(
                 self.handler.commands(), self.mapping.dto, names, self.others, self.id_type

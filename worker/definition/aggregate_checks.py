@@ -22,7 +22,7 @@ from domain.introspection.reflection import nested_classes
 from domain.messages import Command
 from schemas import fields
 from schemas.base import MessageSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
 from worker.definition.aggregate import Aggregate
 from worker.definition.derivation import command_classes_in_module, sorted_command_classes
@@ -35,9 +35,7 @@ _SCHEMA_FIELD_BY_ID_TYPE: dict[type, type] = {
 }
 
 
-def check_aggregate_definitions(
-    entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
-) -> None:
+def check_aggregate_definitions(entries: Sequence[Aggregate], catalogue: SchemaCatalogue) -> None:
     """Validate the aggregate definitions against each other and against their message schemas.
 
     Raises:
@@ -77,7 +75,7 @@ def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]
 
 
 def _describe_definition_mistakes(
-    entries: Sequence[Aggregate], catalogue: MessageSchemaCatalogue
+    entries: Sequence[Aggregate], catalogue: SchemaCatalogue
 ) -> Iterator[str]:
     """Yield an error message for each mistake in the aggregate definitions, in a stable order."""
     for entry in entries:

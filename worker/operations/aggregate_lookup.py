@@ -25,7 +25,7 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Aggregate, Component
 from worker.operations.decoding import UNSAFE_DEAD_LETTER_KINDS, decode_stored_command
 from worker.operations.foreign_events import stored_foreign_event
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.headers import read_schema_version
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.translation import EventTranslator
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
@@ -219,7 +219,7 @@ def _aggregate_in_json(component: Component, message: ReceivedMessage) -> Aggreg
 
 def _key_name_in_body(aggregate: Aggregate, message: ReceivedMessage) -> str:
     """Return the JSON key of the aggregate's id in a command, whose schema may have renamed it."""
-    version = schema_version_from_headers(message.headers)
+    version = read_schema_version(message.headers)
     for schema in aggregate.schemas:
         if schema.type == message.type and schema.version == version:
             return schema().wire_name(aggregate.keys[0])

@@ -16,7 +16,7 @@ from worker.component import Component
 from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.decoding import DecodedMessage
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.headers import read_schema_version
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
@@ -53,7 +53,7 @@ def with_corrected_body(
     # A corrected follow-up or run gets a reserved id again, under which no sender can ask about it.
     is_own_command = decode_origin(letter.properties.get("headers", {})) is not FROM_SENDER
     command_id = str(derive_command_id(uuid4()) if is_own_command else uuid4())
-    version = schema_version_from_headers(letter.properties.get("headers", {}))
+    version = read_schema_version(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)
     new_body = json_text({**fields, command_id_field: command_id}).encode()
     new_letter = replace(

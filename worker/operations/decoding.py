@@ -16,8 +16,8 @@ from worker.dispatch import noop_heartbeat
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
-from worker.processing.decoding import FAILURE_KIND_CRASH, CommandMessageDecoder, DecodedMessage
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.decoding import FAILURE_KIND_CRASH, CommandDecoder, DecodedMessage
+from worker.processing.headers import read_schema_version
 from worker.processing.inspection import inspect_message
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
@@ -29,7 +29,7 @@ UNSAFE_DEAD_LETTER_KINDS = (FAILURE_KIND_CRASH, DEAD_LETTER_KIND_CANCELLED)
 
 def decode_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:
     """Decode a stored command as a consumer of this release would."""
-    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     return decoder.decode(message_from_stored_command(command))
 
 
@@ -40,10 +40,10 @@ def upcast_body(component: Component, stored: StoredCommand) -> bytes:
     so a child process tries them first.
     """
     message = message_from_stored_command(stored)
-    version = schema_version_from_headers(message.headers)
+    version = read_schema_version(message.headers)
     if not component.codec.has_upcaster(message.type or "", version or 0):
         return stored.body
-    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     if find_crashing_messages([message], decoder.decode, noop_heartbeat):
         return stored.body
     command = decoder.decode(message).command

@@ -13,7 +13,7 @@ from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
 from schemas.fields import Nested
 from schemas.fields.containers import ContainerField
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -113,7 +113,7 @@ def _is_task(component: Component, message: ReceivedMessage) -> bool:
 def _attributes_by_json_key(component: Component, task_type: str) -> dict[str, str]:
     """Return the name in Python of each field of a task, in all versions and at any depth."""
     handler = component.handler_by_task_type[task_type]
-    schemas: list[FastMarshmallowSchema] = [
+    schemas: list[FastSchema] = [
         each() for each in derive_task_schemas(handler) if each.type == task_type
     ]
     attributes = {}

@@ -18,13 +18,13 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.operations.foreign_events import event_origin_fields
 from worker.operations.mentions import only_aggregate_named_by_task
-from worker.processing.builtin import BuiltinCommandHandlers
+from worker.processing.builtin import BuiltinHandlers
 from worker.processing.inspection import (
     aggregate_id_in_body,
     aggregate_of_message_type,
     inspect_message,
 )
-from worker.processing.recorder import CommandResultRecorder
+from worker.processing.recorder import Recorder
 from worker.runtime.units import format_duration
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
@@ -176,7 +176,7 @@ def cancel_commands_in_one_transaction(
     """Cancel waiting commands in one transaction. Return the ids of those that were cancelled."""
     cancelled_ids = set()
     with component.unit_of_work() as unit:
-        handlers = BuiltinCommandHandlers(unit, component, CommandResultRecorder(unit, component))
+        handlers = BuiltinHandlers(unit, component, Recorder(unit, component))
         unit.inbox.read(command_ids)
         for command_id in command_ids:
             with suppress(DomainError):

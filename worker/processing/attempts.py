@@ -27,9 +27,7 @@ def current_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> Comma
     return stored._replace(history=[*times[:FIRST_ATTEMPT_TIMESTAMPS_KEPT], *latest])
 
 
-def uncounted_attempt_for_deferral(
-    message: ReceivedMessage, entry: InboxEntry | None
-) -> CommandAttempt:
+def uncounted_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> CommandAttempt:
     """Return the attempt record of a postponed command; it does not count to `MAX_ATTEMPTS`."""
     if entry is None:
         return CommandAttempt(1, 1, [])
@@ -38,7 +36,7 @@ def uncounted_attempt_for_deferral(
     return CommandAttempt(number + 1, first + 1, history[:-1])
 
 
-def retry_delay_after_attempts(tries: int, retry_delays: Sequence[float]) -> timedelta:
+def retry_delay(tries: int, retry_delays: Sequence[float]) -> timedelta:
     """Return the delay before a command's next retry, with jitter. The last delay repeats."""
     seconds = retry_delays[min(tries, len(retry_delays)) - 1]
     return timedelta(seconds=seconds * uniform(1, MAX_JITTER_FACTOR))  # noqa: S311 - no secret

@@ -20,7 +20,7 @@ from worker.component import Component
 from worker.processing.dead_letters import build_dead_letter
 from worker.processing.decoding import DecodedMessage
 from worker.processing.inspection import inspect_message
-from worker.processing.recorder import CommandResultRecorder
+from worker.processing.recorder import Recorder
 
 BuiltinCommand = CancelCommand | SendSnapshot
 
@@ -31,12 +31,10 @@ class NotWaiting(DomainError):
     code = "not-waiting"
 
 
-class BuiltinCommandHandlers:
+class BuiltinHandlers:
     """Handles the built-in commands in one unit of work."""
 
-    def __init__(
-        self, unit: UnitOfWork, component: Component, recorder: CommandResultRecorder
-    ) -> None:
+    def __init__(self, unit: UnitOfWork, component: Component, recorder: Recorder) -> None:
         self._unit = unit
         self._component = component
         self._recorder = recorder

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from time import monotonic
 
 from worker.amqp.wire import ReceivedMessage
-from worker.dispatch import HeartbeatCallback
+from worker.dispatch import Heartbeat
 
 DECODE_TIMEOUT_SECONDS = 10.0  # for one message
 HEARTBEAT_INTERVAL_SECONDS = 0.5
@@ -17,7 +17,7 @@ DecodeMessageFunction = Callable[[ReceivedMessage], object]
 
 
 def find_crashing_messages(
-    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: HeartbeatCallback
+    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: Heartbeat
 ) -> set[int]:
     """Return the indexes of the messages that end or hang the child process that decodes them."""
     crashing: set[int] = set()
@@ -31,7 +31,7 @@ def find_crashing_messages(
 
 
 def _count_messages_decoded_in_subprocess(
-    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: HeartbeatCallback
+    messages: Sequence[ReceivedMessage], decode: DecodeMessageFunction, heartbeat: Heartbeat
 ) -> int:
     """Return how many messages a child process has decoded before it ended or hung."""
     read_end, write_end = os.pipe()

@@ -1,6 +1,6 @@
 """Decides what happens to a command. These functions read nothing and change nothing.
 
-`decide_command_action` goes through the following cases, and the first that fits wins:
+`decide_command` goes through the following cases, and the first that fits wins:
 
 1. The message is an event: `Ignore`. Or its sender may not send it, or it has an id of the form
    that is reserved for follow-ups: `Fail`.
@@ -56,8 +56,8 @@ from worker.processing.decoding import (
     may_be_known_to_another_release,
 )
 from worker.processing.headers import (
-    future_delivery_time_from_headers,
-    read_expected_aggregate_version,
+    read_delivery_time,
+    read_expected_version,
 )
 
 LOCK_RETRY_DELAY = timedelta(seconds=2)
@@ -157,7 +157,7 @@ _RUN_HANDLER_DECISION = Run()
 _WAIT_BEHIND_EARLIER_COMMANDS = Wait(Reason.TURN)
 
 
-def decide_command_action(
+def decide_command(
     item: DecodedMessage, entry: InboxEntry | None, wait_list: WaitListState, context: BatchContext
 ) -> Decision:
     """Decide whether a command runs, waits, fails, is rejected, is a duplicate or is ignored."""
@@ -176,14 +176,14 @@ def decide_command_action(
     return _decide_to_run_or_fail(item, context)
 
 
-def decide_action_for_deferred_command(
+def decide_deferred(
     item: DecodedMessage,
     entry: InboxEntry | None,
     wait_list: WaitListState,
     context: BatchContext,
     wait: Wait,
 ) -> Decision:
-    """Decide as `decide_command_action` does, but let a command wait instead of running it."""
+    """Decide as `decide_command` does, but let a command wait instead of running it."""
     decision = _decide_if_duplicate_or_forbidden(item, entry, context)
     if decision is None:
         decision = _decide_if_invalid_or_delayed(item, entry, context)
@@ -192,7 +192,7 @@ def decide_action_for_deferred_command(
     return Wait(Reason.TURN, error=wait.error) if wait_list.has_earlier_commands else wait
 
 
-def decide_action_for_dead_lettered(
+def decide_dead_lettered(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext, command_queue: str
 ) -> Decision:
     """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
@@ -208,7 +208,7 @@ def decide_action_for_dead_lettered(
     )
 
 
-def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
+def wait_after_database_error(error: str, now: datetime) -> Wait:
     """Return the decision to retry a command shortly, after a database error that it did not cause.
 
     The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
@@ -216,12 +216,12 @@ def wait_decision_after_database_error(error: str, now: datetime) -> Wait:
     return Wait(Reason.LOCK, now + LOCK_RETRY_DELAY, error)
 
 
-def wait_decision_for_suspected_poison(now: datetime) -> Wait:
+def wait_as_suspected_poison(now: datetime) -> Wait:
     """Return the decision to store a suspected poison message, to be run from the table at once."""
     return Wait(Reason.ATTEMPT, now, INTERRUPTED_COMMAND_ERROR)
 
 
-def is_attempt_expected_by_inbox(item: DecodedMessage, entry: InboxEntry | None) -> bool:
+def is_awaited_attempt(item: DecodedMessage, entry: InboxEntry | None) -> bool:
     """Tell whether a stored command is the retry that its inbox entry expects, not a stale copy."""
     if entry is None or entry.status != RETRYING or item.row is None:
         return False
@@ -243,7 +243,7 @@ def _decide_if_duplicate_or_forbidden(
     refusal = _why_sender_is_refused(item, entry, context)
     if refusal:
         return Fail(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
-    if entry is None or is_attempt_expected_by_inbox(item, entry):
+    if entry is None or is_awaited_attempt(item, entry):
         return None
     return _decide_for_known_id(item, entry)
 
@@ -254,7 +254,7 @@ def _decide_for_known_id(item: DecodedMessage, entry: InboxEntry) -> Decision:
         return Duplicate()  # whatever its content: the same event may be translated differently
     is_same_content = older_releases.message_matches_stored_digest(item, entry.digest)
     if isinstance(item.error, Undecodable) and not (is_same_content and entry.status == FAILED):
-        return dead_letter_decision_for_invalid(item.error)
+        return fail_as_invalid(item.error)
     if not is_same_content:
         return Fail("command-id-reused", "Another command had this command_id before.")
     return Duplicate()
@@ -284,15 +284,15 @@ def _decide_if_invalid_or_delayed(
     if isinstance(item.error, Undecodable) and not _may_be_command_of_newer_release(
         item, item.error
     ):
-        return dead_letter_decision_for_invalid(item.error)
+        return fail_as_invalid(item.error)
     if isinstance(item.error, DomainError):
         return Reject(item.error)
     headers = item.message.headers
     try:
-        read_expected_aggregate_version(headers)
-        date = future_delivery_time_from_headers(headers, context.now) if entry is None else None
+        read_expected_version(headers)
+        date = read_delivery_time(headers, context.now) if entry is None else None
     except Undecodable as fault:
-        return dead_letter_decision_for_invalid(fault)
+        return fail_as_invalid(fault)
     return Wait(Reason.DATE, date) if date else None
 
 
@@ -305,7 +305,7 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
         return FailAttempt(item.error)
     if isinstance(item.command, Task):
         return Wait(Reason.TASK, context.now)
-    version = read_expected_aggregate_version(item.message.headers)
+    version = read_expected_version(item.message.headers)
     return _RUN_HANDLER_DECISION if version is None else Run(version)
 
 
@@ -326,6 +326,6 @@ def _may_overtake_waiting_commands(
     return not context.keeps_order and wait_list.is_ready and item.row is None
 
 
-def dead_letter_decision_for_invalid(fault: Undecodable) -> Fail:
+def fail_as_invalid(fault: Undecodable) -> Fail:
     """Return the decision to make a dead letter of a message that cannot be decoded."""
     return Fail(fault.kind, fault.reason, fault)

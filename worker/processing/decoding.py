@@ -19,8 +19,8 @@ from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.processing.headers import (
     describe_unsupported_content_type,
-    paths_with_defaults_from_headers,
-    schema_version_from_headers,
+    read_default_paths,
+    read_schema_version,
 )
 from worker.runtime.exceptions import as_failure
 from worker.runtime.logger import log
@@ -102,7 +102,7 @@ class MessageDecoder(Protocol):
         """Mark a message with a crash error, without decoding it."""
 
 
-class CommandMessageDecoder:
+class CommandDecoder:
     """Decodes queue messages and stored rows into commands. Errors are returned, never raised."""
 
     def __init__(self, codec: MessageCodec, max_message_bytes: int) -> None:
@@ -179,7 +179,7 @@ class CommandMessageDecoder:
                 " 'type'; from AMQP 1.0, the application property of that name."
             )
             raise Undecodable(FAILURE_KIND_UNKNOWN_TYPE, reason)
-        version = schema_version_from_headers(message.headers)
+        version = read_schema_version(message.headers)
         if version is None:
             raise Undecodable(
                 FAILURE_KIND_UNKNOWN_TYPE, "The schema-version is not an integer, such as 1."
@@ -201,7 +201,7 @@ class CommandMessageDecoder:
             unknown_paths = remove_unknown_fields(schema, content)
             if not unknown_paths:
                 raise
-            have_defaults = unknown_paths <= paths_with_defaults_from_headers(headers)
+            have_defaults = unknown_paths <= read_default_paths(headers)
             # If a known field is missing too, it may have been renamed, and its value be lost.
             if not (have_defaults and has_all_fields(schema, content)):
                 raise UnknownFields(fault.kind, fault.reason, fault.errors) from None
@@ -211,9 +211,7 @@ class CommandMessageDecoder:
 
     def _command_id_field_name(self, message: ReceivedMessage) -> str:
         """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
-        return self._codec.command_id_name(
-            message.type or "", schema_version_from_headers(message.headers)
-        )
+        return self._codec.command_id_name(message.type or "", read_schema_version(message.headers))
 
     def _build_too_large_error(self, message: ReceivedMessage) -> Undecodable:
         size = len(message.body)

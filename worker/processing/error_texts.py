@@ -16,9 +16,8 @@ MAX_TRACEBACK_BYTES = 8192  # the part of a traceback that a dead letter keeps
 MAX_ATTEMPT_ERROR_BYTES = 1024
 _MAX_PLACE_BYTES = 200
 _MAX_CHAINED_EXCEPTIONS = 10
-_MAX_BYTES_SCANNED_FOR_SECRETS = (
-    2 * MAX_TRACEBACK_BYTES
-)  # Secrets are masked before a text is cut to its size.
+# Secrets are masked before a text is cut to its size.
+_MAX_BYTES_SCANNED_FOR_SECRETS = 2 * MAX_TRACEBACK_BYTES
 
 
 def error_summary_without_message(error: Exception) -> str:

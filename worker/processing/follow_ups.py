@@ -33,7 +33,7 @@ from schemas.defaults import constant_defaults, content_without_defaults
 from worker.amqp import wire
 from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
 from worker.processing.read_back import find_changed_field
 
@@ -71,7 +71,7 @@ class FollowUpEncoder:
     def __init__(self, component: Component) -> None:
         self._component = component
         self._settings = component.settings
-        self._decoder = CommandMessageDecoder(component.codec, self._settings.max_message_bytes)
+        self._decoder = CommandDecoder(component.codec, self._settings.max_message_bytes)
 
     def encode(
         self,

@@ -14,7 +14,7 @@ from persistence.unit_of_work import UnitOfWork
 from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, ReceivedMessage
 from worker.component import Component
 from worker.definition.schedule import find_schedule_of_run
-from worker.dispatch import CommandDispatcher, ProjectCodeGuard
+from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing.follow_ups import (
     EncodedFollowUp,
     FollowUpEncoder,
@@ -44,7 +44,7 @@ class HandlerRunner:
         self,
         unit: UnitOfWork,
         component: Component,
-        handlers: CommandDispatcher,
+        handlers: Dispatcher,
         outcomes: OutcomeOutboxWriter,
         now: datetime,
     ) -> None:

@@ -34,14 +34,14 @@ _UTF8_COMPATIBLE_ENCODINGS = ("identity", "utf8", "usascii", "ascii")
 _USUAL_CONTENT_TYPES = (None, "", "application/json")
 
 
-def schema_version_from_headers(headers: Mapping[str, Any]) -> int | None:
+def read_schema_version(headers: Mapping[str, Any]) -> int | None:
     """Return the version of the message's schema, or None if the header is no integer."""
     return (
         _header_integer(headers[SCHEMA_VERSION_HEADER]) if SCHEMA_VERSION_HEADER in headers else 1
     )
 
 
-def paths_with_defaults_from_headers(headers: Mapping[str, Any]) -> set[str]:
+def read_default_paths(headers: Mapping[str, Any]) -> set[str]:
     """Return the paths of a stored command's fields that have a constant default."""
     try:
         return set(json.loads(headers.get(DEFAULTS_HEADER, "[]")))
@@ -49,7 +49,7 @@ def paths_with_defaults_from_headers(headers: Mapping[str, Any]) -> set[str]:
         return set()
 
 
-def read_expected_aggregate_version(headers: Mapping[str, Any]) -> int | None:
+def read_expected_version(headers: Mapping[str, Any]) -> int | None:
     """Return the version that the aggregate must have; raise `Undecodable` if it is no integer."""
     value = headers.get(EXPECTED_VERSION_HEADER)
     if value is None:
@@ -68,7 +68,7 @@ def _header_integer(value: object) -> int | None:
     return number if type(number) is int else None
 
 
-def future_delivery_time_from_headers(headers: Mapping[str, Any], now: datetime) -> datetime | None:
+def read_delivery_time(headers: Mapping[str, Any], now: datetime) -> datetime | None:
     """Return the future time that `deliver-at` or `x-delay` asks for, or None if there is none.
 
     Raises `Undecodable` if the header is invalid.

@@ -9,8 +9,8 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, NotDecoded
-from worker.processing.headers import schema_version_from_headers
+from worker.processing.decoding import CommandDecoder, DecodedMessage, NotDecoded
+from worker.processing.headers import read_schema_version
 
 
 def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMessage:
@@ -19,7 +19,7 @@ def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMe
     A built-in command is decoded, and an unknown type or malformed JSON gives the usual error.
     A command or task of the project gets only its id and its digest, and the error `NotDecoded`.
     """
-    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     if not _reaches_project_code(component, message):
         return decoder.decode(message)
     return decoder.describe_crashing_message(message)._replace(error=NotDecoded())
@@ -27,7 +27,7 @@ def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMe
 
 def aggregate_of_message_type(component: Component, message: ReceivedMessage) -> Aggregate | None:
     """Return the kind of aggregate that handles a message's type, without reading the body."""
-    version = schema_version_from_headers(message.headers)
+    version = read_schema_version(message.headers)
     if version is None:
         return None
     return component.aggregate_for_type(message.type or "", version)
@@ -35,7 +35,7 @@ def aggregate_of_message_type(component: Component, message: ReceivedMessage) ->
 
 def aggregate_id_in_body(component: Component, message: ReceivedMessage) -> AggregateId | None:
     """Return the aggregate's id as the JSON of a command has it, or None if it has no valid one."""
-    version = schema_version_from_headers(message.headers)
+    version = read_schema_version(message.headers)
     if version is None:
         return None
     try:
@@ -47,7 +47,7 @@ def aggregate_id_in_body(component: Component, message: ReceivedMessage) -> Aggr
 
 def _reaches_project_code(component: Component, message: ReceivedMessage) -> bool:
     """Tell whether decoding would pass a message to a schema or class of the project."""
-    version = schema_version_from_headers(message.headers)
+    version = read_schema_version(message.headers)
     if version is None or message.is_foreign_event:
         return False
     command_class = component.codec.command_class(message.type or "", version)

@@ -72,7 +72,7 @@ def _build_log_line_with_ids(
     return {**copied, "event": event, **known_ids}
 
 
-class BatchFailureLogBuffer:
+class FailureLog:
     """Collects the log lines of a batch that are written only if it is committed."""
 
     def __init__(self, component: Component) -> None:

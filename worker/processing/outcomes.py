@@ -4,7 +4,7 @@ from functools import cache
 from typing import Any
 
 from domain.messages import Event
-from persistence.aggregates.identity_map import EventWithAggregateVersion
+from persistence.aggregates.identity_map import SavedEvent
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import ReplyAddress
@@ -27,7 +27,7 @@ class OutcomeOutboxWriter:
         self._unit = unit
 
     def encode_aggregate_event(
-        self, saved: EventWithAggregateVersion, cause: ReceivedMessage
+        self, saved: SavedEvent, cause: ReceivedMessage
     ) -> list[OutgoingMessage]:
         """Return the messages of an aggregate's event, one for each version, the oldest first.
 

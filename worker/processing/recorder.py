@@ -26,12 +26,12 @@ from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import to_storable_text
 from worker.component import Aggregate, Component
 from worker.processing import inspection, older_releases
-from worker.processing.decisions import is_attempt_expected_by_inbox
+from worker.processing.decisions import is_awaited_attempt
 from worker.processing.decoding import DecodedMessage
 from worker.processing.outcomes import OutcomeOutboxWriter
 
 
-class CommandResultRecorder:
+class Recorder:
     """Records a command as applied, rejected, failed, waiting or duplicate in a unit of work."""
 
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
@@ -82,7 +82,7 @@ class CommandResultRecorder:
         outcome = self.outcomes.encode_outcome(event, item.message)
         entry = self._unit.inbox.get(item.command_id)
         owns_id = (
-            is_attempt_expected_by_inbox(item, entry)
+            is_awaited_attempt(item, entry)
             if entry
             else dead_letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE
         )

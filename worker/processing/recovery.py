@@ -47,12 +47,17 @@ when it loses the lock of the active consumer, it leaves the queue, and RabbitMQ
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from math import log2
+from time import monotonic
 from typing import NamedTuple
 
 from persistence.engine import errors
 from persistence.engine.errors import PersistenceError
+from worker.runtime.logger import log
 
 MIN_CONFLICTS_FOR_OUTAGE = 8
+
+SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
+LOCKED_TABLE_RETRY_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
@@ -163,9 +168,7 @@ _ERRORS_THAT_FAIL_COMMAND = (
 _DATABASE_TIMEOUT_ERRORS = (errors.StatementTimeout, errors.DatabaseTimeout)
 
 
-def decide_failed_batch_recovery(
-    batch: FailedBatch, tried: RecoveryState
-) -> tuple[Recovery, RecoveryState]:
+def decide(batch: FailedBatch, tried: RecoveryState) -> tuple[Recovery, RecoveryState]:
     """Decide how to recover from a failed batch: repeat, split, defer, fail, or wait out an outage.
 
     Return that decision and the new state of the recovery.
@@ -191,20 +194,18 @@ def decide_failed_batch_recovery(
     if type(error) in (*_ERRORS_THAT_FAIL_COMMAND, errors.DatabaseTimeout) and not is_alone:
         return Split(was_too_slow=type(error) in _DATABASE_TIMEOUT_ERRORS), tried
     # No dry run: the batch may have a command that never passes, and would block the queue.
-    return Outage(error), recovery_state_after_outage(tried)
+    return Outage(error), after_outage(tried)
 
 
-def recovery_state_after_outage(tried: RecoveryState) -> RecoveryState:
+def after_outage(tried: RecoveryState) -> RecoveryState:
     return replace(tried, database=DatabaseState.UNAVAILABLE)
 
 
-def recovery_state_after_test_write(tried: RecoveryState) -> RecoveryState:
+def after_test_write(tried: RecoveryState) -> RecoveryState:
     return replace(tried, database=DatabaseState.WRITABLE)
 
 
-def recovery_state_after_commit(
-    tried: RecoveryState, *, has_pending_commands: bool
-) -> RecoveryState:
+def after_commit(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
     """Return a fresh recovery state after a batch was committed.
 
     The database's state is kept while commands are pending: one may have caused the outage.
@@ -212,9 +213,7 @@ def recovery_state_after_commit(
     return RecoveryState(database=tried.database if has_pending_commands else DatabaseState.WORKING)
 
 
-def recovery_state_after_deferral(
-    tried: RecoveryState, *, has_pending_commands: bool
-) -> RecoveryState:
+def after_deferral(tried: RecoveryState, *, has_pending_commands: bool) -> RecoveryState:
     """Return the recovery state after a command was deferred.
 
     Conflicts go on being counted. After an outage, a new test write is required.
@@ -245,5 +244,52 @@ def _decide_recovery_from_conflict(
     if batch.size > 1:
         return Split(), tried
     if tried.conflicts > tried.max_conflicts and not batch.has_waiting_commands:
-        return Outage(error, needs_dry_run=True), recovery_state_after_outage(tried)
+        return Outage(error, needs_dry_run=True), after_outage(tried)
     return Defer(error), tried
+
+
+class LockPolicy(NamedTuple):
+    """Whether a batch waits for locked aggregates or skips them, and which tables it avoids.
+
+    Attributes:
+        waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
+        locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
+    """
+
+    waits: bool
+    locked_kinds: frozenset[str] = frozenset()
+
+
+WAIT_FOR_LOCKS = LockPolicy(waits=True)
+
+
+class LongLocks:
+    """Remembers recent long-held database locks, so that later batches skip them and do not wait.
+
+    Waiting is right for the short locks of other batches. A long lock would stop all commands.
+    """
+
+    def __init__(self) -> None:
+        self._skip_locked_until = 0.0
+        self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
+
+    def policy(self) -> LockPolicy:
+        """Return whether the next batch waits for locks, and which tables are locked."""
+        now = monotonic()
+        kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
+        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
+
+    def seconds_until_table_retry(self) -> float:
+        """Return the time until the next locked table is tried again; 0 if there is none."""
+        now = monotonic()
+        return min((at - now for at in self._retry_tables_at.values() if at > now), default=0.0)
+
+    def note_long_lock(self) -> None:
+        self._skip_locked_until = monotonic() + SKIP_LOCKED_MODE_DURATION_SECONDS
+
+    def note_locked_table(self, kind: str) -> None:
+        now = monotonic()
+        last_retry_at = self._retry_tables_at.get(kind)
+        if last_retry_at is None or now > last_retry_at + SKIP_LOCKED_MODE_DURATION_SECONDS:
+            log.warning("a table is locked; commands that need it wait", aggregate=kind)
+        self._retry_tables_at[kind] = now + LOCKED_TABLE_RETRY_SECONDS

@@ -24,8 +24,8 @@ from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import RETRYING
 from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
 from persistence.waiting.kinds import InList, Reason, WaitingCommand
-from worker.processing.batch import BatchResult
 from worker.processing.decoding import DecodedMessage, undecoded_row
+from worker.processing.processor import BatchResult
 from worker.runtime.logger import log
 
 ROWS_OWED_PER_JOIN = 2
@@ -37,7 +37,7 @@ SWEEP_INTERVAL_SECONDS = 2.0
 LOCKED_ROW_RETRY_SECONDS = 1.0
 
 
-class WaitingCommandScheduler:
+class Scheduler:
     """Selects the stored waiting commands that are due to run. Reads may raise `PersistenceError`.
 
     It does not decode them: the batch does that, once it has raised their crash counts.
@@ -110,7 +110,7 @@ class WaitingCommandScheduler:
             return []
         shared_keys = {each.row.list_key for each in due if each.shares_list and each.row.list_key}
         if shared_keys:
-            placed = self._append_due_delayed_to_wait_lists(shared_keys, now)
+            placed = self._place_dated_rows(shared_keys, now)
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
                 return []  # That was a step's work, and more lists may be hidden behind these rows.
             now = self._database.now()  # The first row of each of these lists is due from now on.
@@ -121,7 +121,7 @@ class WaitingCommandScheduler:
         keys = dict.fromkeys(wait.key for wait in waits if isinstance(wait, InList))
         first_keys = list(islice(keys, ceil(limit / rows_per_list)))
         lines = self._commands.first_in_lines(first_keys, rows_per_list, now) if keys else {}
-        return self._load_messages(choose_waiting_rows_for_batch(due, lines, now), limit)
+        return self._load_messages(choose_rows(due, lines, now), limit)
 
     def take_owed(self, limit: int) -> list[DecodedMessage]:
         """Return the next commands of wait lists that have just grown, to keep them draining."""
@@ -129,7 +129,7 @@ class WaitingCommandScheduler:
             self._rows_owed.clear()
             return []
         keys = list(islice(self._rows_owed, limit))
-        self._append_due_delayed_to_wait_lists(set(keys), self._database.now())
+        self._place_dated_rows(set(keys), self._database.now())
         now = self._database.now()  # A first row that was just placed is due from now on.
         most_owed = max(self._rows_owed[key] for key in keys)
         rows_per_list = min(most_owed, limit // len(keys))
@@ -142,7 +142,7 @@ class WaitingCommandScheduler:
             if len(line) <= rows_per_list and not may_have_unplaced_rows:
                 self._rows_owed[key] = min(self._rows_owed[key], len(line))
             owed_rows = line[: min(self._rows_owed[key], rows_per_list)]
-            turn = list(leading_ready_rows_of_wait_list(owed_rows, now))
+            turn = list(leading_ready_rows(owed_rows, now))
             chosen += turn
             if not turn:
                 del self._rows_owed[key]
@@ -180,7 +180,7 @@ class WaitingCommandScheduler:
         wake_at = self._commands.next_due_at(now, next_poll) or next_poll
         self._look_at = monotonic() + (wake_at - self._database.now()).total_seconds()
 
-    def _append_due_delayed_to_wait_lists(self, keys: set[UUID], now: datetime) -> int:
+    def _place_dated_rows(self, keys: set[UUID], now: datetime) -> int:
         rows_per_list = _dated_rows_placed_per_list(len(keys))
         placement = self._commands.place_dated_rows(keys, rows_per_list, now)
         for key in placement.blocked_keys:
@@ -217,7 +217,7 @@ class SchedulerObserver:
     seconds_until_work = inf
     owes_rows = False
 
-    def __init__(self, scheduler: WaitingCommandScheduler) -> None:
+    def __init__(self, scheduler: Scheduler) -> None:
         self.begin = scheduler.begin
         self.note_result = scheduler.note_result
         self.stop = scheduler.stop
@@ -233,7 +233,7 @@ def _dated_rows_placed_per_list(list_count: int) -> int:
     return max(2, DATED_ROWS_PLACED_PER_STEP // list_count)
 
 
-def choose_waiting_rows_for_batch(
+def choose_rows(
     due: Sequence[BatchCandidateRow],
     lines: Mapping[UUID, Sequence[BatchCandidateRow]],
     now: datetime,
@@ -243,14 +243,14 @@ def choose_waiting_rows_for_batch(
     for candidate in due:
         wait = candidate.row.wait
         line = lines.get(wait.key, ()) if isinstance(wait, InList) else ()
-        for each in leading_ready_rows_of_wait_list(line, now):
+        for each in leading_ready_rows(line, now):
             chosen.setdefault(each.row.id, each)
         # If it is not first in its list after all, its batch makes it wait for its turn.
         chosen.setdefault(candidate.row.id, candidate)
     return list(chosen.values())
 
 
-def leading_ready_rows_of_wait_list(
+def leading_ready_rows(
     line: Sequence[BatchCandidateRow], now: datetime
 ) -> Iterator[BatchCandidateRow]:
     """Yield the leading commands of a wait list that are ready to run together in one batch."""

@@ -25,9 +25,9 @@ from persistence.waiting.kinds import (
 from schemas.errors import Undecodable
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
-from worker.dispatch import CommandDispatcher
+from worker.dispatch import Dispatcher
 from worker.processing import attempts, dead_letters, error_texts, log_lines, older_releases
-from worker.processing.builtin import BuiltinCommand, BuiltinCommandHandlers
+from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
 from worker.processing.decisions import (
     Decision,
     Duplicate,
@@ -37,21 +37,21 @@ from worker.processing.decisions import (
     Reject,
     Run,
     Wait,
-    dead_letter_decision_for_invalid,
-    is_attempt_expected_by_inbox,
+    fail_as_invalid,
+    is_awaited_attempt,
 )
 from worker.processing.decoding import FAILURE_KIND_CRASH, DecodedMessage
 from worker.processing.handler_runner import HandlerRunner
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
-from worker.processing.recorder import CommandResultRecorder
-from worker.processing.wait_lists import BatchBlockingTracker
-from worker.runtime.activity import MainThreadActivity
+from worker.processing.recorder import Recorder
+from worker.processing.wait_lists import WaitLists
+from worker.runtime.activity import Activity
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000
 
 
-class CommandDecisionExecutor:
+class Settlement:
     """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
     Attributes:
@@ -65,10 +65,10 @@ class CommandDecisionExecutor:
         self,
         unit: UnitOfWork,
         component: Component,
-        handlers: CommandDispatcher,
-        wait_lists: BatchBlockingTracker,
+        handlers: Dispatcher,
+        wait_lists: WaitLists,
         now: datetime,
-        activity: MainThreadActivity,
+        activity: Activity,
     ) -> None:
         self._unit = unit
         self._component = component
@@ -78,10 +78,10 @@ class CommandDecisionExecutor:
         self._now = now
         self._hung_command_ids = activity.previously_hung_commands
         self._handler_timeouts = activity.handler_timeouts
-        self._recorder = CommandResultRecorder(unit, component)
-        self._builtin = BuiltinCommandHandlers(unit, component, self._recorder)
+        self._recorder = Recorder(unit, component)
+        self._builtin = BuiltinHandlers(unit, component, self._recorder)
         self.handler_runner = HandlerRunner(unit, component, handlers, self._recorder.outcomes, now)
-        self.failures = log_lines.BatchFailureLogBuffer(component)
+        self.failures = log_lines.FailureLog(component)
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
         self.met_long_lock = False
@@ -93,7 +93,7 @@ class CommandDecisionExecutor:
 
         `entry` is the command's inbox entry.
         """
-        if item.row is not None and not is_attempt_expected_by_inbox(item, entry):
+        if item.row is not None and not is_awaited_attempt(item, entry):
             # A stray copy, which no other step deletes.
             self._unit.waiting.delete_by_ids([item.row.id])
             item = item._replace(row=None)
@@ -128,7 +128,7 @@ class CommandDecisionExecutor:
             else:
                 outcome = self.handler_runner.run(command, item.message, expected_version)
         except Undecodable as fault:  # from a built-in handler
-            return self._dead_letter_command(item, None, dead_letter_decision_for_invalid(fault))
+            return self._dead_letter_command(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
             return self._reject_command(item, rejection)
         except PersistenceError:
@@ -207,7 +207,7 @@ class CommandDecisionExecutor:
         self.failures.add_traceback(item, error)
         if attempt.counted_attempts >= self._settings.max_attempts:
             return self._dead_letter_after_last_attempt(item, attempt, error)
-        due_at = self._unit.now() + attempts.retry_delay_after_attempts(
+        due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
         summary = error_texts.error_summary_without_message(error)
@@ -258,7 +258,7 @@ class CommandDecisionExecutor:
         return results.RETRYING
 
     def _store_new_row(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> None:
-        attempt = attempts.uncounted_attempt_for_deferral(item.message, entry)
+        attempt = attempts.uncounted_attempt(item.message, entry)
         new = self._recorder.record_waiting(item, attempt, wait.error)
         # If its handler has hung before, it runs alone, like a command that has crashed a process.
         if item.is_suspected_poison and item.command_id in self._hung_command_ids:

@@ -24,7 +24,7 @@ from worker.processing.decoding import (
 )
 from worker.processing.error_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
-from worker.processing.headers import describe_unsupported_content_type, schema_version_from_headers
+from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
@@ -84,7 +84,7 @@ class EventTranslator:
 
         candidates = (message.type, origin.routing_key)
         names = [name for name in candidates if name and (exchange, name) in self._names]
-        version = schema_version_from_headers(message.headers)
+        version = read_schema_version(message.headers)
         if not names:
             self.counts[exchange, OTHER_EVENTS_LABEL, EventFate.UNSUBSCRIBED] += 1
             return _ignored_event(message)

@@ -36,7 +36,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     return aggregate_uuid(aggregate.name, aggregate_id)
 
 
-class BatchBlockingTracker:
+class WaitLists:
     """Tells for each command of a batch whether earlier commands or locks block it.
 
     Attributes:

@@ -6,7 +6,7 @@ from uuid import UUID
 
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY, OutboxRow
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from worker.component import Component
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.relay.unsendable import give_up_message
@@ -41,14 +41,14 @@ class OutboxSource:
     def request_read(self) -> None:
         self.next_read_at = 0.0
 
-    def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[OutboxRow]:
+    def read(self, session: RelaySession, limit: int) -> Sequence[OutboxRow]:
         rows = session.read_oldest(limit, self._kind)
         may_have_more = len(rows) == limit or _total_body_length(rows) >= MAX_QUERY_PAGE_BYTES
         self.next_read_at = 0.0 if may_have_more else inf
         return rows
 
     def settle(
-        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[OutboxRow], seconds: float
+        self, session: RelaySession, sent: SentMessagesWithStatus[OutboxRow], seconds: float
     ) -> BatchPublishResult:
         row_ids, settled = self._rule(sent)
         session.delete_outbox(row_ids)

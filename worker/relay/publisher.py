@@ -9,7 +9,7 @@ from time import monotonic
 from typing import Generic
 
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_INTERNAL_ERROR, OUTAGE_REPLY_CODES
@@ -18,7 +18,7 @@ from worker.relay.source import BatchPublishResult, Item, RelayMessageSource, Se
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
-from worker.runtime.outage import AlreadyLoggedErrors, Backoff
+from worker.runtime.outage import Backoff, LoggedErrors
 from worker.runtime.tracing import DEFAULT_EXCHANGE_NAME_IN_SPANS, Tracing
 from worker.settings import Settings
 
@@ -101,7 +101,7 @@ class BatchPublisher(Generic[Item]):
 
         self._backoff = Backoff(MIN_PUBLISH_BACKOFF_SECONDS, MAX_PUBLISH_BACKOFF_SECONDS)
         self._resume_at = 0.0
-        self._logged_reasons = AlreadyLoggedErrors()
+        self._logged_reasons = LoggedErrors()
         self._suspect_id: Hashable = None  # The message for which the channel was closed once.
         self._internal_errors_in_a_row = 0
         self._idle_losses_in_a_row = 0  # Losses of the channel before anything was sent on it.
@@ -132,7 +132,7 @@ class BatchPublisher(Generic[Item]):
         """Tell this publisher that the outbox may have new messages for it to read."""
         self._source.wake_up()
 
-    def take_turn(self, session: RelayDatabaseSession) -> bool:
+    def take_turn(self, session: RelaySession) -> bool:
         """Record the broker's confirms of the last batch, and publish the next batch if it is due.
 
         Return whether this call may have run a query on the database session.
@@ -143,7 +143,7 @@ class BatchPublisher(Generic[Item]):
         self._publish_next_batch(session)
         return True
 
-    def settle_if_answered(self, session: RelayDatabaseSession) -> bool:
+    def settle_if_answered(self, session: RelaySession) -> bool:
         """Record a published batch's result once the broker has answered or closed the channel.
 
         Return whether either has happened.
@@ -164,7 +164,7 @@ class BatchPublisher(Generic[Item]):
         self._finish_batch_and_adjust_size(session)
         return True
 
-    def end_term(self, session: RelayDatabaseSession) -> None:
+    def end_term(self, session: RelaySession) -> None:
         """Record confirmed messages and close the connections, as this relay stops leading."""
         try:
             if error := self._channel_or_connection_error:
@@ -202,7 +202,7 @@ class BatchPublisher(Generic[Item]):
 
     # Publishing
 
-    def _publish_next_batch(self, session: RelayDatabaseSession) -> None:
+    def _publish_next_batch(self, session: RelaySession) -> None:
         items = self._source.read(session, self._batch_size)
         if not items:
             return
@@ -243,7 +243,7 @@ class BatchPublisher(Generic[Item]):
 
     # The broker's answers
 
-    def _finish_batch_and_adjust_size(self, session: RelayDatabaseSession) -> None:
+    def _finish_batch_and_adjust_size(self, session: RelaySession) -> None:
         settled = self._record_broker_answers(session, self._sent)
         size = len(self._sent)
         self._sent = []
@@ -265,7 +265,7 @@ class BatchPublisher(Generic[Item]):
             self._backoff.reset()
 
     def _record_broker_answers(
-        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item]
+        self, session: RelaySession, sent: SentMessagesWithStatus[Item]
     ) -> BatchPublishResult:
         """Record which messages the broker has confirmed or returned, and update the metrics."""
         settled = self._source.settle(session, sent, monotonic() - self._sent_at)
@@ -290,9 +290,7 @@ class BatchPublisher(Generic[Item]):
 
     # A lost channel
 
-    def _recover_from_lost_channel(
-        self, session: RelayDatabaseSession, error: BrokerUnavailable
-    ) -> None:
+    def _recover_from_lost_channel(self, session: RelaySession, error: BrokerUnavailable) -> None:
         """Handle a lost AMQP channel: record the confirms, and check if a message caused it."""
         sent = self._sent
         had_channel = self._channel is not None

@@ -13,7 +13,7 @@ from persistence.engine.errors import (
     TransactionConflict,
 )
 from persistence.outbox.store import check_outbox_deletable
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
@@ -24,14 +24,14 @@ from worker.relay.publisher import (
     SNAPSHOT_PUBLISHING_POLICY,
     BatchPublisher,
 )
-from worker.relay.retention import PURGE_INTERVAL_SECONDS, ExpiredRowPurger, retention_days_by_table
-from worker.relay.snapshot_source import SnapshotMessageSource
+from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
+from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageRetrier, OutageTracker
-from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, MainLoopWaiter
+from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, Pause
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 
@@ -43,22 +43,22 @@ STUCK_OUTBOX_CHECK_SECONDS = 5.0
 _STUCK_RELAY_LOG_MESSAGE = "the relay that works leaves messages in the outbox"
 
 
-class OutboxRelay:
+class Relay:
     """Publishes outbox rows in the order of their ids.
 
     One relay works at a time; the others stand by. A row is deleted when the broker has confirmed
     it. If the relay dies before that, the row is published again, with the same `message_id`.
     """
 
-    def __init__(self, component: Component, stop: StopFlag, health: ProcessHealth) -> None:
+    def __init__(self, component: Component, stop: StopFlag, health: Health) -> None:
         self._component = component
         self._settings = component.settings
         self._stop = stop
         self._health = health
-        self._pause = MainLoopWaiter(stop, health)
+        self._pause = Pause(stop, health)
         self._poll_at = self._purge_at = self._touch_at = 0.0
         days = self._settings.inbox_retention_days
-        self._purger = ExpiredRowPurger(
+        self._purger = Purger(
             self._open_database_session, days, retention_days_by_table(self._settings)
         )
         self._may_have_news = True
@@ -66,13 +66,9 @@ class OutboxRelay:
         health.metrics.add_callback_gauge("relay_leader", about, lambda: health.is_active)
         self._topology = TopologyDeclarer(self._settings, "exchange")
         self._publishers = _create_batch_publishers(component, health.metrics)
-        self._patience_with_broker = OutageRetrier(
-            health.broker_outage, BrokerUnavailable, self._pause
-        )
+        self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, self._pause)
         handled = DatabaseUnavailable, TransactionConflict, StatementRefused
-        self._patience_with_database = OutageRetrier(
-            OutageTracker("the database"), handled, self._pause
-        )
+        self._retry_database = OutageRetrier(OutageTracker("the database"), handled, self._pause)
 
     def run(self) -> None:
         """Check the database schema, then publish the outbox until the stop flag is set.
@@ -81,7 +77,7 @@ class OutboxRelay:
             SchemaOutdated: The schema is outdated when the relay starts.
         """
         with suppress(StopRequested):  # a stop was requested during a wait
-            self._patience_with_database(lambda: require_schema(self._component.database))
+            self._retry_database(lambda: require_schema(self._component.database))
             while not self._stop:
                 self._pause(self._stand_by_then_lead())
         log.info("stopped")
@@ -94,17 +90,17 @@ class OutboxRelay:
         database, name = self._component.database, self._settings.component_name
         pause = uniform(0.2, 1)  # noqa: S311 - relays should not return together
         try:
-            if self._patience_with_database.seconds:
-                self._patience_with_database(self._require_usable_database)
-            with RelayDatabaseSession(database, name) as session:
+            if self._retry_database.seconds:
+                self._retry_database(self._require_usable_database)
+            with RelaySession(database, name) as session:
                 self._wait_for_leadership(session)
                 self._publish_as_leader(session)
         except PersistenceError as error:
-            self._patience_with_database.record_failure(error)
+            self._retry_database.record_failure(error)
         except BrokerUnavailable as error:
             if error.code not in OUTAGE_REPLY_CODES:
                 pause = 0  # one row caused it, and the next term finds it
-            self._patience_with_broker.record_failure(error)
+            self._retry_broker.record_failure(error)
         self._health.set_serving(False)
         return pause
 
@@ -114,10 +110,10 @@ class OutboxRelay:
         # Lead only if rows can be deleted. Otherwise each term would publish the same ones.
         check_outbox_deletable(database, self._settings.component_name)
 
-    def _wait_for_leadership(self, session: RelayDatabaseSession) -> None:
+    def _wait_for_leadership(self, session: RelaySession) -> None:
         lowest, since, watch_at = None, 0.0, 0.0
         while not session.acquire():
-            self._patience_with_database.record_recovery()
+            self._retry_database.record_recovery()
             self._health.set_standby()
             if monotonic() >= watch_at:
                 watch_at = monotonic() + STUCK_OUTBOX_CHECK_SECONDS
@@ -128,9 +124,9 @@ class OutboxRelay:
                 self._health.not_ready_reason = _STUCK_RELAY_LOG_MESSAGE if is_stuck else None
             self._pause(uniform(0.5, 1.5))  # noqa: S311
         self._health.not_ready_reason = None
-        self._patience_with_database.record_recovery()
+        self._retry_database.record_recovery()
 
-    def _publish_as_leader(self, session: RelayDatabaseSession) -> None:
+    def _publish_as_leader(self, session: RelaySession) -> None:
         self._health.set_serving(False)  # until we are connected
         broker = self._settings.open_broker(
             "relay", while_waiting=self._pause.report_alive_and_check_stop
@@ -145,7 +141,7 @@ class OutboxRelay:
                 publisher.begin_term(broker)
                 stack.callback(publisher.end_term, session)
             stack.callback(self._purger.close)
-            self._patience_with_broker.record_recovery()
+            self._retry_broker.record_recovery()
             self._health.set_serving(True)
             log.info("relaying", exchange=self._settings.event_exchange)
             while not self._stop:
@@ -155,7 +151,7 @@ class OutboxRelay:
                 for publisher in self._publishers:
                     publisher.settle_if_answered(session)
 
-    def _run_publishers_then_wait(self, session: RelayDatabaseSession) -> None:
+    def _run_publishers_then_wait(self, session: RelaySession) -> None:
         """Run each publisher once, then wait for the broker, a database notification or a timer."""
         self._wake_publishers(session)
         for publisher in self._publishers:
@@ -175,7 +171,7 @@ class OutboxRelay:
             wake_at = min(self._poll_at, *(each.next_turn_at for each in self._publishers))
             self._pause.wait_for_data(wake_at - monotonic())
 
-    def _wake_publishers(self, session: RelayDatabaseSession) -> None:
+    def _wake_publishers(self, session: RelaySession) -> None:
         """Wake the publishers for which a notification has come, or all if it is time to poll."""
         news = session.take_notified_kinds() if self._may_have_news else set()
         self._may_have_news = False
@@ -191,16 +187,16 @@ class OutboxRelay:
     def _flag_notifications_for_check(self) -> None:
         self._may_have_news = True
 
-    def _purge_old_rows_if_due(self, session: RelayDatabaseSession) -> None:
+    def _purge_old_rows_if_due(self, session: RelaySession) -> None:
         if monotonic() >= self._purge_at:
             self._flag_notifications_for_check()
             self._purge_at = monotonic() + PURGE_INTERVAL_SECONDS  # This holds if it fails.
             pause = self._purger.purge(session)
             self._purge_at = monotonic() + pause
 
-    def _open_database_session(self) -> RelayDatabaseSession:
+    def _open_database_session(self) -> RelaySession:
         database = self._settings.open_database(connections=1)
-        return RelayDatabaseSession(database, self._settings.component_name)
+        return RelaySession(database, self._settings.component_name)
 
 
 def _create_batch_publishers(component: Component, metrics: Metrics) -> list[BatchPublisher[Any]]:
@@ -213,5 +209,5 @@ def _create_batch_publishers(component: Component, metrics: Metrics) -> list[Bat
         BatchPublisher(
             create_reply_outbox_source(component, metrics), REPLY_PUBLISHING_POLICY, *shared
         ),
-        BatchPublisher(SnapshotMessageSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
+        BatchPublisher(SnapshotSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
     ]

@@ -11,7 +11,7 @@ from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
 from persistence.processes.reports import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from worker.processing.error_texts import masked_error_class_and_message
 from worker.runtime.logger import log
 from worker.settings import Settings
@@ -32,7 +32,7 @@ def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
     return {old_rows: limit for old_rows, limit in days.items() if limit is not None}
 
 
-class ExpiredRowPurger:
+class Purger:
     """Deletes the old rows of one component, from the inbox and from other tables.
 
     The other tables have a session of their own, so that an error there does not end the relay's
@@ -47,20 +47,18 @@ class ExpiredRowPurger:
 
     def __init__(
         self,
-        open_session: Callable[[], RelayDatabaseSession],
+        open_session: Callable[[], RelaySession],
         inbox_days: float,
         other_days: Mapping[PurgeRule, float],
     ) -> None:
         self._open_session = open_session
         self._inbox_days = inbox_days
         self._other_days = other_days
-        self._session: RelayDatabaseSession | None = (
-            None  # Open only while there is more to delete.
-        )
+        self._session: RelaySession | None = None  # Open only while there is more to delete.
         self._due_at = dict.fromkeys(other_days, 0.0)
         self._doubt_logged_at: float | None = None
 
-    def purge(self, session: RelayDatabaseSession) -> float:
+    def purge(self, session: RelaySession) -> float:
         """Delete a batch of expired rows from each table; return the seconds to the next purge.
 
         Only the inbox is purged on `session`.

@@ -14,7 +14,7 @@ from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
 from schemas.codec import EncodedEvent, MessageCodec
@@ -24,7 +24,7 @@ from worker.component import Component
 from worker.definition.aggregate import Aggregate
 from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import LoggedErrors
 
 _REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()
 
@@ -125,7 +125,7 @@ class _SnapshotPage(NamedTuple):
     skipped: list[AggregateId]
 
 
-class SnapshotMessageSource:
+class SnapshotSource:
     """Reads the messages of running snapshots for the relay to publish, one page at a time.
 
     The progress is stored when the broker has confirmed a page, so a restart repeats one page at
@@ -143,7 +143,7 @@ class SnapshotMessageSource:
         )
         self._operations = OperationStore(self._database, settings.component_name)
         self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
-        self._logged_errors = AlreadyLoggedErrors()
+        self._logged_errors = LoggedErrors()
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
         # The snapshot of the last page, and the columns to store after the page is confirmed.
@@ -157,7 +157,7 @@ class SnapshotMessageSource:
     def request_read(self) -> None:
         self.next_read_at = 0.0
 
-    def read(self, session: RelayDatabaseSession, limit: int) -> list[SnapshotMessage]:
+    def read(self, session: RelaySession, limit: int) -> list[SnapshotMessage]:
         self.next_read_at = monotonic() + SNAPSHOT_REQUEST_POLL_SECONDS
         try:
             running = self._operations.next_snapshot(excluded_ids=self._postponed_snapshot_ids())
@@ -181,7 +181,7 @@ class SnapshotMessageSource:
 
     def settle(
         self,
-        session: RelayDatabaseSession,
+        session: RelaySession,
         sent: SentMessagesWithStatus[SnapshotMessage],
         seconds: float,
     ) -> BatchPublishResult:

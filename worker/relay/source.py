@@ -3,7 +3,7 @@
 from collections.abc import Hashable, Sequence
 from typing import Any, NamedTuple, Protocol, TypeVar
 
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from worker.amqp.publisher import PublishStatus
 
@@ -27,9 +27,8 @@ class PublishableMessage(Protocol):
 
 
 Item = TypeVar("Item", bound=PublishableMessage)
-SentMessagesWithStatus = list[
-    tuple[Item, PublishStatus]
-]  # Messages with the broker's answers, in the order of publishing.
+# Messages with the broker's answers, in the order of publishing.
+SentMessagesWithStatus = list[tuple[Item, PublishStatus]]
 
 
 class BatchPublishResult(NamedTuple):
@@ -61,11 +60,11 @@ class RelayMessageSource(Protocol[Item]):
     def request_read(self) -> None:
         """Make `read` due at once, because the last batch was not published completely."""
 
-    def read(self, session: RelayDatabaseSession, limit: int) -> Sequence[Item]:
+    def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
         """Return the next messages to publish. They repeat until they are recorded as published."""
 
     def settle(
-        self, session: RelayDatabaseSession, sent: SentMessagesWithStatus[Item], seconds: float
+        self, session: RelaySession, sent: SentMessagesWithStatus[Item], seconds: float
     ) -> BatchPublishResult:
         """Record the broker's answers to a batch that was published `seconds` ago."""
 

@@ -23,7 +23,7 @@ class CommandDetails(NamedTuple):
     aggregate_id: str | None = None
 
 
-class UnackedDeliveriesView(Protocol):
+class HeldDeliveries(Protocol):
     """A view of a queue subscription's unacknowledged deliveries that other threads may read."""
 
     @property
@@ -36,12 +36,12 @@ class UnackedDeliveriesView(Protocol):
 
 
 @dataclass
-class MainThreadActivity:
+class Activity:
     """The current work of the main thread, which writes these fields. Other threads read them."""
 
     process_id: UUID = field(default_factory=uuid4)  # the key in the table `processes`
     uses_token: bool = False  # whether it holds the broker's token while it is subscribed
-    intake: UnackedDeliveriesView | None = None  # the subscription to the command queue
+    intake: HeldDeliveries | None = None  # the subscription to the command queue
     held_tasks: int = 0  # the tasks that are running, or whose results are not recorded yet
     last_batch_at: float = 0.0  # monotonic time
     busy_seconds: float = 0.0  # wall-clock time spent on batches since the start
@@ -65,7 +65,7 @@ class MainThreadActivity:
         return self._build_subscription_report() if self._build_subscription_report else None
 
     @contextmanager
-    def subscribed(self, intake: UnackedDeliveriesView) -> Iterator[None]:
+    def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:
         """Expose this subscription's deliveries to other threads for the duration of the block."""
         self.intake = intake
         try:

@@ -12,7 +12,7 @@ from persistence.processes import conditions
 from persistence.processes.reports import PROCESS_STATE_ACTIVE
 from persistence.schema.migrating import check_migrations_applied
 from persistence.write_probe import check_database_writable
-from worker.runtime.activity import MainThreadActivity
+from worker.runtime.activity import Activity
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageTracker
 
@@ -40,7 +40,7 @@ class BrokerConnectionState(Protocol):
         """The monotonic time at which data last arrived from the broker."""
 
 
-class ProcessHealth:
+class Health:
     """The liveness and readiness of a process. The main thread updates it; other threads read it.
 
     Attributes:
@@ -81,7 +81,7 @@ class ProcessHealth:
         self.not_ready_reason: str | None = None
         self.is_serving = False
         self.last_tick_at = monotonic()
-        self.activity = MainThreadActivity()
+        self.activity = Activity()
         self.broker_outage = OutageTracker("the broker")
         self._is_standby = False
         self._broker: BrokerConnectionState | None = None

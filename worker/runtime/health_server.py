@@ -15,7 +15,7 @@ from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 from worker.runtime.logger import log
 
 if TYPE_CHECKING:
-    from worker.runtime.health import ProcessHealth
+    from worker.runtime.health import Health
 
 MAX_HEALTH_SERVER_CONNECTIONS = 32
 SOCKET_ACCEPT_RETRY_SECONDS = 0.1
@@ -24,7 +24,7 @@ SOCKET_ACCEPT_RETRY_SECONDS = 0.1
 class HealthServer(ThreadingHTTPServer):
     """Serves health checks and metrics. Closes the oldest connections, so probes always get in."""
 
-    def __init__(self, health: "ProcessHealth", host: str, port: int) -> None:
+    def __init__(self, health: "Health", host: str, port: int) -> None:
         self.socket = open_listening_socket(host, port)
         BaseServer.__init__(self, self.socket.getsockname(), _HealthRequestHandler)
         self.health = health
@@ -37,9 +37,8 @@ class HealthServer(ThreadingHTTPServer):
         try:
             connection, address = super().get_request()
         except OSError:
-            sleep(
-                SOCKET_ACCEPT_RETRY_SECONDS
-            )  # Avoid a busy loop, as when no file descriptor is left.
+            # Avoid a busy loop, as when no file descriptor is left.
+            sleep(SOCKET_ACCEPT_RETRY_SECONDS)
             raise
         self._recent_connections.append(connection)
         if len(self._recent_connections) > MAX_HEALTH_SERVER_CONNECTIONS:
@@ -122,7 +121,7 @@ def open_listening_socket(host: str, port: int) -> socket.socket:
     return socket.create_server(address, family=family, dualstack_ipv6=is_dual_stack)
 
 
-def start_health_server(health: "ProcessHealth", host: str, port: int) -> HealthServer:
+def start_health_server(health: "Health", host: str, port: int) -> HealthServer:
     """Start the health server in a daemon thread. Raises `OSError` if the port is in use."""
     server = HealthServer(health, host, port)
     Thread(target=server.serve_forever, name="health", daemon=True).start()

@@ -12,7 +12,7 @@ T = TypeVar("T")
 ExceptionClassOrTuple = type[Exception] | tuple[type[Exception], ...]
 
 
-class AlreadyLoggedErrors(set[str]):
+class LoggedErrors(set[str]):
     """The error messages that were already logged, kept so that each is logged only once."""
 
     def add_if_new(self, reason: str) -> bool:
@@ -35,7 +35,7 @@ class OutageTracker:
         self._service = service
         self._down_text = down_text
         self._recovered_text = recovered_text
-        self._logged_errors = AlreadyLoggedErrors()
+        self._logged_errors = LoggedErrors()
         self._started_at = 0.0
 
     @property

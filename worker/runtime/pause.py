@@ -5,7 +5,7 @@ from contextlib import contextmanager, nullcontext
 from time import monotonic, sleep
 from typing import TYPE_CHECKING
 
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 
 if TYPE_CHECKING:
     from worker.runtime.stop import StopFlag
@@ -14,14 +14,14 @@ if TYPE_CHECKING:
 MAX_MAIN_LOOP_WAIT_SECONDS = 1.0
 
 
-class MainLoopWaiter:
+class Pause:
     """Replaces `sleep` in the main thread: it also polls the broker and reports liveness.
 
     Every wait may raise `StopRequested`. Without unacknowledged messages that happens as soon as
     a stop is requested, otherwise when the time to drain is over.
     """
 
-    def __init__(self, stop: "StopFlag", health: ProcessHealth) -> None:
+    def __init__(self, stop: "StopFlag", health: Health) -> None:
         self._stop = stop
         self._health = health
         self._poll_connection: Callable[[float], None] | None = None

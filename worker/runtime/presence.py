@@ -21,14 +21,14 @@ from persistence.processes.reports import (
     PROCESS_STATE_ACTIVE,
     STATUS_INTERVAL_SECONDS,
     STATUS_OVERDUE_SECONDS,
-    ProcessConditionPeriod,
+    ConditionPeriod,
     ProcessStatusReport,
     record_hung_command,
     store_status_report,
 )
-from worker.runtime.activity import CommandDetails, MainThreadActivity
+from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors
+from worker.runtime.outage import LoggedErrors
 from worker.runtime.release import project_release, release
 from worker.runtime.stack_dumps import format_main_thread_stack
 
@@ -55,7 +55,7 @@ class _BusyTimeSample(NamedTuple):
     cpu_seconds: float
 
 
-class ProcessStatusReporter(Thread):
+class Presence(Thread):
     """A thread that writes the process's status to the database every few seconds.
 
     The main loop never waits for it.
@@ -67,7 +67,7 @@ class ProcessStatusReporter(Thread):
         component: str,
         role: str,
         name: str,
-        activity: MainThreadActivity,
+        activity: Activity,
         read_states: Callable[[], Mapping[str, float]],
     ) -> None:
         """Create the thread that writes this process's status to the database; do not start it.
@@ -90,7 +90,7 @@ class ProcessStatusReporter(Thread):
         self._past_states: deque[_PastProcessState] = deque(maxlen=MAX_PROCESS_STATE_HISTORY)
         self._last_write_error: PersistenceError | None = None
         self._last_load_sample = _BusyTimeSample(monotonic(), 0.0, 0.0)
-        self._logged_errors = AlreadyLoggedErrors()
+        self._logged_errors = LoggedErrors()
         self._stop_requested = Event()
 
     def run(self) -> None:
@@ -157,15 +157,14 @@ class ProcessStatusReporter(Thread):
 
         gaps = self._find_reporting_gaps(now)
         spans = [
-            ProcessConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
+            ConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
             for state in (*self._past_states, *gaps)
         ]
         spans += [
-            ProcessConditionPeriod(state, now - start)
-            for state, start in self._state_start_times.items()
+            ConditionPeriod(state, now - start) for state, start in self._state_start_times.items()
         ]
         spans += [
-            ProcessConditionPeriod(PROCESS_CONDITION_LOCK_WAITS, now - start, now - end)
+            ConditionPeriod(PROCESS_CONDITION_LOCK_WAITS, now - start, now - end)
             for start, end in self._activity.lock_wait_periods
             if end - start > MIN_STATE_SECONDS_FOR_HISTORY
         ]

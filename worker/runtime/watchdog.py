@@ -9,10 +9,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from time import monotonic, sleep
 
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.output import exit_immediately, open_nonblocking_stderr
-from worker.runtime.presence import ProcessStatusReporter
+from worker.runtime.presence import Presence
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
 
@@ -42,9 +42,9 @@ def hang_timeout_seconds(heartbeat: int) -> float:
 class Watchdog:
     """A thread that terminates the process if its main loop hangs or its drain takes too long."""
 
-    health: ProcessHealth
+    health: Health
     stop: StopFlag
-    presence: ProcessStatusReporter
+    presence: Presence
     hang_timeout_seconds: float  # how long the main loop may be blocked
     # A pipe to the supervisor, which kills this process if the thread stops writing to it.
     liveness_pipe_fd: int | None = None

@@ -17,7 +17,7 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_st
 from worker.component import Component
 from worker.definition.task_handler import TaskHandler
 from worker.dispatch import ProjectCodeGuard
-from worker.processing.decoding import CommandMessageDecoder, may_be_known_to_another_release
+from worker.processing.decoding import CommandDecoder, may_be_known_to_another_release
 from worker.processing.error_texts import (
     masked_error_class_and_message,
     masked_error_message,
@@ -99,7 +99,7 @@ class AttemptRunner:
         self._component = component
         self._create_handler = create_handler
         self._guard = ProjectCodeGuard()
-        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+        self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._follow_up_encoder = FollowUpEncoder(component)
 
     @cached_property

@@ -18,7 +18,7 @@ LEASE_MARGIN = timedelta(seconds=30)
 LOCKED_TASK_RETRY_SECONDS = 0.05
 
 
-class TaskDispatcher:
+class TaskStarter:
     """Fills the free threads with due tasks. Methods may raise `PersistenceError`.
 
     A process runs at most one suspect at a time: a task during which processes have died twice. So

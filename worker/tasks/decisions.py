@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
-from worker.processing.attempts import retry_delay_after_attempts
+from worker.processing.attempts import retry_delay
 from worker.processing.decoding import FAILURE_KIND_CRASH
 from worker.tasks.attempt import FailedForGood
 
@@ -44,7 +44,7 @@ def decide_after_failed_attempt(
     time_left = retry_for - (now - began_at)
     if time_left <= timedelta(0):
         return GiveUp()
-    delay = retry_delay_after_attempts(failed_attempts, retry_delays)
+    delay = retry_delay(failed_attempts, retry_delays)
     return Retry(now + min(delay, time_left))
 
 

@@ -16,15 +16,15 @@ from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.logger import log
 from worker.runtime.outage import OutageRetrier, OutageTracker
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner
-from worker.tasks.claiming import TaskDispatcher
+from worker.tasks.claiming import TaskStarter
 from worker.tasks.pool import TaskThreadPool
 from worker.tasks.reporting import AttemptLog, TaskReporter
 from worker.tasks.result_buffer import ResultBuffer
@@ -47,12 +47,12 @@ class TaskProcess:
         health: Where the process reports its state.
     """
 
-    def __init__(self, component: Component, stop: StopFlag, health: ProcessHealth) -> None:
+    def __init__(self, component: Component, stop: StopFlag, health: Health) -> None:
         settings = component.settings
         self._component = component
         self._stop = stop
         self._health = health
-        self._pause = MainLoopWaiter(stop, health)
+        self._pause = Pause(stop, health)
         self._outage = OutageRetrier(OutageTracker("the database"), _OUTAGE_ERRORS, self._pause)
         self._query_database = Database(
             settings.database_url,
@@ -77,7 +77,7 @@ class TaskProcess:
         attempt_log = AttemptLog(component)
         self._reporter = TaskReporter(health, attempt_log, self._pools, list(pool_by_type))
         self._results = ResultBuffer(component, self._reporter, health.tick)
-        self._dispatcher = TaskDispatcher(component, pool_by_type, self._results)
+        self._dispatcher = TaskStarter(component, pool_by_type, self._results)
 
     def run(self) -> None:
         """Run tasks until asked to stop, then finish the running ones.

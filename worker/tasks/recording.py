@@ -20,7 +20,7 @@ from worker.processing.attempts import current_attempt
 from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import describe_failed_attempt
 from worker.processing.follow_ups import InvalidFollowUp, store_follow_up
-from worker.processing.recorder import CommandResultRecorder
+from worker.processing.recorder import Recorder
 from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 from worker.tasks.decisions import Retry, decide_after_failed_attempt, with_unknown_result_notice
 
@@ -75,7 +75,7 @@ class _AttemptRecorder:
         self._unit = unit
         self._component = component
         self._locked = locked
-        self._commands = CommandResultRecorder(unit, component)
+        self._commands = Recorder(unit, component)
 
     def record(self, attempt: FinishedAttempt) -> CommandResult:
         """Record one attempt, and return the state of its task afterwards.

@@ -12,7 +12,7 @@ from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
 from worker.processing.log_lines import LogLineFields, command_log_line
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
 from worker.tasks.pool import TaskThreadPool
@@ -77,7 +77,7 @@ class TaskReporter:
 
     def __init__(
         self,
-        health: ProcessHealth,
+        health: Health,
         attempt_log: AttemptLog,
         pools: Sequence[TaskThreadPool],
         task_types: Sequence[str],

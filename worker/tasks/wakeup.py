@@ -7,7 +7,7 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockHoldingConnection
+from persistence.engine.locks import LockSession
 from persistence.waiting.store import due_task_notify_channel
 from worker.runtime.logger import log
 
@@ -30,7 +30,7 @@ class WakeUpSignals:
         self._channel = due_task_notify_channel(component_name)
         self._read_descriptor, self._write_descriptor = os.pipe()
         os.set_blocking(self._write_descriptor, False)
-        self._session: LockHoldingConnection | None = None
+        self._session: LockSession | None = None
         self._next_check_at = 0.0
 
     def wake_up(self) -> None:
@@ -73,7 +73,7 @@ class WakeUpSignals:
 
     def _check_or_open_session(self) -> None:
         if self._session is None:
-            self._session = LockHoldingConnection(self._database, self._channel)
+            self._session = LockSession(self._database, self._channel)
             self._session.listen(self._channel)
         else:
             self._session.keep_alive()

@@ -25,11 +25,11 @@ from worker.composition import compose_definition
 from worker.definition.parts import read_definition
 from worker.definition.schedule import Schedule
 from worker.operations.decoding import decode_stored_command
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT, store_follow_up
+from worker.processing.processor import Processor
 from worker.processing.schedule_planner import encode_run
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.scheduler import Scheduler
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
@@ -210,9 +210,9 @@ class Wire:
         end = time_after_advance(self._now, by)
         component = self.component
         name = component.settings.component_name
-        scheduler = WaitingCommandScheduler(component.database, name, lambda: True)
+        scheduler = Scheduler(component.database, name, lambda: True)
         due_commands = DueCommands(component.database, name)
-        processor = BatchProcessor(component)
+        processor = Processor(component)
         guard = EndlessFollowUpGuard()
         with self._record_events_at_test_time() as events:
             while True:
@@ -318,7 +318,7 @@ class Wire:
 
     def _apply_event(self, item: DecodedMessage) -> list[Published]:
         with self._record_events_at_test_time() as events:
-            BatchProcessor(self.component).apply([item])
+            Processor(self.component).apply([item])
         error = translation_error(item)
         if error is not None:
             raise error
@@ -335,13 +335,13 @@ class Wire:
             stored = unit.waiting.find(run.command_id, FIRST_ATTEMPT.number, lock=False)
         assert stored is not None
         item = undecoded_row(*stored)
-        BatchProcessor(component).apply([item])
+        Processor(component).apply([item])
         self._schedule_runs.finish(run)
 
     def _apply_due_command(
         self,
-        scheduler: WaitingCommandScheduler,
-        processor: BatchProcessor,
+        scheduler: Scheduler,
+        processor: Processor,
         guard: EndlessFollowUpGuard,
     ) -> None:
         batch = scheduler.take_due(limit=1)
@@ -365,7 +365,7 @@ class Wire:
             # The refusal is not published to subscribers, so ask for it as a reply.
             item = item._replace(message=message._replace(reply_to="sender"))
         with self._record_events_at_test_time() as events:
-            BatchProcessor(self.component).apply([item])
+            Processor(self.component).apply([item])
         return events
 
     @contextmanager
@@ -383,7 +383,5 @@ class Wire:
         """Replace the database's clock by `now` for the duration of a block."""
         return patch.object(self.component.database, "now", lambda: self._now)
 
-    def _create_decoder(self) -> CommandMessageDecoder:
-        return CommandMessageDecoder(
-            self.component.codec, self.component.settings.max_message_bytes
-        )
+    def _create_decoder(self) -> CommandDecoder:
+        return CommandDecoder(self.component.codec, self.component.settings.max_message_bytes)

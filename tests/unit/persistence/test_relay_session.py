@@ -22,7 +22,7 @@ from persistence.inbox.results import APPLIED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox import store as outbox_rows
 from persistence.outbox.store import relay_lock_and_channel_name
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import inbox, outbox
 from persistence.unit_of_work import UnitOfWork
@@ -37,8 +37,8 @@ MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 
 
 @pytest.fixture
-def session(database: Database) -> Iterator[RelayDatabaseSession]:
-    with RelayDatabaseSession(database, COMPONENT) as session:
+def session(database: Database) -> Iterator[RelaySession]:
+    with RelaySession(database, COMPONENT) as session:
         yield session
 
 
@@ -82,25 +82,25 @@ def test_the_first_who_asks_works(session):
 
 def test_another_stands_by(session, other):
     session.acquire()
-    with RelayDatabaseSession(other, COMPONENT) as second:
+    with RelaySession(other, COMPONENT) as second:
         assert not second.acquire()
 
 
 def test_another_works_when_the_first_has_gone(database, other):
-    with RelayDatabaseSession(database, COMPONENT) as first:
+    with RelaySession(database, COMPONENT) as first:
         first.acquire()
-    with RelayDatabaseSession(other, COMPONENT) as second:
+    with RelaySession(other, COMPONENT) as second:
         wait_for(second.acquire, "the lock is free", 30)
 
 
 def test_a_relay_of_another_component_works_beside_it(session, other):
     session.acquire()
-    with RelayDatabaseSession(other, "shipping") as second:
+    with RelaySession(other, "shipping") as second:
         assert second.acquire()
 
 
 def test_who_stands_by_may_ask_again(session, other):
-    with RelayDatabaseSession(other, COMPONENT) as first:
+    with RelaySession(other, COMPONENT) as first:
         first.acquire()
         assert not session.acquire()
     wait_for(session.acquire, "the lock is free", 30)
@@ -110,8 +110,8 @@ def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
         with (
-            RelayDatabaseSession(postgresql, COMPONENT) as first,
-            RelayDatabaseSession(other, COMPONENT) as second,
+            RelaySession(postgresql, COMPONENT) as first,
+            RelaySession(other, COMPONENT) as second,
         ):
             first.acquire()
             kill = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = %s"
@@ -131,8 +131,8 @@ def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, mon
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
         with (
-            RelayDatabaseSession(postgresql, COMPONENT) as first,
-            RelayDatabaseSession(other, COMPONENT) as second,
+            RelaySession(postgresql, COMPONENT) as first,
+            RelaySession(other, COMPONENT) as second,
         ):
             first.acquire()
             wait_for(second.acquire, "the server has ended the silent session", 10)
@@ -149,8 +149,8 @@ def test_a_relay_that_is_heard_of_now_and_then_stays_the_one(postgresql, second_
         " WHERE locktype = 'advisory' AND granted AND datname = current_database()"
     )
     with (
-        RelayDatabaseSession(postgresql, COMPONENT) as first,
-        RelayDatabaseSession(second_postgresql, COMPONENT) as second,
+        RelaySession(postgresql, COMPONENT) as first,
+        RelaySession(second_postgresql, COMPONENT) as second,
     ):
         first.acquire()
         for _ in range(3):
@@ -183,7 +183,7 @@ def test_the_lowest_of_what_waits_is_known(database, session):
 
 
 def pass_through(
-    session: RelayDatabaseSession, database: Database, count: int, kind: str = "event"
+    session: RelaySession, database: Database, count: int, kind: str = "event"
 ) -> None:
     """Have so many events or replies go through the outbox, a thousand at a time."""
     reply_to = "NULL" if kind == "event" else "'sender'"
@@ -201,7 +201,7 @@ def pass_through(
             session.delete_outbox([row.id for row in look(1000)])
 
 
-def pages(session: RelayDatabaseSession, look: Select[Any], **parameters: Any) -> int:
+def pages(session: RelaySession, look: Select[Any], **parameters: Any) -> int:
     """Return how many pages a look goes through."""
     query = look.compile(session._connection)
     own = {
@@ -231,7 +231,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
     monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
         second_postgresql.engine.connect() as connection,
-        RelayDatabaseSession(postgresql, COMPONENT) as session,
+        RelaySession(postgresql, COMPONENT) as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(
@@ -249,7 +249,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(
 def test_an_id_that_is_committed_late_is_seen_at_once(postgresql, second_postgresql, monkeypatch):
     monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
     with (
-        RelayDatabaseSession(postgresql, COMPONENT) as session,
+        RelaySession(postgresql, COMPONENT) as session,
         UnitOfWork(second_postgresql, COMPONENT) as late,
     ):
         session.read_oldest(1)  # the look at everything
@@ -290,13 +290,13 @@ def test_deleting_nothing_deletes_nothing(database, session):
 
 
 @pytest.fixture
-def listening(postgresql: Database) -> Iterator[RelayDatabaseSession]:
-    with RelayDatabaseSession(postgresql, COMPONENT) as session:
+def listening(postgresql: Database) -> Iterator[RelaySession]:
+    with RelaySession(postgresql, COMPONENT) as session:
         session.acquire()
         yield session
 
 
-def notified(session: RelayDatabaseSession, database: Database) -> int:
+def notified(session: RelaySession, database: Database) -> int:
     """Return how often the session was notified until now."""
     with database.engine.begin() as connection:
         connection.execute(
@@ -382,7 +382,7 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
         connection.execute(text(f"{insert}; ANALYZE inbox"))
     with (
         second_postgresql.engine.connect() as connection,
-        RelayDatabaseSession(postgresql, COMPONENT) as session,
+        RelaySession(postgresql, COMPONENT) as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM inbox"))
@@ -469,7 +469,7 @@ def test_clocks_that_disagree_are_a_doubt_that_stays(database, session, monkeypa
 
 def test_a_clock_of_sqlite_s_that_jumps_is_a_doubt_once(sqlite, monkeypatch):
     ahead = datetime.now(UTC).timestamp() + timedelta(days=31).total_seconds()
-    with RelayDatabaseSession(sqlite, COMPONENT) as session:
+    with RelaySession(sqlite, COMPONENT) as session:
         monkeypatch.setattr("persistence.engine.database.time", lambda: ahead)
         assert session.check_clock_before_purge(days=30) is not None
 
@@ -478,7 +478,7 @@ def test_a_clock_of_ours_that_is_ahead_forgets_nothing(postgresql, monkeypatch):
     remember(postgresql, *[0] * 100)
     monkeypatch.setattr("persistence.engine.database.time", lambda: 1e11)
     monkeypatch.setattr("persistence.relay_session.datetime", Ahead)
-    with RelayDatabaseSession(postgresql, COMPONENT) as session:
+    with RelaySession(postgresql, COMPONENT) as session:
         assert session.purge(INBOX_PURGE_RULE, 30) == 0
 
 
@@ -489,7 +489,7 @@ def test_a_session_whose_connection_is_gone_says_so_whatever_it_is_asked(listeni
             ask()
 
 
-def end(session: RelayDatabaseSession, database: Database) -> None:
+def end(session: RelaySession, database: Database) -> None:
     """Have the server end the session."""
     pid = session._driver_connection().info.backend_pid
     url = database.url.render_as_string(hide_password=False)
@@ -522,8 +522,8 @@ def test_components_that_share_a_database_see_only_their_own_rows(database, othe
     add(database, messages=2)
     add(database, messages=1, component="shipping")
     with (
-        RelayDatabaseSession(database, COMPONENT) as ours,
-        RelayDatabaseSession(other, "shipping") as theirs,
+        RelaySession(database, COMPONENT) as ours,
+        RelaySession(other, "shipping") as theirs,
     ):
         assert (len(ours.read_oldest(10)), len(theirs.read_oldest(10))) == (2, 1)
 

@@ -22,7 +22,7 @@ from persistence.engine.errors import (
 )
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
@@ -209,7 +209,7 @@ def test_a_message_comes_out_as_it_was_added(database, unit):
     aggregate_id = uuid4()
     unit.outbox.add(EVENT, reply_to="sender", aggregate_id=aggregate_id)
     unit.commit()
-    with RelayDatabaseSession(database, TEST_COMPONENT_NAME) as session:
+    with RelaySession(database, TEST_COMPONENT_NAME) as session:
         (row,) = session.read_oldest(10, "reply")
     assert (row.message, row.reply_to, row.aggregate_id) == (EVENT, "sender", aggregate_id)
 

@@ -10,7 +10,7 @@ from domain import handling
 from domain.handling import Change, handles
 from domain.messages import Command, Event
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
 from schemas.fields import Uuid
 from tests.sample.thing import CommandHandler
@@ -83,7 +83,7 @@ def test_a_wire_name_given_twice_is_refused():
         message = Archive
 
     with pytest.raises(CatalogueError, match=r"^two schemas are named thing\.Create version 1$"):
-        MessageSchemaCatalogue([*SCHEMAS, Again])
+        SchemaCatalogue([*SCHEMAS, Again])
 
 
 def test_a_command_and_an_event_cannot_share_a_wire_name():
@@ -92,14 +92,14 @@ def test_a_command_and_an_event_cannot_share_a_wire_name():
         message = Archived
 
     with pytest.raises(CatalogueError, match="two schemas"):
-        MessageSchemaCatalogue([*SCHEMAS, Again])
+        SchemaCatalogue([*SCHEMAS, Again])
 
 
 def test_a_second_version_of_a_command_is_not_a_doubled_name():
     class Second(Create):
         version = 2
 
-    commands = MessageSchemaCatalogue([*SCHEMAS, Second]).commands
+    commands = SchemaCatalogue([*SCHEMAS, Second]).commands
     assert {("thing.Create", 1), ("thing.Create", 2)} <= commands.keys()
 
 

@@ -12,7 +12,7 @@ from marshmallow import fields as theirs
 from domain.messages import Command, Event
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
 
 HERE = "tests.unit.schemas.test_checks"
@@ -65,12 +65,12 @@ def schema(base: type[Any], name: str = "Mine", **members: Any) -> type[Any]:
 
 def fault(*schemas: type[Any]) -> str:
     with pytest.raises(CatalogueError) as error:
-        MessageSchemaCatalogue(schemas)
+        SchemaCatalogue(schemas)
     return str(error.value).replace(f"{HERE}.", "")
 
 
 def test_a_schema_and_a_class_that_share_their_fields_are_content():
-    MessageSchemaCatalogue(
+    SchemaCatalogue(
         [schema(Commands, owner=OWNER, note=NOTE), schema(Events, owner=OWNER, note=NOTE)]
     )
 
@@ -89,23 +89,21 @@ def test_what_the_class_has_no_default_for_must_be_required(members):
 
 
 def test_a_default_of_the_schema_is_as_good_as_one_of_the_class():
-    MessageSchemaCatalogue([schema(Commands, owner=fields.Text(load_default="nobody"), note=NOTE)])
+    SchemaCatalogue([schema(Commands, owner=fields.Text(load_default="nobody"), note=NOTE)])
 
 
 def test_an_attribute_is_compared_by_the_name_that_the_class_has():
     renamed = fields.Text(required=True, attribute="owner", data_key="theOwner")
-    MessageSchemaCatalogue([schema(Commands, holder=renamed, note=NOTE)])
-    MessageSchemaCatalogue([schema(Events, holder=renamed, note=NOTE)])
+    SchemaCatalogue([schema(Commands, holder=renamed, note=NOTE)])
+    SchemaCatalogue([schema(Events, holder=renamed, note=NOTE)])
 
 
 def test_an_event_may_publish_a_property():
-    MessageSchemaCatalogue([schema(Events, owner=OWNER, note=NOTE, greeting=fields.Text())])
+    SchemaCatalogue([schema(Events, owner=OWNER, note=NOTE, greeting=fields.Text())])
 
 
 def test_an_event_may_publish_what_needs_no_attribute():
-    MessageSchemaCatalogue(
-        [schema(Events, owner=OWNER, note=NOTE, kind=theirs.Constant("account"))]
-    )
+    SchemaCatalogue([schema(Events, owner=OWNER, note=NOTE, kind=theirs.Constant("account"))])
 
 
 def test_what_a_hook_makes_of_the_fields_is_left_to_its_author():
@@ -121,14 +119,14 @@ def test_what_a_hook_makes_of_the_fields_is_left_to_its_author():
         def join(self, data: Any, **options: Any) -> Any:
             return data
 
-    MessageSchemaCatalogue([Split, Joined])
+    SchemaCatalogue([Split, Joined])
 
 
 def test_an_older_version_of_a_command_may_lack_what_the_class_can_fill():
     newer = schema(Commands, "Newer", version=2, owner=OWNER, note=NOTE)
     older = schema(Commands, "Older", owner=OWNER)
-    MessageSchemaCatalogue([newer, older])
-    MessageSchemaCatalogue([older, newer])
+    SchemaCatalogue([newer, older])
+    SchemaCatalogue([older, newer])
 
 
 def test_an_older_version_of_a_command_cannot_lack_what_the_class_cannot_fill():
@@ -139,7 +137,7 @@ def test_an_older_version_of_a_command_cannot_lack_what_the_class_cannot_fill():
 def test_a_command_is_encoded_in_its_newest_version():
     newer = schema(Commands, "Newer", version=2, owner=OWNER, note=NOTE)
     older = schema(Commands, "Older", owner=OWNER, note=NOTE)
-    assert MessageSchemaCatalogue([newer, older]).by_class[Open].version == 2
+    assert SchemaCatalogue([newer, older]).by_class[Open].version == 2
 
 
 def test_two_schemas_of_one_event_under_two_names_are_refused():
@@ -154,7 +152,7 @@ def test_two_schemas_of_one_event_under_two_names_are_refused():
 def test_an_older_version_of_an_event_may_lack_what_the_event_has_got_since():
     newer = schema(Events, "Newer", version=2, owner=OWNER, note=NOTE)
     older = schema(Events, "Older", note=NOTE)
-    MessageSchemaCatalogue([newer, older])
+    SchemaCatalogue([newer, older])
 
 
 class LineSchema(fields.PartSchema):
@@ -170,7 +168,7 @@ class Orders(EventSchema):
 
 def test_a_part_that_shares_its_fields_is_content():
     lines = fields.List(fields.Nested(LineSchema), required=True)
-    MessageSchemaCatalogue([schema(Orders, lines=lines)])
+    SchemaCatalogue([schema(Orders, lines=lines)])
 
 
 def test_a_part_is_compared_with_its_class_too():
@@ -231,11 +229,11 @@ def test_a_schema_inside_may_contain_itself():
     class Tree(Schema):
         branches = theirs.List(theirs.Nested(lambda: Tree()))  # noqa: PLW0108 - not there yet
 
-    MessageSchemaCatalogue([schema(Events, owner=OWNER, note=theirs.Nested(Tree))])
+    SchemaCatalogue([schema(Events, owner=OWNER, note=theirs.Nested(Tree))])
 
 
 @pytest.mark.parametrize(
     "fine", [theirs.Decimal(as_string=True), theirs.Float(), theirs.Integer(), theirs.Enum(Level)]
 )
 def test_other_fields_of_marshmallow_are_fine(fine):
-    MessageSchemaCatalogue([schema(Events, owner=OWNER, note=fine)])
+    SchemaCatalogue([schema(Events, owner=OWNER, note=fine)])

@@ -15,7 +15,7 @@ from marshmallow.fields import Integer, List, Nested
 
 from domain.messages import Command, CommandFailed, CommandID, CommandRejected, Event
 from schemas.base import CommandSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec, uuid_or_none
 from schemas.digests import command_digest
 from schemas.errors import Undecodable
@@ -249,9 +249,7 @@ class OrderSchema(CommandSchema):
 )
 def test_errors_deep_inside_are_named_by_their_path(content, errors):
     with pytest.raises(Undecodable) as refusal:
-        MessageCodec(MessageSchemaCatalogue([OrderSchema])).decode(
-            "shop.Order", {**COMMAND_ID, **content}
-        )
+        MessageCodec(SchemaCatalogue([OrderSchema])).decode("shop.Order", {**COMMAND_ID, **content})
     assert refusal.value.errors == errors
 
 
@@ -270,7 +268,7 @@ def test_what_a_validator_says_can_be_stored(raised, told):
             raise ValidationError(raised)
 
     with pytest.raises(Undecodable) as refusal:
-        MessageCodec(MessageSchemaCatalogue([Picky])).decode(UPDATE, update(uuid4()))
+        MessageCodec(SchemaCatalogue([Picky])).decode(UPDATE, update(uuid4()))
     assert refusal.value.errors == {"value": told}
 
 

@@ -19,7 +19,7 @@ from domain.messages import Command, Event
 from schemas import fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.contract import build_message_contract
 from schemas.errors import Undecodable
@@ -136,7 +136,7 @@ class DoneSchema(EventSchema):
     status = fields.Enum(Status)
 
 
-CATALOGUE = MessageSchemaCatalogue((EverythingSchema, FillSchema, DoneSchema, *OF_ALL))
+CATALOGUE = SchemaCatalogue((EverythingSchema, FillSchema, DoneSchema, *OF_ALL))
 CONTRACT = build_message_contract(CATALOGUE)
 EVERYTHING, FILL, *_ = CONTRACT.commands
 DONE, REJECTED, FAILED, *_ = CONTRACT.events
@@ -339,7 +339,7 @@ def test_a_field_of_a_teams_own_that_says_nothing_may_be_anything():
     class Schema(FillSchema):
         box = Shouted(required=True)
 
-    (shout,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
+    (shout,) = build_message_contract(SchemaCatalogue([Schema])).commands
     assert shout.payload["properties"]["box"] == {}
     assert shout.examples == []
 
@@ -388,7 +388,7 @@ def test_openapis_own_words_are_left_out():
     class Schema(FillSchema):
         box = theirs.Raw(required=True, metadata={"deprecated": True, "nullable": True, "x-y": 1})
 
-    (message,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
+    (message,) = build_message_contract(SchemaCatalogue([Schema])).commands
     assert message.payload["properties"]["box"] == {"x-y": 1}
 
 
@@ -417,7 +417,7 @@ def test_a_pattern_that_only_python_knows_is_told_apart(pattern, word):
     class Schema(FillSchema):
         box = fields.Text(required=True, validate=validate.Regexp(pattern))
 
-    (message,) = build_message_contract(MessageSchemaCatalogue([Schema])).commands
+    (message,) = build_message_contract(SchemaCatalogue([Schema])).commands
     box = message.payload["properties"]["box"]
     assert {name: said for name, said in box.items() if "pattern" in name} == {word: pattern}
 
@@ -444,6 +444,6 @@ def test_the_title_of_a_later_version_is_another_one():
 
     titles = [
         message.payload["title"]
-        for message in build_message_contract(MessageSchemaCatalogue([FillSchema, Later])).commands
+        for message in build_message_contract(SchemaCatalogue([FillSchema, Later])).commands
     ]
     assert titles == ["ThingFill", "ThingFillV2"]

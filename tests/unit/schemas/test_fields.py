@@ -18,7 +18,7 @@ from domain.messages import Command
 from schemas import fields
 from schemas.base import CommandSchema
 from schemas.fields import PartSchema
-from schemas.fields.fast_schema import FastMarshmallowSchema
+from schemas.fields.fast_schema import FastSchema
 from schemas.json_body import to_compact_json
 
 
@@ -100,8 +100,8 @@ anything = st.recursive(
 every_kind = pytest.mark.parametrize("kind", KINDS)
 
 
-def schema_of(field: Any) -> FastMarshmallowSchema:
-    return type("One", (FastMarshmallowSchema,), {"field": field})()
+def schema_of(field: Any) -> FastSchema:
+    return type("One", (FastSchema,), {"field": field})()
 
 
 def test_every_field_is_tried_here():
@@ -109,7 +109,7 @@ def test_every_field_is_tried_here():
     assert ours == KINDS.keys() - {"Shouted"}
 
 
-def published(schema: FastMarshmallowSchema, value: Any) -> Any:
+def published(schema: FastSchema, value: Any) -> Any:
     """Return what a subscriber reads in the JSON text."""
     return json.loads(to_compact_json(schema.write(SimpleNamespace(field=value))))
 

@@ -12,7 +12,7 @@ from domain import Command, Meta
 from domain.introspection import DefinitionError
 from persistence.tables import outbox
 from schemas import CommandSchema, fields
-from schemas.catalogue import MessageSchemaCatalogue, derive_missing_schemas_and_fields
+from schemas.catalogue import SchemaCatalogue, derive_missing_schemas_and_fields
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from tests.sample.renamed_fields import BASKET, BasketHandler, Fill, Item
@@ -20,8 +20,8 @@ from tests.support.component import settings
 from tests.support.messages import MAX_BYTES, message
 from tests.support.records import Records, record_aggregate
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 from worker.tooling.contract.document import build_asyncapi_document
 
 COMPONENT = compose(settings(), [BASKET])
@@ -33,7 +33,7 @@ STANDARD_FIELDS = {"event_id", "command_id", "timestamp"}
 
 def codec_for(command: type[Command], *schemas: type[CommandSchema]) -> MessageCodec:
     derived = derive_missing_schemas_and_fields(schemas, {command: "Do"}, {})
-    return MessageCodec(MessageSchemaCatalogue(derived))
+    return MessageCodec(SchemaCatalogue(derived))
 
 
 def command_with(**annotations: Any) -> Any:
@@ -43,9 +43,9 @@ def command_with(**annotations: Any) -> Any:
 
 def test_messages_have_the_new_names_and_the_table_keeps_those_of_python(database):
     component = Records(database, BASKET).component
-    decoder = CommandMessageDecoder(component.codec, MAX_BYTES)
+    decoder = CommandDecoder(component.codec, MAX_BYTES)
 
-    BatchProcessor(component).apply([decoder.decode(message("basket.Fill", FILL))])
+    Processor(component).apply([decoder.decode(message("basket.Fill", FILL))])
 
     (published,) = database.read(outbox.select())
     event = json.loads(published.body)
@@ -88,7 +88,7 @@ def test_the_catalogue_has_the_new_names(type):
 def test_events_keep_the_key_of_python_if_the_commands_disagree():
     (filled,) = BasketHandler.events
     names = {Fill: "Fill", command_with(basket_id=UUID): "Do", filled: "Filled"}
-    catalogue = MessageSchemaCatalogue(derive_missing_schemas_and_fields((), names, {}))
+    catalogue = SchemaCatalogue(derive_missing_schemas_and_fields((), names, {}))
     assert catalogue.by_class[filled].wire_name("basket_id") == "basket_id"
 
 

@@ -7,7 +7,7 @@ from marshmallow import Schema, fields
 
 from schemas import fields as wire
 from schemas.fields import Text, Uuid
-from schemas.fields.fast_schema import FastMarshmallowSchema, normalize_nulls_and_whole_floats
+from schemas.fields.fast_schema import FastSchema, normalize_nulls_and_whole_floats
 from schemas.json_body import parse_json_body
 
 ID = "00000000-0000-0000-0000-00000000000a"
@@ -61,6 +61,6 @@ def test_what_does_not_fit_the_schema_is_left_to_it(name, value):
 @pytest.mark.parametrize("number", ["7.0", "9007199254740993.0"])
 def test_a_whole_number_is_exact_in_a_field_of_marshmallow_inside_of_ours(number):
     inner = wire.List(wire.Mapping(fields.Integer()))
-    schema = type("One", (FastMarshmallowSchema,), {"field": inner})()
+    schema = type("One", (FastSchema,), {"field": inner})()
     content = parse_json_body(f'{{"field": [{{"a": {number}}}]}}'.encode())
     assert repr(schema.read(content)["field"]) == f"({{'a': {number[:-2]}}},)"

@@ -9,7 +9,7 @@ import pytest
 
 from domain.messages import Command, CommandID
 from schemas.base import CommandSchema
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.digests import command_digest
 from schemas.errors import CatalogueError, NotUpcast, Undecodable
@@ -37,7 +37,7 @@ def body(version: int, value: str = "new") -> dict[str, Any]:
 def with_first(upcast: Any) -> MessageCodec:
     """Return a codec whose first version has another upcaster."""
     first = type("First", (UpdateValue1,), {"upcast": staticmethod(upcast)})
-    return MessageCodec(MessageSchemaCatalogue([first, *SCHEMAS[2:]]))
+    return MessageCodec(SchemaCatalogue([first, *SCHEMAS[2:]]))
 
 
 @pytest.mark.parametrize("version", [1, 2, 3])
@@ -97,7 +97,7 @@ def test_an_upcaster_is_given_whole_numbers_as_integers():
             given.append(repr(content["value"]))
             return {"thing_id": content["thing_id"], "text": str(content["value"])}
 
-    command = MessageCodec(MessageSchemaCatalogue([First, *SCHEMAS[2:]])).decode(
+    command = MessageCodec(SchemaCatalogue([First, *SCHEMAS[2:]])).decode(
         UPDATE, {**body(1), "value": 7.0}, 1
     )
     assert (given, command.value) == (["7"], "7")
@@ -119,7 +119,7 @@ def test_a_way_that_leads_nowhere_is_told_at_the_start():
         CatalogueError,
         match=r"^thing\.UpdateValue version 1 has an upcaster to version 2, which has no schema",
     ):
-        MessageSchemaCatalogue([UpdateValue1, UpdateValue3])
+        SchemaCatalogue([UpdateValue1, UpdateValue3])
 
 
 def test_an_event_is_written_in_every_version_the_oldest_first():
@@ -139,8 +139,7 @@ def test_the_order_in_which_schemas_are_listed_does_not_matter():
         command_id=CommandID(uuid4()), thing_id=thing.ThingID(THING_ID), value="blue"
     )
     versions = [
-        shape[1]
-        for shape in MessageCodec(MessageSchemaCatalogue(SCHEMAS[::-1])).encode_versions(event)
+        shape[1] for shape in MessageCodec(SchemaCatalogue(SCHEMAS[::-1])).encode_versions(event)
     ]
     assert versions == [1, 2]
 
@@ -169,5 +168,5 @@ def test_a_renamed_key_is_found_behind_an_id_that_has_kept_its_name():
         account_id = Uuid(required=True)
 
     content = {"command_id": str(uuid4()), "user_id": str(uuid4()), "wallet_id": str(THING_ID)}
-    codec = MessageCodec(MessageSchemaCatalogue([Close1, Close2]))
+    codec = MessageCodec(SchemaCatalogue([Close1, Close2]))
     assert codec.read_uuid_field("account.Close", 1, content, "account_id") == THING_ID

@@ -17,7 +17,7 @@ from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT
 from worker.component import Aggregate, Component
 from worker.composition import compose
-from worker.dispatch import CommandDispatcher
+from worker.dispatch import Dispatcher
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 from worker.team import TeamSettings
@@ -86,7 +86,7 @@ def locked(monkeypatch: pytest.MonkeyPatch) -> list[set[UUID]]:
     return locked
 
 
-def handlers(database: Database, aggregate: Aggregate) -> CommandDispatcher:
+def handlers(database: Database, aggregate: Aggregate) -> Dispatcher:
     with UnitOfWork(database, "tests") as unit:
         return component(database, aggregate).handlers(unit)
 

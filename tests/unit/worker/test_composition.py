@@ -12,7 +12,7 @@ from tests.sample.things import THING
 from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def test_a_component_is_put_together_without_a_database():
@@ -50,7 +50,7 @@ def statements(database):
 
 
 def test_a_larger_batch_needs_no_more_statements(database, statements):
-    processor = BatchProcessor(component(database))
+    processor = Processor(component(database))
     ids = [UUID(int=i) for i in range(1, 51)]
     processor.apply([read(CREATE, create(thing_id)) for thing_id in ids])
     statements.clear()
@@ -62,7 +62,7 @@ def test_a_larger_batch_needs_no_more_statements(database, statements):
 
 
 def test_aggregates_are_locked_before_the_inbox_is_read(database, statements):
-    processor = BatchProcessor(component(database))
+    processor = Processor(component(database))
     processor.apply([read(CREATE, create(UUID(int=1)))])
     statements.clear()
     processor.apply([read(UPDATE, update(UUID(int=1)))])

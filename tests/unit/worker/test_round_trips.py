@@ -15,11 +15,11 @@ from sqlalchemy import Connection, text
 from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import TransactionConflict
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.publisher import PublishStatus
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.relay.outbox_source import create_event_outbox_source
 from worker.runtime.metrics import Metrics
 
@@ -55,14 +55,14 @@ def driver_of(connection: Connection) -> Any:
     return connection.connection.driver_connection
 
 
-def created_thing(processor: BatchProcessor) -> UUID:
+def created_thing(processor: Processor) -> UUID:
     thing_id = uuid4()
     assert processor.apply([read(CREATE, create(thing_id))]) == {"applied": 1}
     return thing_id
 
 
 def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Database):
-    processor = BatchProcessor(component(postgresql))
+    processor = Processor(component(postgresql))
     thing_id = created_thing(processor)
     with postgresql.engine.connect() as connection:
         driver = driver_of(connection)  # The pool keeps one connection, and hands it out again.
@@ -76,12 +76,12 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
 
 def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Database):
     parts = component(postgresql)
-    created_thing(BatchProcessor(parts))
+    created_thing(Processor(parts))
     source = create_event_outbox_source(parts, Metrics())
     confirmed = PublishStatus("events", "thing.Created", None)
     confirmed.confirmed = True
 
-    with RelayDatabaseSession(postgresql, "tests") as session:
+    with RelaySession(postgresql, "tests") as session:
         with round_trips(driver_of(session._connection)) as verbs:
             (row,) = source.read(session, 1000)
             source.settle(session, [(row, confirmed)], 0.0)
@@ -92,7 +92,7 @@ def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Dat
 
 
 def test_a_table_with_a_rule_is_written_separately_when_the_batch_is_repeated(postgresql: Database):
-    processor = BatchProcessor(component(postgresql))
+    processor = Processor(component(postgresql))
     batch = [read(UPDATE, update(created_thing(processor), "blue"))]
     postgresql.write(text("CREATE TABLE history (value text)"))
     keep_history = "DO ALSO INSERT INTO history VALUES (NEW.value)"

@@ -17,7 +17,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli, printing
 from worker.component import Component
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 @pytest.fixture
@@ -27,7 +27,7 @@ def thing_id(migrated_sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> UUID:
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
     thing_id = uuid4()
     with Database(migrated_sqlite_url) as database:
-        BatchProcessor(component(database)).apply(
+        Processor(component(database)).apply(
             [read(CREATE, create(thing_id)), read(UPDATE, update(thing_id, "blue"))]
         )
     return thing_id

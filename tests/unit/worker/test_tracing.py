@@ -11,13 +11,13 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 from opentelemetry.trace import SpanKind
 
 from persistence.engine.database import Database
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 from worker.relay.outbox_source import create_event_outbox_source
 from worker.relay.publisher import EVENT_PUBLISHING_POLICY, BatchPublisher
 from worker.runtime.metrics import Metrics
@@ -39,7 +39,7 @@ class TracedComponent:
         self._database = database
 
     def consume(self, *traceparents: str | None) -> None:
-        BatchProcessor(self._component).apply([command(parent) for parent in traceparents])
+        Processor(self._component).apply([command(parent) for parent in traceparents])
 
     def relay(self) -> list[dict[str, Any]]:
         """Send what is stored, and return the headers of each message."""
@@ -56,7 +56,7 @@ class TracedComponent:
         )
         events._channel = SimpleNamespace(publish=publish)  # type: ignore[assignment]
         events._broker = SimpleNamespace(flush=lambda: None)  # type: ignore[assignment]
-        with RelayDatabaseSession(self._database, "tests") as session:
+        with RelaySession(self._database, "tests") as session:
             events._publish_next_batch(session)
         return sent
 

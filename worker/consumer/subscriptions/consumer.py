@@ -11,13 +11,13 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.component import Component
-from worker.consumer.batch_loop import BatchLoop
+from worker.consumer.batcher import Batcher
 from worker.consumer.subscriptions.connection import SubscriptionConnection
-from worker.processing.batch import BatchResult
 from worker.processing.decoding import MessageBatch
+from worker.processing.processor import BatchResult
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
 from worker.runtime.logger import log
-from worker.runtime.outage import AlreadyLoggedErrors, Backoff
+from worker.runtime.outage import Backoff, LoggedErrors
 
 MAX_RECONNECT_DELAY_SECONDS = 10.0
 MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0
@@ -41,7 +41,7 @@ class SubscriptionConsumer:
         self,
         component: Component,
         connect: Callable[[], Broker],
-        create_batch_loop: Callable[[Intake], BatchLoop],
+        create_batch_loop: Callable[[Intake], Batcher],
     ) -> None:
         self._settings = component.settings
         self._database = component.database
@@ -49,13 +49,13 @@ class SubscriptionConsumer:
         self._connect = connect
         self._create_batch_loop = create_batch_loop
         self._connection: SubscriptionConnection | None = None
-        self._batch_loop: BatchLoop | None = None
+        self._batch_loop: Batcher | None = None
         self._connect_at = 0.0
         self._reconnect_backoff = Backoff(0.5, MAX_RECONNECT_DELAY_SECONDS)
-        self._logged_losses = AlreadyLoggedErrors()
+        self._logged_losses = LoggedErrors()
         self._retry_batch_at = 0.0
         self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
-        self._logged_refusals = AlreadyLoggedErrors()
+        self._logged_refusals = LoggedErrors()
         self._is_stopped = False
 
     @property
@@ -138,7 +138,7 @@ class SubscriptionConsumer:
             self._logged_losses.clear()
         intake.read_arrived(self._settings.batch_size)
 
-    def _run_batch(self, batch_loop: BatchLoop) -> BatchResult:
+    def _run_batch(self, batch_loop: Batcher) -> BatchResult:
         """Run the next batch. Raise a `PersistenceError` only if commands would meet it too."""
         try:
             result = batch_loop.step()

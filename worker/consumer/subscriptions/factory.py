@@ -6,16 +6,15 @@ from functools import partial
 from worker.amqp.broker import Broker
 from worker.amqp.intake import Intake
 from worker.component import Component
-from worker.consumer.batch_loop import BatchLoop
-from worker.consumer.batch_size import BatchSizer
-from worker.consumer.deliveries import QueueDeliveries
+from worker.consumer.batcher import Batcher
+from worker.consumer.pending import BatchSizer, Deliveries
 from worker.consumer.subscriptions.consumer import SubscriptionConsumer
-from worker.dispatch import HeartbeatCallback
-from worker.processing.batch import BatchProcessor
-from worker.processing.locks import LongLockTracker
-from worker.processing.scheduler import SchedulerObserver, WaitingCommandScheduler
+from worker.dispatch import Heartbeat
+from worker.processing.processor import Processor
+from worker.processing.recovery import LongLocks
+from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
-from worker.runtime.activity import MainThreadActivity
+from worker.runtime.activity import Activity
 
 
 class SubscriptionConsumerFactory:
@@ -35,10 +34,10 @@ class SubscriptionConsumerFactory:
     def __init__(
         self,
         component: Component,
-        processor: BatchProcessor,
-        locks: LongLockTracker,
-        activity: MainThreadActivity,
-        heartbeat: HeartbeatCallback,
+        processor: Processor,
+        locks: LongLocks,
+        activity: Activity,
+        heartbeat: Heartbeat,
     ) -> None:
         self._component = component
         self._processor = processor
@@ -49,7 +48,7 @@ class SubscriptionConsumerFactory:
         self.translator = EventTranslator(component)
 
     def create(
-        self, connect: Callable[[], Broker], scheduler: WaitingCommandScheduler
+        self, connect: Callable[[], Broker], scheduler: Scheduler
     ) -> SubscriptionConsumer | None:
         """Return a consumer that has not connected yet; None if there are no subscriptions."""
         if not self._component.definition.subscriptions:
@@ -57,9 +56,9 @@ class SubscriptionConsumerFactory:
         create_batch_loop = partial(self._create_batch_loop, scheduler)
         return SubscriptionConsumer(self._component, connect, create_batch_loop)
 
-    def _create_batch_loop(self, scheduler: WaitingCommandScheduler, intake: Intake) -> BatchLoop:
-        deliveries = QueueDeliveries(intake, self.translator, self._activity, self._heartbeat)
+    def _create_batch_loop(self, scheduler: Scheduler, intake: Intake) -> Batcher:
+        deliveries = Deliveries(intake, self.translator, self._activity, self._heartbeat)
         observer = SchedulerObserver(scheduler)
-        return BatchLoop(
+        return Batcher(
             self._component, self._processor, deliveries, observer, self._sizer, self._locks
         )

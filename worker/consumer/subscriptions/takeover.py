@@ -12,16 +12,16 @@ the command queue has covered that case, since the previous consumer had both on
 from time import monotonic
 
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import QueueOrExchangeDeclaration, subscription_token_name
-from worker.amqp.token import ConsumerLockQueueClaim, claim_token
+from worker.amqp.declarations import Declaration, subscription_token_name
+from worker.amqp.token import Token, claim_token
 from worker.amqp.topology import inspect_declaration
 from worker.consumer.takeover import (
     BROKER_REQUEUE_WAIT_SECONDS,
     MISSED_HEARTBEATS_UNTIL_DISCONNECT,
-    ObservedQueueState,
-    PreviousConsumersTokenUse,
-    QueueOccupancy,
-    judge_if_queue_has_other_consumer,
+    Occupancy,
+    Predecessors,
+    QueueState,
+    judge_occupancy,
 )
 from worker.runtime.logger import log
 
@@ -29,29 +29,29 @@ from worker.runtime.logger import log
 class SubscriptionQueueTakeover:
     """One wait for the queue of subscriptions to be free of other consumers."""
 
-    def __init__(self, broker: Broker, queue: QueueOrExchangeDeclaration, heartbeat: int) -> None:
+    def __init__(self, broker: Broker, queue: Declaration, heartbeat: int) -> None:
         self._broker = broker
         self._queue = queue
-        self._token = ConsumerLockQueueClaim.TAKEN
+        self._token = Token.TAKEN
         self._occupied_at = monotonic()
         self._give_up_at = monotonic() + MISSED_HEARTBEATS_UNTIL_DISCONNECT * heartbeat
 
     def poll(self) -> bool:
         """Ask the broker about the queue once, and return whether the wait is over."""
-        if self._token is ConsumerLockQueueClaim.TAKEN:
+        if self._token is Token.TAKEN:
             self._token = claim_token(self._broker, subscription_token_name(self._queue))
-        has_token = self._token is ConsumerLockQueueClaim.OURS
+        has_token = self._token is Token.OURS
         status = inspect_declaration(self._broker, self._queue)
-        seen = ObservedQueueState(
-            token=self._token if has_token else ConsumerLockQueueClaim.REFUSED,
+        seen = QueueState(
+            token=self._token if has_token else Token.REFUSED,
             consumers=None if status.exists is None else status.consumers,
             ready_messages=status.messages,
-            predecessors=PreviousConsumersTokenUse.ALL_USE_TOKENS,
+            predecessors=Predecessors.ALL_USE_TOKENS,
         )
-        verdict = judge_if_queue_has_other_consumer(seen)
-        if verdict is QueueOccupancy.FREE:
+        verdict = judge_occupancy(seen)
+        if verdict is Occupancy.FREE:
             return True
-        if verdict is QueueOccupancy.PROBABLY_FREE:
+        if verdict is Occupancy.PROBABLY_FREE:
             return monotonic() - self._occupied_at >= BROKER_REQUEUE_WAIT_SECONDS
         self._occupied_at = monotonic()
         if monotonic() < self._give_up_at:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from worker.amqp import declarations, topology
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.declarations import Declaration
 from worker.amqp.url import parse_first_amqp_url
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, FindingIterator
 from worker.settings import Settings
@@ -81,7 +81,7 @@ def _check_lock_queue_permission(
     for name in names:
         if declarations.exceeds_amqp_name_limit(name):
             return
-        may_declare = topology.may_configure(broker, QueueOrExchangeDeclaration("queue", name, {}))
+        may_declare = topology.may_configure(broker, Declaration("queue", name, {}))
         if not (may_declare and topology.may_read(broker, name)):
             action = "read" if may_declare else "declare"
             command = rabbitmqctl_set_permissions_command(settings, bindings)

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from persistence.config.hosts import may_connect_to_standby
 from persistence.engine import server
 from persistence.engine.database import Database
-from persistence.engine.server import PostgresReplicationStatus, read_replication_status
+from persistence.engine.server import ReplicationStatus, read_replication_status
 from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.runtime.units import format_duration
 
@@ -103,7 +103,7 @@ def check_postgres_failover_setup(database: Database) -> FindingIterator:
         yield check_replication_is_synchronous(replication)
 
 
-def check_replication_is_synchronous(replication: PostgresReplicationStatus) -> CheckFinding:
+def check_replication_is_synchronous(replication: ReplicationStatus) -> CheckFinding:
     """Check that PostgreSQL's replication, if any, is synchronous and has enough standbys."""
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from worker.amqp.management import ManagementClient
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 
 
@@ -43,7 +43,7 @@ class QueueStatus(NamedTuple):
 
 
 def read_queue_status(
-    queue: QueueOrExchangeStatus, management: ManagementClient | None
+    queue: DeclarationStatus, management: ManagementClient | None
 ) -> QueueStatus | None:
     """Return a queue's message and consumer counts, or None if it is missing or inaccessible.
 

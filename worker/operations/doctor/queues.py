@@ -4,13 +4,13 @@ from persistence.config.project import cli_program_name
 from worker.amqp import topology
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import (
-    QueueOrExchangeDeclaration,
+    Declaration,
     dead_letter_queue_name,
     legacy_queue_policy_command,
 )
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED
-from worker.amqp.topology import DeclaredArgumentsComparison, QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus, DeclaredArgumentsComparison
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -24,7 +24,7 @@ from worker.settings import Settings
 
 
 def check_queue_existence_and_usage(
-    state: QueueOrExchangeStatus, settings: Settings
+    state: DeclarationStatus, settings: Settings
 ) -> FindingIterator:
     """Report a missing queue or exchange, or else the messages and consumers of a queue."""
     name = state.declaration.name
@@ -40,9 +40,7 @@ def check_queue_existence_and_usage(
         )
 
 
-def explain_missing_queue_or_exchange(
-    declaration: QueueOrExchangeDeclaration, settings: Settings
-) -> CheckFinding:
+def explain_missing_queue_or_exchange(declaration: Declaration, settings: Settings) -> CheckFinding:
     """Report that one of the component's own queues, or its exchange, does not exist."""
     if settings.declare:
         remedy = f"Start the worker, or run `{cli_program_name()} declare`."
@@ -54,7 +52,7 @@ def explain_missing_queue_or_exchange(
     return TOPOLOGY_CHECK_SUBJECT.wrong(f"The {declaration} is missing.", remedy)
 
 
-def _check_command_queue_has_consumer(queue: QueueOrExchangeStatus) -> FindingIterator:
+def _check_command_queue_has_consumer(queue: DeclarationStatus) -> FindingIterator:
     """Check that the command queue has a consumer, and report its length."""
     name = queue.declaration.name
     if queue.exists is None:
@@ -75,8 +73,8 @@ def _check_command_queue_has_consumer(queue: QueueOrExchangeStatus) -> FindingIt
 
 
 def read_queue_or_exchange_state(
-    broker: Broker, declaration: QueueOrExchangeDeclaration, management: ManagementClient | None
-) -> QueueOrExchangeStatus:
+    broker: Broker, declaration: Declaration, management: ManagementClient | None
+) -> DeclarationStatus:
     """Find out whether a queue or an exchange exists, and count its messages and consumers.
 
     RabbitMQ 4.2.6 and 4.3.0 refuse even a passive declaration to a user without the configure
@@ -90,12 +88,12 @@ def read_queue_or_exchange_state(
     )
     message_count = details.get("messages_ready", 0)
     consumer_count = details.get("consumers", 0)
-    return QueueOrExchangeStatus(declaration, bool(details), message_count, consumer_count)
+    return DeclarationStatus(declaration, bool(details), message_count, consumer_count)
 
 
 def check_queue_or_exchange_arguments(
     broker: Broker,
-    declaration: QueueOrExchangeDeclaration,
+    declaration: Declaration,
     management: ManagementClient | None,
     settings: Settings,
 ) -> CheckFinding:
@@ -124,7 +122,7 @@ def check_queue_or_exchange_arguments(
 
 
 def _compare_declared_arguments(
-    broker: Broker, declaration: QueueOrExchangeDeclaration, management: ManagementClient | None
+    broker: Broker, declaration: Declaration, management: ManagementClient | None
 ) -> DeclaredArgumentsComparison | None:
     """Compare expected and actual arguments over AMQP, or else through the management API.
 
@@ -141,7 +139,7 @@ def _compare_declared_arguments(
 
 
 def _compare_arguments_via_management_api(
-    management: ManagementClient, declaration: QueueOrExchangeDeclaration
+    management: ManagementClient, declaration: Declaration
 ) -> DeclaredArgumentsComparison:
     details = management.get_in_vhost(declaration.kind, declaration.name)
     expected = declaration.arguments

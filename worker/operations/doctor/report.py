@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from persistence.engine.errors import PersistenceError
 from persistence.processes.reports import ProcessStatus
 from worker.amqp.bindings import Binding
-from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.declarations import Declaration
 from worker.operations.doctor.findings import (
     CHECK_SUBJECTS_IN_REPORT_ORDER,
     FINDING_OK,
@@ -38,7 +38,7 @@ class DoctorReport:
     def __init__(self) -> None:
         self._findings: list[CheckFinding] = []
         self._unchecked_subjects: set[str] = set()
-        self.missing_declarations: list[QueueOrExchangeDeclaration] = []
+        self.missing_declarations: list[Declaration] = []
         self.queue_status: QueueStatus | None = None
         self.subscription_status: SubscriptionStatus | None = None
         self.missing_bindings: list[Binding] = []

@@ -7,10 +7,10 @@ from typing import NamedTuple
 from worker.amqp import topology
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import QueueOrExchangeDeclaration
+from worker.amqp.declarations import Declaration
 from worker.amqp.management import ManagementClient
 from worker.amqp.subscription_topology import foreign_exchange
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.queues import read_queue_or_exchange_state
 
@@ -43,7 +43,7 @@ class SubscriptionStatus(NamedTuple):
         stale_exchanges: The exchanges that are bound to the queue without a subscription.
     """
 
-    queue: QueueOrExchangeStatus
+    queue: DeclarationStatus
     exchanges: list[ForeignExchangeStatus]
     stale_exchanges: Sequence[str] = ()
 
@@ -62,7 +62,7 @@ class SubscriptionStatus(NamedTuple):
 def read_subscription_status(
     broker: Broker,
     management: ManagementClient | None,
-    queue: QueueOrExchangeDeclaration,
+    queue: Declaration,
     bindings: Sequence[Binding],
 ) -> SubscriptionStatus:
     """Inspect the queue and the exchanges. Only the management API shows the bindings."""

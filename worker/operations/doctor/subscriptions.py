@@ -12,7 +12,7 @@ from persistence.processes.reports import (
     list_processes,
 )
 from worker.amqp.bindings import Binding
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus
 from worker.definition.subscription import Subscription
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -86,7 +86,7 @@ def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
     return is_refused_by_exchange
 
 
-def _check_queue(queue: QueueOrExchangeStatus, settings: Settings) -> FindingIterator:
+def _check_queue(queue: DeclarationStatus, settings: Settings) -> FindingIterator:
     name = queue.declaration.name
     if queue.exists is False:
         yield explain_missing_queue_or_exchange(queue.declaration, settings)
@@ -151,7 +151,7 @@ def _explain_refused_binding(
 
 def _check_bindings(
     exchange: ForeignExchangeStatus,
-    queue: QueueOrExchangeStatus,
+    queue: DeclarationStatus,
     is_refused: bool | None,
     settings: Settings,
 ) -> CheckFinding:

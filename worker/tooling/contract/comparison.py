@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from worker.tooling.contract.differences import (
     JsonObject,
-    OldAndNewSchemaDefinitions,
+    SchemaDefinitions,
     reference_name,
     schema_differences,
 )
@@ -67,7 +67,7 @@ class _PossibleErrorCodeOrReply(NamedTuple):
 
 def compare_asyncapi_documents(old: JsonObject, new: JsonObject) -> Iterator[ContractChangeFinding]:
     """Yield each change between two AsyncAPI documents to which a rule applies."""
-    definitions = OldAndNewSchemaDefinitions(
+    definitions = SchemaDefinitions(
         old=old["components"].get("schemas", {}), new=new["components"].get("schemas", {})
     )
     for side in ("command", "event"):
@@ -109,7 +109,7 @@ def _internal_commands_by_type_and_version(
 
 
 def _compare_internal_commands(
-    old: JsonObject, new: JsonObject, definitions: OldAndNewSchemaDefinitions
+    old: JsonObject, new: JsonObject, definitions: SchemaDefinitions
 ) -> Iterator[ContractChangeFinding]:
     """Yield the changes after which one release cannot fully read the other's internal commands.
 
@@ -136,7 +136,7 @@ def _compare_internal_commands(
 
 
 def _report_effects_on_rollback(
-    old: JsonObject, new: JsonObject, definitions: OldAndNewSchemaDefinitions
+    old: JsonObject, new: JsonObject, definitions: SchemaDefinitions
 ) -> Iterator[ContractChangeFinding]:
     """Yield the compatible changes of an internal command that its old release does not know."""
     if DEFAULTS_KEY not in new:  # It has become public.
@@ -179,7 +179,7 @@ def _describe_message_field_location(
 
 
 def _compare_message_definitions(
-    side: str, definitions: OldAndNewSchemaDefinitions, old: JsonObject, new: JsonObject
+    side: str, definitions: SchemaDefinitions, old: JsonObject, new: JsonObject
 ) -> Iterator[ContractChangeFinding]:
     """Yield the changes of the body, the headers and the AMQP properties of one message."""
     is_command = side == "command"

@@ -42,7 +42,7 @@ _EQUIVALENT_LEGACY_REGEX_PATTERNS = {
 _PATH_SEGMENT_BY_KEYWORD = {"items": "[]", "additionalProperties": "*", "propertyNames": ""}
 
 
-class OldAndNewSchemaDefinitions(NamedTuple):
+class SchemaDefinitions(NamedTuple):
     """The named schemas that a `$ref` can refer to, in the old and in the new document."""
 
     old: JsonObject
@@ -75,7 +75,7 @@ class _SchemaConstraintChange(NamedTuple):
 def schema_differences(
     old: JsonObject,
     new: JsonObject,
-    definitions: OldAndNewSchemaDefinitions,
+    definitions: SchemaDefinitions,
     path: str = "",
     seen: frozenset[Any] = frozenset(),
 ) -> Iterator[JsonSchemaDifference]:

@@ -14,7 +14,7 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.dispatch import noop_heartbeat
 from worker.processing.crash_probe import find_crashing_messages
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 
 # A class may end the process or hang, so a child process decodes the commands first.
@@ -36,7 +36,7 @@ def count_undecodable_commands(component: Component, database: Database) -> Coun
     Returns:
         The number of commands for each sentence that names their type, version and error.
     """
-    decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+    decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     counts: Counter[str] = Counter()
     stored = _stored_commands(component, database)
     while page := list(islice(stored, _COMMANDS_PER_CHILD_PROCESS)):

@@ -14,7 +14,7 @@ from worker.definition.subscription import Subscription
 from worker.tooling.contract.asyncapi import asyncapi_amqp_binding, asyncapi_channel_references
 from worker.tooling.contract.differences import (
     JsonObject,
-    OldAndNewSchemaDefinitions,
+    SchemaDefinitions,
     schema_differences,
 )
 from worker.tooling.contract.messages import summary_and_description_of
@@ -23,7 +23,7 @@ from worker.tooling.contract.rules import COMPATIBILITY_RULES_BY_ID, SEVERITY_ER
 SUBSCRIPTION_QUEUE_KEY = "x-subscription-queue"  # marks the channel of a subscribed exchange
 EVENT_ID_KEY = "x-event-id"  # in a subscribed event: `message_id` or `body`
 
-_NO_DEFINITIONS = OldAndNewSchemaDefinitions(old={}, new={})  # foreign events are never recursive
+_NO_DEFINITIONS = SchemaDefinitions(old={}, new={})  # foreign events are never recursive
 
 
 def build_subscription_channels(component: Component) -> JsonObject:

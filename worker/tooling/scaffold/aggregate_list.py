@@ -12,7 +12,7 @@ from worker.tooling.scaffold.layout import (
 )
 
 
-class AggregatesModuleSourceCode:
+class AggregateList:
     """The parsed source code of the module that defines `AGGREGATES`.
 
     Attributes:
@@ -37,7 +37,7 @@ class AggregatesModuleSourceCode:
             self.entries_by_name[domain_module[1] if domain_module else entry] = entry
 
     @classmethod
-    def read_from_project(cls) -> "AggregatesModuleSourceCode":
+    def read_from_project(cls) -> "AggregateList":
         """Parse the file that defines `AGGREGATES` in the current project or clone."""
         file = project.project_root_folder() / aggregates_module_path()
         return cls(read_python_source_file(file), str(file))

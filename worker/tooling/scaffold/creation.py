@@ -13,7 +13,7 @@ from persistence.table_derivation import table
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.layout import aggregates_module_path, list_project_files_at
 from worker.tooling.scaffold.names import NameSpellings, identifiers_clashing_after_rename
 from worker.tooling.scaffold.sample import adapt_templates_to_id_type
@@ -25,7 +25,7 @@ def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[
     Raises:
         InvalidInput: The name is in use, or the sample is missing.
     """
-    entries = AggregatesModuleSourceCode.read_from_project()
+    entries = AggregateList.read_from_project()
     if name.package in entries.entries_by_name:
         raise InvalidInput(f"The aggregate {name.package} already exists. Nothing was changed.")
     conflict = next(find_aggregate_name_conflicts(name, id_type), None)

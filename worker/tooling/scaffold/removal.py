@@ -13,7 +13,7 @@ from worker.definition.aggregate import Aggregate
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.changes import FileChanges
 from worker.tooling.scaffold.layout import (
     AGGREGATE_LAYER_PACKAGES,
@@ -51,7 +51,7 @@ def plan_aggregate_removal(name: NameSpellings, database: Database) -> Aggregate
             data, or one of its files has uncommitted changes.
     """
     root = project.project_root_folder()
-    entries = AggregatesModuleSourceCode.read_from_project()
+    entries = AggregateList.read_from_project()
     if name.package not in entries.entries_by_name:
         existing = ", ".join(entries.entries_by_name) or "none"
         _raise_removal_refused(

@@ -21,7 +21,7 @@ from persistence.engine.errors import (
     TransactionConflict,
     UnsuitableDatabase,
 )
-from persistence.engine.locks import LockHoldingConnection
+from persistence.engine.locks import LockSession
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.schema.table_check import check_tables_and_columns_exist
 from persistence.tables import inbox
@@ -29,8 +29,8 @@ from tests.support.component import component, ping
 from tests.support.postgresql import connect
 from tools.pgbouncer import pgbouncer
 from worker.consumer.consumer import Consumer
-from worker.relay.relay import OutboxRelay
-from worker.runtime.health import ProcessHealth
+from worker.relay.relay import Relay
+from worker.runtime.health import Health
 from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 
@@ -75,10 +75,10 @@ def test_who_migrates_hears_of_it_after_everything_else_is_done(empty_database_u
         assert check_migrations_applied(database) is True
 
 
-@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
+@pytest.mark.parametrize("program", [Consumer, Relay])
 def test_each_process_hears_of_it_when_it_starts(program, database, forgotten):
     with pytest.raises(MigrationMissing):
-        program(component(database), StopFlag(1), ProcessHealth(database, 30)).run()
+        program(component(database), StopFlag(1), Health(database, 30)).run()
 
 
 def test_what_a_newer_release_has_added_is_nobody_s_fault(database):
@@ -172,13 +172,13 @@ def test_a_pooler_that_begins_to_share_sessions_ends_a_lock_and_gets_no_new_one(
     postgresql_database,
 ):
     with pgbouncer(postgresql_database, "session") as url, Database(url) as database:
-        with LockHoldingConnection(database, "first") as holder, plain_connection(url) as other:
+        with LockSession(database, "first") as holder, plain_connection(url) as other:
             assert holder.acquire()
             configure_pooler(url, "pool_mode = 'transaction'")
             holder.keep_alive()  # Its session returns to the pool after this query.
             with other.transaction(), pytest.raises(UnsuitableDatabase, match="pool_mode"):
                 holder.keep_alive()
-        with LockHoldingConnection(database, "second") as holder, pytest.raises(UnsuitableDatabase):
+        with LockSession(database, "second") as holder, pytest.raises(UnsuitableDatabase):
             holder.acquire()
 
 

@@ -11,7 +11,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.engine.locks import create_inter_process_lock
 from persistence.outbox.store import relay_lock_and_channel_name
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 
 
 @pytest.fixture
@@ -26,8 +26,8 @@ def by_a_link(sqlite: Database, tmp_path: Path) -> Database:
 
 def test_two_relays_that_come_by_different_links_do_not_both_lead(sqlite, by_a_link):
     with (
-        RelayDatabaseSession(sqlite, "tests") as first,
-        RelayDatabaseSession(by_a_link, "tests") as second,
+        RelaySession(sqlite, "tests") as first,
+        RelaySession(by_a_link, "tests") as second,
     ):
         assert first.acquire()
         assert not second.acquire()
@@ -53,7 +53,7 @@ def test_what_somebody_has_put_in_the_place_of_the_lock_is_neither_changed_nor_w
     sqlite, tmp_path, put
 ):
     put(Path(f"{sqlite.url.database}.{relay_lock_and_channel_name('tests')}.lock"))
-    with RelayDatabaseSession(sqlite, "tests") as session, pytest.raises(DatabaseUnavailable):
+    with RelaySession(sqlite, "tests") as session, pytest.raises(DatabaseUnavailable):
         session.acquire()
     assert [stat.S_IMODE(path.stat().st_mode) for path in tmp_path.glob("victim")] in ([], [0o644])
 
@@ -86,8 +86,8 @@ def test_the_same_name_in_another_schema_is_another_lock(postgresql):
     url = postgresql.url.update_query_dict({"options": "-csearch_path=billing"})
     with (
         Database(url.render_as_string(hide_password=False)) as other,
-        RelayDatabaseSession(postgresql, "tests") as first,
-        RelayDatabaseSession(other, "tests") as second,
+        RelaySession(postgresql, "tests") as first,
+        RelaySession(other, "tests") as second,
     ):
         assert first.acquire()
         assert second.acquire()

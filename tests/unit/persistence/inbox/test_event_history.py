@@ -11,13 +11,13 @@ from persistence.inbox.reader import CommandReader, EventWithTime
 from persistence.tables import outbox
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 @pytest.fixture
 def thing(database: Database) -> UUID:
     """A thing that was made and changed twice, beside another one."""
-    thing_id, processor = uuid4(), BatchProcessor(component(database))
+    thing_id, processor = uuid4(), Processor(component(database))
     processor.apply([read(CREATE, create(thing_id)), read(CREATE, create())])
     processor.apply([read(UPDATE, update(thing_id, "one"))])
     processor.apply([read(UPDATE, update(thing_id, "two"))])

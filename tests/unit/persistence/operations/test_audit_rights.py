@@ -16,7 +16,7 @@ from persistence.operations.audit import (
     store_audit_retention_days,
 )
 from persistence.operations.erasure import PersonalDataEraser
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.schema.migrating import migrate
 from worker.processing.error_texts import masked_error_class_and_message
 
@@ -92,14 +92,14 @@ def test_only_entries_as_old_as_the_owner_says_are_deleted(worker, postgresql):
             columns = "component, at, actor, action, parameters"
             values = f"'tests', now() - interval '{days} days', 'ann', '{days}', '{{}}'"
             connection.execute(text(f"INSERT INTO audit ({columns}) VALUES ({values})"))
-    with pytest.raises(PersistenceError) as kept, RelayDatabaseSession(worker, "tests") as session:
+    with pytest.raises(PersistenceError) as kept, RelaySession(worker, "tests") as session:
         session.purge(AUDIT_PURGE_RULE, 0)
     assert "migrate was run without AUDIT_RETENTION_DAYS" in masked_error_class_and_message(
         kept.value
     )
     store_audit_retention_days(postgresql, 30)
     try:
-        with RelayDatabaseSession(worker, "tests") as session:
+        with RelaySession(worker, "tests") as session:
             assert session.purge(AUDIT_PURGE_RULE, 0) == 1
     finally:
         store_audit_retention_days(postgresql, None)

@@ -16,14 +16,14 @@ from persistence.operations.audit import AUDIT_PURGE_RULE, audit
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
 from persistence.operations.states import RUNNING
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.tables import dead_letters, operation_commands, operations, processes, senders
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse
-from worker.relay.relay import OutboxRelay
-from worker.relay.retention import PURGE_INTERVAL_SECONDS, ExpiredRowPurger, retention_days_by_table
-from worker.runtime.health import ProcessHealth
+from worker.relay.relay import Relay
+from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
+from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
 DAYS = 30
@@ -33,8 +33,8 @@ SENDER = {"type": "a", "version": 1, "commands": 1}
 
 
 @pytest.fixture
-def session(database: Database) -> Iterator[RelayDatabaseSession]:
-    with RelayDatabaseSession(database, "tests") as session:
+def session(database: Database) -> Iterator[RelaySession]:
+    with RelaySession(database, "tests") as session:
         yield session
 
 
@@ -130,7 +130,7 @@ def test_while_somebody_replays_letters_none_goes(database, session):
 def test_a_letter_that_is_being_sent_is_not_waited_for(postgresql, second_postgresql):
     add(postgresql, dead_letters, 31, 32)
     with (
-        RelayDatabaseSession(postgresql, "tests") as session,
+        RelaySession(postgresql, "tests") as session,
         second_postgresql.engine.begin() as connection,
     ):
         connection.execute(text("SELECT id FROM dead_letters ORDER BY id LIMIT 1 FOR UPDATE"))
@@ -143,8 +143,8 @@ def test_the_relay_ends_each_of_them_by_the_settings(database, session):
         add(database, table, 31, 29)
     both = settings(dead_letter_retention_days=DAYS, audit_retention_days=DAYS)
     for told, left in ((settings(), 2), (both, 1)):
-        purging = ExpiredRowPurger(
-            lambda: RelayDatabaseSession(database, "tests"), DAYS, retention_days_by_table(told)
+        purging = Purger(
+            lambda: RelaySession(database, "tests"), DAYS, retention_days_by_table(told)
         )
         assert purging.purge(session) == PURGE_INTERVAL_SECONDS
         assert [len(rows(database, table)) for table in tables] == [left] * 4
@@ -152,8 +152,8 @@ def test_the_relay_ends_each_of_them_by_the_settings(database, session):
 
 def test_the_relay_forgets_processes_after_a_week_whatever_the_settings(database, session):
     add(database, processes, 8, 6)
-    ExpiredRowPurger(
-        lambda: RelayDatabaseSession(database, "tests"), DAYS, retention_days_by_table(settings())
+    Purger(
+        lambda: RelaySession(database, "tests"), DAYS, retention_days_by_table(settings())
     ).purge(session)
     assert len(rows(database, processes)) == 1
 
@@ -165,7 +165,7 @@ def test_what_cannot_be_deleted_costs_the_relay_and_the_rest_nothing(database, s
     for table in (dead_letters, audit):
         add(database, table, 31)
     settings = {"dead_letter_retention_days": DAYS, "audit_retention_days": DAYS}
-    relay = OutboxRelay(component(database, **settings), StopFlag(1), ProcessHealth(database, 30))
+    relay = Relay(component(database, **settings), StopFlag(1), Health(database, 30))
     assert session.acquire()
     with capture_logs() as logs:
         for _ in range(3):
@@ -176,7 +176,7 @@ def test_what_cannot_be_deleted_costs_the_relay_and_the_rest_nothing(database, s
     assert session.lowest_outbox_id() is None, "the session of the relay works"
 
 
-def pages(session: RelayDatabaseSession, ending: PurgeRule, since: object) -> int:
+def pages(session: RelaySession, ending: PurgeRule, since: object) -> int:
     """Return how many pages the database looks at to find nothing to delete."""
     statement = ending.statements[0].compile(dialect=session._connection.dialect)
     now = session._database.now()
@@ -204,7 +204,7 @@ def test_to_purge_takes_no_longer_the_more_was_purged_and_is_kept(
         connection.execute(text("; ".join(fill)))
     with (
         second_postgresql.engine.connect() as connection,
-        RelayDatabaseSession(postgresql, "tests") as session,
+        RelaySession(postgresql, "tests") as session,
     ):
         connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ"))
         connection.execute(text("SELECT count(*) FROM audit"))

@@ -26,7 +26,7 @@ from tests.support.messages import CREATE, create
 from tests.support.project import ROOT
 from tests.support.retrying import LONG_AGO, read_due
 from tests.support.waiting import wait_for
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 OUTCOME = OutgoingMessage("thing.Created", "{}", "event", "first", 1, {"new-version": 1})
 
@@ -83,7 +83,7 @@ def migrated_rows(database: Database) -> list[dict[str, Any]]:
 
 
 def apply_due_commands(database: Database) -> None:
-    BatchProcessor(component(database)).apply(read_due(database))
+    Processor(component(database)).apply(read_due(database))
 
 
 def replies(database: Database) -> list[str]:

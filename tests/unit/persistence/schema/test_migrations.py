@@ -55,9 +55,9 @@ from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
 from tests.support.waiting import hold, wait_for
 from worker.consumer.consumer import Consumer
-from worker.processing.batch import BatchProcessor
-from worker.relay.relay import OutboxRelay
-from worker.runtime.health import ProcessHealth
+from worker.processing.processor import Processor
+from worker.relay.relay import Relay
+from worker.runtime.health import Health
 from worker.runtime.project import load_aggregates_module
 from worker.runtime.stop import StopFlag
 
@@ -493,19 +493,19 @@ def test_the_older_worker_is_content_with_a_newer_database(sqlite):
     assert "newer than this program" in result.stdout
 
 
-@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
+@pytest.mark.parametrize("program", [Consumer, Relay])
 def test_each_process_refuses_a_database_that_is_behind(program, empty):
     with pytest.raises(SchemaOutdated):
-        program(component(empty), StopFlag(1), ProcessHealth(empty, 30)).run()
+        program(component(empty), StopFlag(1), Health(empty, 30)).run()
 
 
-@pytest.mark.parametrize("program", [Consumer, OutboxRelay])
+@pytest.mark.parametrize("program", [Consumer, Relay])
 def test_the_worker_warns_of_a_newer_database(program, sqlite):
     set_version(sqlite, "9999")
     stop = StopFlag(1)
     stop.set()
     with capture_logs() as logs:
-        program(component(sqlite), stop, ProcessHealth(sqlite, 30)).run()
+        program(component(sqlite), stop, Health(sqlite, 30)).run()
     warnings = [log["event"] for log in logs if log["log_level"] == "warning"]
     assert len(warnings) == 1
     assert "newer" in warnings[0]
@@ -691,7 +691,7 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, mo
         sleep(seconds)
 
     monkeypatch.setattr(migrating, "sleep", pause)
-    processor = BatchProcessor(component(postgresql))
+    processor = Processor(component(postgresql))
     with ThreadPoolExecutor(1) as pool, backup(url), connect(url) as observer:
         migrator = pool.submit(migrate, Database(url), tell)
         for _ in range(2):

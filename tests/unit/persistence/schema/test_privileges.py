@@ -21,7 +21,7 @@ from persistence.operations.audit import (
     store_audit_retention_days,
 )
 from persistence.operations.erasure import PersonalDataEraser
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.schema.migrating import migrate
 from tests.support.component import settings
 from tests.support.doctor import only_finding
@@ -82,7 +82,7 @@ def assert_forgets_and_purges(worker: Database) -> None:
     PersonalDataEraser(worker, "tests", worker, "max").erase()
     _, entry = AuditLogReader(worker, "tests").newest(10)
     assert entry.parameters == {"text": "[forgotten]"}
-    with RelayDatabaseSession(worker, "tests") as session:
+    with RelaySession(worker, "tests") as session:
         assert session.purge(AUDIT_PURGE_RULE, 0) == 2
 
 

@@ -22,7 +22,7 @@ from persistence.waiting.kinds import (
     WaitingCommand,
 )
 from tests.support.retrying import LONG_AGO
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.scheduler import Scheduler
 
 COMPONENT = "billing"
 
@@ -84,7 +84,7 @@ def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
                 Reason.ATTEMPT,
             )
         unit.commit()
-    scheduler = WaitingCommandScheduler(database, COMPONENT, lambda: True)
+    scheduler = Scheduler(database, COMPONENT, lambda: True)
     assert len(scheduler.take_due(100)) == read
 
 

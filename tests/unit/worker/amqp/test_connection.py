@@ -9,14 +9,14 @@ from pika.channel import Channel
 from pika.frame import Body, Header, Heartbeat, Method
 from pika.spec import Basic
 
-from worker.amqp.connection import BufferedPikaConnection
+from worker.amqp.connection import BufferedConnection
 from worker.amqp.pika_patches import patch_pika_to_tolerate_bad_headers
 
 LOOKS_LIKE_A_FRAME = Method(1, Basic.Deliver("tag", 99, False, "", "q")).marshal()
 BODIES = [b"{}", b"", LOOKS_LIKE_A_FRAME, b"x" * 700, b"\xce"]
 
 
-class Unconnected(BufferedPikaConnection):
+class Unconnected(BufferedConnection):
     def _adapter_connect_stream(self) -> None: ...
 
 

@@ -18,8 +18,8 @@ from tests.support.component import settings
 from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage, undecoded_row
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
+from worker.processing.processor import Processor
 
 NEXT_YEAR = {"deliver-at": (datetime.now(UTC) + timedelta(days=365)).isoformat()}
 
@@ -34,8 +34,8 @@ class Library:
         self.component = compose(settings(url), loans.AGGREGATES)
         self.component.database.dispose()
         self.component.database = database
-        self.processor = BatchProcessor(self.component)
-        self._decoder = CommandMessageDecoder(self.component.codec, 10_000)
+        self.processor = Processor(self.component)
+        self._decoder = CommandDecoder(self.component.codec, 10_000)
         monkeypatch.setenv("DATABASE_URL", url)
         monkeypatch.setenv("AMQP_URL", self.component.settings.amqp_url)
         monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")

@@ -15,7 +15,7 @@ from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli
 from worker.composition import compose
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.runtime.exceptions import InvalidInput
 from worker.tooling.contract.document import build_asyncapi_document
 from worker.tooling.contract.stored_commands import count_undecodable_commands
@@ -156,10 +156,10 @@ def test_what_waits_and_cannot_be_read_is_counted(database: Database):
     thing_id = uuid4()
     waiting = component(database, broken, max_attempts=2)
     dying = component(database, broken, max_attempts=1)
-    BatchProcessor(waiting).apply([read(UPDATE, update(thing_id))])
-    BatchProcessor(waiting).apply([read(CREATE, create()) for _ in range(2)])
-    BatchProcessor(dying).apply([read(CREATE, create())])
-    BatchProcessor(dying).apply([read("thing.Odd", create()), read(CREATE, {"a": 1})])
+    Processor(waiting).apply([read(UPDATE, update(thing_id))])
+    Processor(waiting).apply([read(CREATE, create()) for _ in range(2)])
+    Processor(dying).apply([read(CREATE, create())])
+    Processor(dying).apply([read("thing.Odd", create()), read(CREATE, {"a": 1})])
     today = component(database)
     assert count_undecodable_commands(today, database) == {}
     del today.codec._catalogue.commands[CREATE, 1]  # as a release that has dropped it

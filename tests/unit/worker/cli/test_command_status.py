@@ -20,7 +20,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import printing
 from worker.operations.actions import OperatorActions
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 @pytest.fixture
@@ -37,13 +37,13 @@ def fail(command: Command) -> None:
 
 def came(database: Database, type: str, body: dict[str, Any], **properties: Any) -> str:
     """Let a command come, and return its id."""
-    BatchProcessor(component(database)).apply([read(type, body, **properties)])
+    Processor(component(database)).apply([read(type, body, **properties)])
     return str(body["command_id"])
 
 
 def failed(database: Database, body: dict[str, Any], attempts: int, **properties: Any) -> str:
     """Let the first of so many attempts fail, and return the command's id."""
-    faulty = BatchProcessor(component(database, fail, max_attempts=attempts))
+    faulty = Processor(component(database, fail, max_attempts=attempts))
     faulty.apply([read(CREATE, body, **properties)])
     return str(body["command_id"])
 

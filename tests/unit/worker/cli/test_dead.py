@@ -31,7 +31,7 @@ from worker.cli import cli, printing
 from worker.cli import dead as commands
 from worker.cli.dead_groups import sparkline
 from worker.cli.operations import show_replay_or_snapshot_progress
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.runtime.exceptions import StopRequested
 
 THING = uuid4()
@@ -48,7 +48,7 @@ def database(migrated_sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> Itera
         raise RuntimeError("a bug")
 
     with Database(migrated_sqlite_url) as database:
-        processor = BatchProcessor(component(database, fail, max_attempts=1))
+        processor = Processor(component(database, fail, max_attempts=1))
         processor.apply([read(CREATE, create()) for _ in range(3)])
         processor.apply([read(UPDATE, update(THING, 7))])
         yield database
@@ -200,7 +200,7 @@ def screen(monkeypatch: pytest.MonkeyPatch) -> StringIO:
 
 def test_a_group_tells_since_when_it_is_there_and_whom_it_hits(database, screen):
     made = create()
-    fail = BatchProcessor(component(database, lambda _: 1 / 0, max_attempts=1))
+    fail = Processor(component(database, lambda _: 1 / 0, max_attempts=1))
     fail.apply([read(CREATE, made, app_id="shop"), read(CREATE, create(), app_id="shop")])
     (group,) = (g for g in document("groups") if "ZeroDivisionError" in g["reason"])
     (told,) = document("group", group["id"])

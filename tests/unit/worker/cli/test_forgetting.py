@@ -37,8 +37,8 @@ from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.operations import actions
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 
 NAME, OTHER = "Max Müller", "Erika Müller"
 OF_AGGREGATES = {"sample_things", "entities"}  # the first has no migration, and is nobody's
@@ -67,7 +67,7 @@ def work(database: Database, name: str) -> list[DecodedMessage]:
         read(UPDATE, update(thing, "a", **{name: "no such field"})),
         read(UPDATE, update(thing, None), **headers),  # only its header says who it was
     ]
-    BatchProcessor(component(database, fail)).apply(commands)
+    Processor(component(database, fail)).apply(commands)
     add_sender_counts(database, "tests", {SenderCountKey(UPDATE, 1, name): 1}, database.now())
     OperationStore(database, "tests").begin(name, {"text": name.upper(), "kind": "failed"}, 1)
     add_audit_entry(database, "tests", name, "dead purge", {"text": name, "letters": 7})
@@ -132,7 +132,7 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     waited = commands[2].command_id
     assert before[waited][1] == "retrying"
     assert after == before | {waited: (before[waited][0], "failed")}
-    endings = BatchProcessor(component(database)).apply(commands)
+    endings = Processor(component(database)).apply(commands)
     assert endings == {"duplicate": len(commands)}
 
     assert tables_that_say(database, OTHER) == ours | OF_AGGREGATES | {"retries"}
@@ -219,7 +219,7 @@ def test_numbers_and_names_of_remarks_stay_and_are_not_counted(database):
 def test_an_id_takes_the_contents_and_stays_itself(database):
     thing = uuid4()
     commands = [read(CREATE, create(thing)), read(UPDATE, update(thing, "a"))]
-    BatchProcessor(component(database)).apply(commands)
+    Processor(component(database)).apply(commands)
     relay(database)
     result = forget(database, str(commands[1].command_id).upper(), "--yes", "--json")
     assert json.loads(result.stdout)["rows"] == {"inbox": 1}

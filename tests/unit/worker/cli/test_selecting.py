@@ -27,9 +27,9 @@ from tests.support.messages import message
 from tests.unit.worker.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from worker.component import Component
 from worker.operations.doctor.tasks import check_tasks
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.processing.scheduler import Scheduler
 from worker.tasks.attempt import AttemptFailed, FinishedAttempt
 from worker.tasks.recording import record_attempts
 from worker.tooling.contract.stored_commands import count_undecodable_commands
@@ -47,8 +47,8 @@ class Firm:
         self.client = client
         self.component: Component = client.app.state.console.component
         self.database = self.component.database
-        self.processor = BatchProcessor(self.component)
-        self.decoder = CommandMessageDecoder(self.component.codec, 10_000)
+        self.processor = Processor(self.component)
+        self.decoder = CommandDecoder(self.component.codec, 10_000)
 
     def decode(self, type: str, headers: Any = None, **fields: Any) -> DecodedMessage:
         body = {"command_id": str(uuid4()), **fields}
@@ -74,7 +74,7 @@ class Firm:
             unit.commit()
 
     def apply_due_commands(self) -> None:
-        scheduler = WaitingCommandScheduler(self.database, "tests", lambda: True)
+        scheduler = Scheduler(self.database, "tests", lambda: True)
         for _ in range(10):
             if batch := scheduler.take_due(100):
                 self.processor.apply(batch)

@@ -25,8 +25,8 @@ from worker.cli import printing
 from worker.composition import compose
 from worker.operations import replaying
 from worker.operations.mentions import is_task_naming
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, undecoded_row
+from worker.processing.decoding import CommandDecoder, undecoded_row
+from worker.processing.processor import Processor
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.tasks.attempt import (
     AttemptFailed,
@@ -55,12 +55,12 @@ class Hotel:
             task_handlers=bookings.TASK_HANDLERS,
             schedules=scheduled_bookings.SCHEDULES,
         )
-        self.decoder = CommandMessageDecoder(self.component.codec, 10_000)
+        self.decoder = CommandDecoder(self.component.codec, 10_000)
 
     def book(self, booking_id: int, amount: int = 10) -> str:
         """Apply a booking, and return the id of its task."""
         body = {"command_id": str(uuid4()), "booking_id": booking_id, "amount": amount}
-        BatchProcessor(self.component).apply([self.decoder.decode(message("booking.Book", body))])
+        Processor(self.component).apply([self.decoder.decode(message("booking.Book", body))])
         return str(rows(self.database, retries)[-1]["command_id"])
 
     def claim(self, seconds: float = 60, limit: int = 1) -> list[ClaimedTask]:
@@ -78,7 +78,7 @@ class Hotel:
         due = [candidate.row for candidate in commands.due_rows(self.database.now(), 100)]
         messages = commands.messages(row.id for row in due)
         batch = [undecoded_row(row, messages[row.id]) for row in due]
-        BatchProcessor(self.component).apply(batch)
+        Processor(self.component).apply(batch)
 
     def letters(self) -> list[dict[str, Any]]:
         return rows(self.database, dead_letters)

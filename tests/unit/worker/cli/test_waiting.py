@@ -20,7 +20,7 @@ from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import printing
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def fail(command: Command) -> None:
@@ -39,7 +39,7 @@ def database(migrated_sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> Itera
 def waiting(database: Database, count: int) -> list[str]:
     """Let the first attempts at so many commands fail, and return their ids."""
     commands = [read(CREATE, create()) for _ in range(count)]
-    BatchProcessor(component(database, fail)).apply(commands)
+    Processor(component(database, fail)).apply(commands)
     database.dispose()
     return [str(command.command_id) for command in commands]
 
@@ -137,7 +137,7 @@ def test_all_of_one_type_are_cancelled(database):
 
 def test_commands_are_listed_by_cause_and_hurried_or_cancelled_by_it(database):
     ids = waiting(database, 2)
-    BatchProcessor(component(database, lambda _: 1 / 0)).apply([read(CREATE, create())])
+    Processor(component(database, lambda _: 1 / 0)).apply([read(CREATE, create())])
     first, second = json.loads(worker("waiting", "groups", "--json").stdout)
     assert (first["commands"], second["commands"]) == (2, 1)
     assert second["error"].startswith("ZeroDivisionError")
@@ -173,7 +173,7 @@ def test_commands_are_moved_to_a_time_or_by_a_span(database):
 
 
 def test_who_waits_for_a_turn_is_listed_without_a_time_and_is_not_moved(database):
-    processor = BatchProcessor(component(database))
+    processor = Processor(component(database))
     first, second = (read(UPDATE, update(UUID(int=1))) for _ in range(2))
     for one in (first, second):
         defer(processor, one)

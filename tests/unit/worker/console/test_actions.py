@@ -23,7 +23,7 @@ from tests.support.replay_scenario import ReplayScenario
 from tests.support.waiting import wait_for
 from worker.console.tokens import ALL_ROLES, ConsoleAccessToken
 from worker.operations.letters import describe_dead_letter
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 REPLAYER = ConsoleAccessToken("ann", frozenset({"read", "replay"}), "token-of-ann-0123456789")
 
@@ -116,7 +116,7 @@ def test_a_replay_of_another_number_than_was_seen_is_refused(client, database):
 
 
 def test_more_than_a_hundred_need_their_number_typed(client, database):
-    processor = BatchProcessor(component(database))
+    processor = Processor(component(database))
     for _ in range(101):  # a slow machine leaves a part of a large batch for later
         processor.apply([read(UPDATE, b"{")])
     frozen = {"up_to": DeadLetterReader(database, "tests").last(), "count": 101}
@@ -129,7 +129,7 @@ def test_more_than_a_hundred_need_their_number_typed(client, database):
 
 def test_a_corrected_body_is_checked_first_and_the_audit_names_what_changed(client, database):
     thing = create()
-    BatchProcessor(component(database)).apply([read(CREATE, thing)])
+    Processor(component(database)).apply([read(CREATE, thing)])
     letter = store_dead_letter(database, wrong(thing_id=thing["thing_id"]))
     place, good = f"/letters/{letter}/correct", json.dumps(update(UUID(thing["thing_id"]), "x"))
     assert client.post(place, data={"body": "{}", "check": 1}).status_code == 409
@@ -197,7 +197,7 @@ def test_a_hold_does_not_end_in_the_past(client, database):
 
 
 def test_a_page_says_why_commands_wait_and_until_when(client, database):
-    thing, processor = uuid4(), BatchProcessor(component(database))
+    thing, processor = uuid4(), Processor(component(database))
     for _ in range(2):
         defer(processor, read(UPDATE, update(thing)))
     assert [one["due_at"] is None for one in client.get("/waiting").json()["commands"]] == [
@@ -210,7 +210,7 @@ def test_a_page_says_why_commands_wait_and_until_when(client, database):
 
 def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, database):
     processor, (first, second) = (
-        BatchProcessor(component(database)),
+        Processor(component(database)),
         (update(UUID(int=1)) for _ in "12"),
     )
     for one in (first, second):
@@ -227,7 +227,7 @@ def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, da
 def test_a_reason_that_a_newer_release_has_written_is_shown_as_it_is(client, database):
     thing = uuid4()
     dated = read(UPDATE, update(thing), headers={"x-delay": 10**7})
-    BatchProcessor(component(database)).apply([dated])
+    Processor(component(database)).apply([dated])
     with database.engine.begin() as connection:
         connection.execute(retries.update().values(reason="<quota>"))
     for path in ("/waiting", f"/aggregate?id={thing}"):
@@ -270,7 +270,7 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
         raise RuntimeError(f"no price for {command.thing_id}")
 
     other = create_waiting_command(database)
-    BatchProcessor(component(database, fail)).apply([read(CREATE, create()) for _ in range(4)])
+    Processor(component(database, fail)).apply([read(CREATE, create()) for _ in range(4)])
     found = client.get("/waiting").json()
     assert [cause["commands"] for cause in found["causes"]] == [4, 1]
     assert "no price for" in found["causes"][0]["error"]
@@ -361,10 +361,10 @@ def test_an_aggregate_is_shown_with_all_that_happened_to_it(client, database):
 
     thing = create()
     thing_id = thing["thing_id"]
-    BatchProcessor(component(database)).apply([read(CREATE, thing)])
+    Processor(component(database)).apply([read(CREATE, thing)])
     letter = store_dead_letter(database, wrong(thing_id=thing_id))
     waiting = update(UUID(thing_id))
-    BatchProcessor(component(database, fail)).apply([read(UPDATE, waiting)])
+    Processor(component(database, fail)).apply([read(UPDATE, waiting)])
     found = client.get(f"/aggregate?id={thing_id}").json()
     assert found["view"]["id"] == thing_id
     assert [one["id"] for one in found["letters"]] == [letter]
@@ -485,7 +485,7 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
 def test_who_may_not_purge_cancels_nothing_by_a_command(database):
     waiting = str(create_waiting_command(database))
     cancelling = read("CancelCommand", {"command_id": str(uuid4()), "cancels": "x"})
-    BatchProcessor(component(database)).apply([cancelling])
+    Processor(component(database)).apply([cancelling])
     (letter,) = rows(database, dead_letters)
     sender = ConsoleAccessToken("ann", ALL_ROLES - {"purge"}, "token-of-ann-0123456789")
     body = json.dumps({"cancels": waiting})

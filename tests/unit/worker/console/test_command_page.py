@@ -12,7 +12,7 @@ from tests.support.console import TestClient, console, wrong
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.permissions import parse_allowed_senders
 from worker.console.tokens import ConsoleAccessToken
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 SECRET = "s3cr3t-of-the-body"
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
@@ -40,7 +40,7 @@ def test_every_page_has_the_field_that_finds_a_command(client):
 def test_the_page_tells_what_became_of_it_and_leads_on(client, sqlite):
     thing = uuid4()
     applied, failed = create(thing), wrong()
-    BatchProcessor(component(sqlite)).apply([read(CREATE, applied), read(UPDATE, failed)])
+    Processor(component(sqlite)).apply([read(CREATE, applied), read(UPDATE, failed)])
     assert " applied " in page(client, f" {applied['command_id']} ")
     found = client.get("/command", params={"id": failed["command_id"]}, headers=HTML).text
     assert 'href="/letters/1"' in found
@@ -52,7 +52,7 @@ def test_the_page_tells_what_became_of_it_and_leads_on(client, sqlite):
 def test_what_senders_have_written_is_for_who_may_see_bodies(sqlite):
     thing, letter = uuid4(), wrong(**{SECRET: 1})
     bodies = [create(thing), update(thing, SECRET)]
-    processor = BatchProcessor(component(sqlite))
+    processor = Processor(component(sqlite))
     processor.apply([read(CREATE, bodies[0]), read(UPDATE, letter)])
     processor.apply([read(UPDATE, bodies[1], correlation_id="order 7")])
     with console(sqlite, READER, BODIES) as client:
@@ -68,7 +68,7 @@ def test_what_senders_have_written_is_for_who_may_see_bodies(sqlite):
 
 def test_what_senders_call_their_commands_finds_none_for_a_reader(sqlite):
     thing, named = create(), str(uuid4())
-    processor = BatchProcessor(component(sqlite))
+    processor = Processor(component(sqlite))
     for correlation_id in ("order 7", named):
         body = {**create(), "thing_id": str(uuid4())}
         processor.apply([read(CREATE, body, correlation_id=correlation_id)])
@@ -91,7 +91,7 @@ def test_what_senders_call_their_commands_finds_none_for_a_reader(sqlite):
 def test_a_refused_command_has_failed_with_its_dead_letter(sqlite):
     rules = parse_allowed_senders("thing.Create=shop; *=admin")
     body = create()
-    BatchProcessor(component(sqlite, allowed_senders=rules)).apply([read(CREATE, body)])
+    Processor(component(sqlite, allowed_senders=rules)).apply([read(CREATE, body)])
     with console(sqlite) as client:
         told = client.get("/command", params={"id": body["command_id"]}).json()
         assert (told["state"], told["dead_letters"][0]["kind"]) == ("failed", "not-allowed")

@@ -24,7 +24,7 @@ from worker.console.tokens import ConsoleAccessToken
 from worker.operations.actions import OperatorActions
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT
 from worker.operations.doctor.report import DoctorReport
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 HTML = {"accept": "text/html"}
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
@@ -53,7 +53,7 @@ def fail_two_commands_and_block_three(database: Database, error: str) -> None:
         raise RuntimeError(error)
 
     thing_ids = [uuid4(), uuid4()]
-    processor = BatchProcessor(component(database, fail))
+    processor = Processor(component(database, fail))
     processor.apply([read(CREATE, create(thing_id)) for thing_id in thing_ids])
     processor.apply([read(UPDATE, update(thing_ids[0], "later")) for _ in range(3)])
 

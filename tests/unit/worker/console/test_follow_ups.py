@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from persistence.engine.database import Database
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console import sampling
@@ -112,7 +112,7 @@ def test_deadlines_that_are_not_due_leave_the_overview_green(lending, client, mo
     monkeypatch.setattr(sampling, "SAMPLE_INTERVAL_SECONDS", 100.0)  # It includes all commands.
     lending.processor.apply([lending.delivery("loan.Lend", loan_id=n) for n in range(20)])
     sampler = client.app.state.console.sampler
-    with RelayDatabaseSession(lending.database, "tests") as relay:
+    with RelaySession(lending.database, "tests") as relay:
         assert relay.acquire()
         sampler.take_sample()
     assert {finding.state for finding in sampler.findings} == {"ok"}

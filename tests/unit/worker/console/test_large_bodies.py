@@ -10,8 +10,8 @@ from persistence.engine.database import Database
 from tests.support.component import component
 from tests.support.console import TestClient, console
 from tests.support.messages import UPDATE, codec, message, update
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 
 LARGE, COUNT = 2**20, 30
 SIZES = {"max_message_bytes": 2 * LARGE}
@@ -20,8 +20,8 @@ SIZES = {"max_message_bytes": 2 * LARGE}
 @pytest.fixture
 def thing(sqlite: Database) -> UUID:
     """Return the aggregate of commands that wait for a date: large ones, and then a small one."""
-    thing, reader = uuid4(), CommandMessageDecoder(codec(), 2 * LARGE)
-    processor = BatchProcessor(component(sqlite, **SIZES))
+    thing, reader = uuid4(), CommandDecoder(codec(), 2 * LARGE)
+    processor = Processor(component(sqlite, **SIZES))
     for number in range(COUNT + 1):
         value = "x" * (LARGE if number < COUNT else 1)
         headers = {"x-delay": 10**6 + number * 1000}

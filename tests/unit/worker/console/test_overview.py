@@ -10,7 +10,7 @@ import pytest
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.processes.reports import store_status_report
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from tests.support.component import component, settings
 from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
@@ -21,7 +21,7 @@ from worker.console.samples import MetricsSample
 from worker.console.tokens import ConsoleAccessToken
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.waiting import cancel_waiting_command
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 Verdict = Callable[..., tuple[str, str]]
@@ -46,7 +46,7 @@ def verdict(sqlite: Database) -> Verdict:
 def at_work(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let a relay work, and the broker be as it should."""
     monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", lambda *_: None)
-    with RelayDatabaseSession(sqlite, "tests") as session:
+    with RelaySession(sqlite, "tests") as session:
         assert session.acquire()
         yield
 
@@ -93,9 +93,9 @@ def test_commands_that_fail_and_are_tried_again_are_amber_and_red_when_many(
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(10)])
+    Processor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(10)])
     assert verdict()[0] == "warm"
-    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create())])
+    Processor(component(sqlite, fail)).apply([read(CREATE, create())])
     colour, sentence = verdict()
     assert colour == "bad"
     assert '<a href="/waiting?failed=1">11 commands failed and will be retried' in sentence
@@ -109,7 +109,7 @@ def test_what_hits_more_commands_comes_first(at_work, sqlite, verdict, invalid, 
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(failing)])
+    Processor(component(sqlite, fail)).apply([read(CREATE, create()) for _ in range(failing)])
     for _ in range(invalid):
         store_dead_letter(sqlite, wrong())
     assert first in verdict()[1]
@@ -128,7 +128,7 @@ def test_what_somebody_has_cancelled_is_no_cause_to_mend(at_work, sqlite, verdic
 
     body = create()
     own = component(sqlite, fail)
-    BatchProcessor(own).apply([read(CREATE, body)])
+    Processor(own).apply([read(CREATE, body)])
     assert cancel_waiting_command(own, UUID(body["command_id"]))
     assert verdict()[0] == "good"
 
@@ -137,7 +137,7 @@ def test_the_words_of_the_latest_failure_are_for_who_may_see_bodies(at_work, sql
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
-    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create())])
+    Processor(component(sqlite, fail)).apply([read(CREATE, create())])
     head = {"authorization": f"Bearer {READER.secret}"}
     with console(sqlite, READER) as client, client:
         wait_for(lambda: client.get("/", headers=head).json()["now"], "a look")

@@ -16,14 +16,14 @@ from tests.support.messages import CREATE, create, read
 from worker.console.plots import svg_path_data_for_series
 from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample
 from worker.console.sampling import MetricsSampler
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def test_a_sample_tells_what_ended_what_was_given_up_and_what_is_away(database: Database):
     url = database.url.render_as_string(hide_password=False)
     sampler = MetricsSampler(settings(url))
     sampler.take_sample()
-    BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
+    Processor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     store_dead_letter(database, wrong())
     sampler.take_sample()
     last = sampler.latest
@@ -44,7 +44,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
     sampler = MetricsSampler(settings(database.url.render_as_string(hide_password=False)))
     sampler.take_sample()
     old, new = create(), create()
-    BatchProcessor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
+    Processor(component(database, fail)).apply([read(CREATE, body) for body in (old, new)])
     an_hour_ago = database.now() - timedelta(hours=1)
     change = update(inbox).where(inbox.c.command_id == UUID(old["command_id"]))
     with database.engine.begin() as connection:
@@ -58,7 +58,7 @@ def test_a_sample_tells_how_long_the_oldest_command_waits(database: Database):
 
 def test_the_plots_begin_with_what_the_tables_know_of_the_past(database: Database):
     store_dead_letter(database, wrong())
-    BatchProcessor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
+    Processor(component(database)).apply([read(CREATE, create()) for _ in range(3)])
     now = database.now()
     with database.engine.begin() as connection:
         connection.execute(update(inbox).values(recorded_at=now - timedelta(minutes=30)))
@@ -112,7 +112,7 @@ def test_a_sparkline_shows_each_hour_in_which_a_letter_died(sqlite: Database):
 
 def test_live_events_begin_with_those_that_are_still_kept(sqlite: Database):
     thing = create()
-    BatchProcessor(component(sqlite)).apply([read(CREATE, body) for body in (create(), thing)])
+    Processor(component(sqlite)).apply([read(CREATE, body) for body in (create(), thing)])
     store_dead_letter(sqlite, wrong())
     heard = {}
     with serving(console_of(settings(sqlite.url.render_as_string(hide_password=False)))) as address:

@@ -10,7 +10,7 @@ from tests.support.component import component
 from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, UPDATE, read
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 HTML = {"accept": "text/html"}
 
@@ -47,7 +47,7 @@ def test_a_heading_turns_the_order_round_and_keeps_the_filter(client, sqlite):
 
 
 def test_the_oldest_letters_come_first_on_every_page(client, sqlite):
-    processor = BatchProcessor(component(sqlite))
+    processor = Processor(component(sqlite))
     for _ in range(3):
         processor.apply([read(UPDATE, b"{") for _ in range(50)])
     page = client.get("/letters?kind=malformed&sort=id", headers=HTML).text
@@ -61,7 +61,7 @@ def test_the_oldest_letters_come_first_on_every_page(client, sqlite):
 
 
 def test_a_page_says_so_if_only_its_own_rows_are_sorted(client, sqlite):
-    processor = BatchProcessor(component(sqlite))
+    processor = Processor(component(sqlite))
     for type in (UPDATE, CREATE, UPDATE):
         processor.apply([read(type, b"{") for _ in range(50)])
     page = client.get("/letters?sort=type", headers=HTML).text

@@ -15,7 +15,7 @@ from persistence.processes.conditions import PROCESS_CONDITION_FROZEN
 from persistence.processes.reports import (
     ROLE_RELAY,
     ROLE_TASKS,
-    ProcessConditionPeriod,
+    ConditionPeriod,
     store_status_report,
 )
 from persistence.tables import inbox, retries
@@ -32,8 +32,8 @@ from worker.console.tokens import ConsoleAccessToken
 from worker.operations.doctor.processes import check_outbox_relay
 from worker.operations.doctor.tasks import check_tasks, report_next_run
 from worker.operations.schedule_status import read_schedule_status
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.runtime.backlog_metrics import BacklogMetrics
 from worker.runtime.metrics import Metrics
@@ -56,10 +56,10 @@ class Shop:
         self.database = self.component.database
 
     def book(self, count: int, **properties: Any) -> None:
-        decoder = CommandMessageDecoder(self.component.codec, 10_000)
+        decoder = CommandDecoder(self.component.codec, 10_000)
         bodies = [{"command_id": str(uuid4()), "booking_id": number} for number in range(count)]
         commands = [decoder.decode(message("booking.Book", body, **properties)) for body in bodies]
-        BatchProcessor(self.component).apply(commands)
+        Processor(self.component).apply(commands)
 
     def change_tasks(self, *, due_in_seconds: float, **values: Any) -> None:
         due_at = self.database.now() + timedelta(seconds=due_in_seconds)
@@ -291,7 +291,7 @@ def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
 
 
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
-    frozen = [ProcessConditionPeriod(PROCESS_CONDITION_FROZEN, 10)]
+    frozen = [ConditionPeriod(PROCESS_CONDITION_FROZEN, 10)]
     store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_RELAY, spans=frozen))
     shop.client.app.state.console.sampler.take_sample()
     finding = check_outbox_relay(read_work_status(shop.database, "tests"))

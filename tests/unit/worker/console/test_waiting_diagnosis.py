@@ -12,7 +12,7 @@ from tests.support.component import component
 from tests.support.console import console
 from tests.support.messages import CREATE, create, read
 from worker.console.templating import format_state_value
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def fail(command):
@@ -21,7 +21,7 @@ def fail(command):
 
 def store_failing_commands(database, count):
     messages = [read(CREATE, create()) for _ in range(count)]
-    BatchProcessor(component(database, fail)).apply(messages)
+    Processor(component(database, fail)).apply(messages)
     return WaitingCommands(database, "tests").ids()
 
 

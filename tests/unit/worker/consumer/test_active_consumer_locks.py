@@ -13,20 +13,20 @@ from persistence.engine.database import Database
 from persistence.waiting.store import notify_consumer_of_due_command
 from tests.support.component import settings
 from tests.support.waiting import wait_for
-from worker.consumer.active import ActiveConsumerLock, NotActive
-from worker.consumer.notifications import DueCommandNotificationListener
+from worker.consumer.lock import ConsumerLock, NotActive
+from worker.consumer.notifications import DueListener
 
-MakeLock = Callable[..., ActiveConsumerLock]
+MakeLock = Callable[..., ConsumerLock]
 
 
 @pytest.fixture
 def make_lock() -> Iterator[MakeLock]:
     with ExitStack() as stack:
 
-        def make(database: Database, *, keeps_order: bool = True) -> ActiveConsumerLock:
+        def make(database: Database, *, keeps_order: bool = True) -> ConsumerLock:
             url = database.url.render_as_string(hide_password=False)
             no_pause: Any = lambda seconds: None  # noqa: E731
-            lock = ActiveConsumerLock(settings(url, single_active_consumer=keeps_order), no_pause)
+            lock = ConsumerLock(settings(url, single_active_consumer=keeps_order), no_pause)
             stack.callback(lock.release)
             return lock
 
@@ -82,7 +82,7 @@ def test_a_lost_lock_is_taken_again_unless_another_consumer_has_it(postgresql, m
 class Listener:
     """The listener for due commands, on a real session. Stands in for the broker's loop."""
 
-    def __init__(self, database: Database, lock: ActiveConsumerLock) -> None:
+    def __init__(self, database: Database, lock: ConsumerLock) -> None:
         self.database = database
         self.lock = lock
         self.watched: set[int] = set()
@@ -90,9 +90,7 @@ class Listener:
         assert lock.acquire()
         assert lock.acquire_waiting_commands()
         broker: Any = self
-        self.notifications = DueCommandNotificationListener(
-            broker, lock, lambda: self.wake_ups.append(None)
-        )
+        self.notifications = DueListener(broker, lock, lambda: self.wake_ups.append(None))
         self.notifications.read()
         self.wake_ups.clear()
 

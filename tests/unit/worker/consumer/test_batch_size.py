@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.consumer.batch_size import FIRST_BATCH_SIZE, BatchSizer
+from worker.consumer.pending import FIRST_BATCH_SIZE, BatchSizer
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from tests.support.project import PACKAGES, ROOT
 from worker.amqp import intake as intake_module
 from worker.amqp.intake import Intake
 from worker.consumer.consumer import Consumer
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
 OURS = tuple(str(ROOT / package) for package in PACKAGES)
@@ -73,7 +73,7 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
         lost=None, channel=lambda: channel, call=lambda method, **arguments: method(**arguments)
     )
     intake = Intake(broker, "q", 7)
-    consumer = Consumer(parts, StopFlag(1), ProcessHealth(sqlite, 30))
+    consumer = Consumer(parts, StopFlag(1), Health(sqlite, 30))
     batches = LoopParts(parts, intake=intake).loop
     method = SimpleNamespace(delivery_tag=1, redelivered=False)
     properties = BasicProperties(type=CREATE, headers={})

@@ -23,11 +23,11 @@ from tests.support.messages import CREATE, create, read
 from worker.amqp.intake import MAX_BATCH_BYTES
 from worker.consumer import batch_runner
 from worker.consumer import consumer as module
-from worker.consumer.active import NotActive
 from worker.consumer.consumer import Consumer
-from worker.processing.batch import BatchResult
+from worker.consumer.lock import NotActive
+from worker.processing.processor import BatchResult
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
 
@@ -78,7 +78,7 @@ class ConsumerHarness:
         self.database = database
         parts = component(database)
         metrics = Metrics("tests", parts.codec.command_types())
-        self.health = ProcessHealth(database, 30, metrics)
+        self.health = Health(database, 30, metrics)
         self.stop = StopFlag(0)
         self.consumer = Consumer(parts, self.stop, self.health)
         self.broker = FakeBroker()

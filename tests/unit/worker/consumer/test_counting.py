@@ -11,8 +11,8 @@ from tests.support.messages import codec, message, read
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
 from worker.consumer.counting import ConsumerMetrics
-from worker.processing.batch import BatchResult
-from worker.runtime.health import ProcessHealth
+from worker.processing.processor import BatchResult
+from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 
 
@@ -21,7 +21,7 @@ class CountingHarness:
         self.now = int(database.now().timestamp())
         metrics = Metrics("tests", codec().command_types())
         self.registry = metrics.registry
-        self.health = ProcessHealth(database, 30, metrics)
+        self.health = Health(database, 30, metrics)
         self.counting = ConsumerMetrics(database, self.health)
         monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
         monkeypatch.setattr("worker.runtime.activity.monotonic", lambda: 1000.0)

@@ -22,26 +22,26 @@ from persistence.tables import inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from worker.consumer import database_outage as module
-from worker.consumer.database_outage import DatabaseOutageWaiter
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.runtime.health import ProcessHealth
+from worker.consumer.database_outage import DatabaseOutage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.runtime.health import Health
 
 GONE = DatabaseUnavailable("gone")
 
 
 def commands(count: int) -> list[DecodedMessage]:
-    reader = CommandMessageDecoder(codec(), 10_000)
+    reader = CommandDecoder(codec(), 10_000)
     return [reader.decode(message(CREATE, create(uuid4()))) for _ in range(count)]
 
 
 class OutageHarness:
     def __init__(self, database: Database) -> None:
-        self.health = ProcessHealth(database, 30)
+        self.health = Health(database, 30)
         self.pauses: list[str | None] = []
-        self.outage = DatabaseOutageWaiter(
+        self.outage = DatabaseOutage(
             database,
-            BatchProcessor(component(database)),
+            Processor(component(database)),
             self.health,
             lambda _: self.pauses.append(self.health.not_ready_reason),
             SimpleNamespace(acquire=lambda: True),  # type: ignore[arg-type]  # always active

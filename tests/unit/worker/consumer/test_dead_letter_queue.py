@@ -17,12 +17,12 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
 from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
-from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadLetterQueueConsumer
-from worker.consumer.deliveries import QueueDeliveries
+from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadLetterQueue
+from worker.consumer.pending import Deliveries
 from worker.dispatch import noop_heartbeat
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.runtime.activity import MainThreadActivity
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.runtime.activity import Activity
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -48,12 +48,12 @@ class DeadLetterQueueHarness:
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "Intake", self._intake)
         parts = component(database)
-        decoder = CommandMessageDecoder(parts.codec, parts.settings.max_message_bytes)
-        self.queue = DeadLetterQueueConsumer(
+        decoder = CommandDecoder(parts.codec, parts.settings.max_message_bytes)
+        self.queue = DeadLetterQueue(
             parts.settings,
-            BatchProcessor(parts),
+            Processor(parts),
             self._connect,
-            lambda intake: QueueDeliveries(intake, decoder, MainThreadActivity(), noop_heartbeat),
+            lambda intake: Deliveries(intake, decoder, Activity(), noop_heartbeat),
         )
 
     def _connect(self, main: FakeBroker) -> FakeBroker:
@@ -152,9 +152,7 @@ def test_after_a_stop_it_is_not_opened_again(harness):
 def test_what_takes_too_long_to_give_up_gets_no_attempt(harness, sqlite):
     harness.live(2)
     harness.intake.waiting.append(Delivery(7, False, message(CREATE, create())))
-    too_slow = patch.object(
-        BatchProcessor, "fail", side_effect=StatementTimeout("statement timeout")
-    )
+    too_slow = patch.object(Processor, "fail", side_effect=StatementTimeout("statement timeout"))
     with too_slow:
         harness.live(1)
     harness.live(1)
@@ -218,7 +216,7 @@ def test_each_period_of_refusals_is_logged(harness):
     with capture_logs() as logs:
         for tag in (1, 2):
             harness.intake.waiting.append(expired(tag))
-            with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
+            with patch.object(Processor, "fail", side_effect=StatementRefused("no")):
                 harness.live(3)
             harness.live(3)
     assert [log["event"] for log in logs].count("cannot store a dead letter") == 2
@@ -226,9 +224,9 @@ def test_each_period_of_refusals_is_logged(harness):
 
 def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harness, monkeypatch):
     """The broker delivers it again, and its tag would mean another message on the next channel."""
-    take = QueueDeliveries.take
+    take = Deliveries.take
 
-    def take_and_lose(deliveries: QueueDeliveries, limit: int) -> list[DecodedMessage]:
+    def take_and_lose(deliveries: Deliveries, limit: int) -> list[DecodedMessage]:
         batch = take(deliveries, limit)
         harness.brokers[-1].lost = BrokerUnavailable("reset")
         harness.queue.serve(FakeBroker())  # as the heartbeat does
@@ -236,8 +234,8 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harn
 
     harness.live(2)
     harness.intake.waiting.append(expired(7))
-    monkeypatch.setattr(QueueDeliveries, "take", take_and_lose)
-    with patch.object(BatchProcessor, "fail", side_effect=StatementRefused("no")):
+    monkeypatch.setattr(Deliveries, "take", take_and_lose)
+    with patch.object(Processor, "fail", side_effect=StatementRefused("no")):
         harness.live(1)
     harness.live(10)
     assert [intake.settled for intake in harness.intakes] == [[], []]

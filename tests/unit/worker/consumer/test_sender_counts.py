@@ -26,9 +26,9 @@ from worker.consumer.consumer import Consumer
 from worker.consumer.counting import (
     MAX_SENDER_NAME_BYTES,
     MAX_TRACKED_SENDERS,
-    CommandsPerSenderCounter,
+    SenderCounter,
 )
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 from worker.runtime.stop import StopFlag
 
@@ -38,7 +38,7 @@ class SenderCountHarness:
         self.database = database
         self.component = component(database)
         self.metrics = Metrics()
-        self.senders = CommandsPerSenderCounter(database, "tests", self.metrics)
+        self.senders = SenderCounter(database, "tests", self.metrics)
 
     def hear(self, **properties: Any) -> None:
         self.senders.count([read(CREATE, create(), **properties)])
@@ -161,7 +161,7 @@ def test_a_batch_is_heard_once_it_has_been_settled(harness):
     sent = [message(CREATE, create(), app_id="shop"), message(UPDATE, update(uuid4()))]
     intake.waiting += [Delivery(n, False, one) for n, one in enumerate(sent, 1)]
     batches = LoopParts(harness.component, intake=intake).loop
-    consumer = Consumer(harness.component, StopFlag(1), ProcessHealth(harness.database, 30))
+    consumer = Consumer(harness.component, StopFlag(1), Health(harness.database, 30))
     while batches.unsettled:
         consumer._runner.run_next(batches)
     consumer._lock.release()

@@ -19,23 +19,23 @@ from persistence.processes.reports import (
 )
 from tests.support.component import settings
 from tests.support.processes import SIGN
-from worker.amqp.declarations import QueueOrExchangeDeclaration
-from worker.amqp.token import ConsumerLockQueueClaim
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.declarations import Declaration
+from worker.amqp.token import Token
+from worker.amqp.topology import DeclarationStatus
 from worker.consumer import takeover as module
-from worker.consumer.active import ActiveConsumerLock, NotActive
+from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.takeover import (
     BROKER_REQUEUE_WAIT_SECONDS,
     LOST_BROKER_NODE_TIMEOUT_SECONDS,
-    ObservedQueueState,
-    PreviousConsumersTokenUse,
-    QueueOccupancy,
-    QueueTakeover,
-    judge_if_queue_has_other_consumer,
+    Occupancy,
+    Predecessors,
+    QueueState,
+    Takeover,
+    judge_occupancy,
 )
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 
-NONE, WITH_TOKENS, WITHOUT_TOKEN = PreviousConsumersTokenUse
+NONE, WITH_TOKENS, WITHOUT_TOKEN = Predecessors
 TOKENS = [f"tests.commands.lock{number}" for number in (1, 2, 3)]
 GAVE_UP = "another consumer stays on the queue: the order is not certain"
 HEARTBEAT_SECONDS = settings().heartbeat
@@ -45,38 +45,38 @@ HEARTBEAT_SECONDS = settings().heartbeat
     ("token", "consumers", "ready", "predecessors", "verdict"),
     [
         # The previous consumer is connected, whatever the queue reports.
-        (ConsumerLockQueueClaim.TAKEN, 1, 5, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
-        (ConsumerLockQueueClaim.TAKEN, 0, 0, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
-        (ConsumerLockQueueClaim.TAKEN, 0, 5, NONE, QueueOccupancy.TOKEN_IS_TAKEN),
-        (ConsumerLockQueueClaim.TAKEN, None, 0, WITH_TOKENS, QueueOccupancy.TOKEN_IS_TAKEN),
+        (Token.TAKEN, 1, 5, WITH_TOKENS, Occupancy.TOKEN_IS_TAKEN),
+        (Token.TAKEN, 0, 0, WITH_TOKENS, Occupancy.TOKEN_IS_TAKEN),
+        (Token.TAKEN, 0, 5, NONE, Occupancy.TOKEN_IS_TAKEN),
+        (Token.TAKEN, None, 0, WITH_TOKENS, Occupancy.TOKEN_IS_TAKEN),
         # The leader answers, and has no consumer.
-        (ConsumerLockQueueClaim.OURS, 0, 5, WITH_TOKENS, QueueOccupancy.FREE),
-        (ConsumerLockQueueClaim.REFUSED, 0, 5, WITHOUT_TOKEN, QueueOccupancy.FREE),
+        (Token.OURS, 0, 5, WITH_TOKENS, Occupancy.FREE),
+        (Token.REFUSED, 0, 5, WITHOUT_TOKEN, Occupancy.FREE),
         # The queue is empty, or has no leader.
-        (ConsumerLockQueueClaim.OURS, 0, 0, NONE, QueueOccupancy.FREE),
-        (ConsumerLockQueueClaim.OURS, 0, 0, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
-        (ConsumerLockQueueClaim.REFUSED, 0, 0, WITHOUT_TOKEN, QueueOccupancy.PROBABLY_FREE),
+        (Token.OURS, 0, 0, NONE, Occupancy.FREE),
+        (Token.OURS, 0, 0, WITH_TOKENS, Occupancy.PROBABLY_FREE),
+        (Token.REFUSED, 0, 0, WITHOUT_TOKEN, Occupancy.PROBABLY_FREE),
         # The broker does not show the queue.
-        (ConsumerLockQueueClaim.REFUSED, None, 0, NONE, QueueOccupancy.PROBABLY_FREE),
+        (Token.REFUSED, None, 0, NONE, Occupancy.PROBABLY_FREE),
         # A consumer is counted that would have the token if it were connected.
-        (ConsumerLockQueueClaim.OURS, 1, 5, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
-        (ConsumerLockQueueClaim.OURS, 1, 0, WITH_TOKENS, QueueOccupancy.PROBABLY_FREE),
-        (ConsumerLockQueueClaim.OURS, 1, 0, NONE, QueueOccupancy.PROBABLY_FREE),
+        (Token.OURS, 1, 5, WITH_TOKENS, Occupancy.PROBABLY_FREE),
+        (Token.OURS, 1, 0, WITH_TOKENS, Occupancy.PROBABLY_FREE),
+        (Token.OURS, 1, 0, NONE, Occupancy.PROBABLY_FREE),
         # A consumer is counted that may be frozen with messages.
-        (ConsumerLockQueueClaim.OURS, 1, 5, WITHOUT_TOKEN, QueueOccupancy.HAS_CONSUMER),
-        (ConsumerLockQueueClaim.REFUSED, 1, 5, WITH_TOKENS, QueueOccupancy.HAS_CONSUMER),
-        (ConsumerLockQueueClaim.REFUSED, 1, 0, NONE, QueueOccupancy.HAS_CONSUMER),
+        (Token.OURS, 1, 5, WITHOUT_TOKEN, Occupancy.HAS_CONSUMER),
+        (Token.REFUSED, 1, 5, WITH_TOKENS, Occupancy.HAS_CONSUMER),
+        (Token.REFUSED, 1, 0, NONE, Occupancy.HAS_CONSUMER),
     ],
 )
 def test_the_rule(token, consumers, ready, predecessors, verdict):
-    seen = ObservedQueueState(
+    seen = QueueState(
         token=token, consumers=consumers, ready_messages=ready, predecessors=predecessors
     )
-    assert judge_if_queue_has_other_consumer(seen) is verdict
+    assert judge_occupancy(seen) is verdict
 
 
 class Simulation:
-    """A `QueueTakeover` with a real database, and a simulated broker and clock."""
+    """A `Takeover` with a real database, and a simulated broker and clock."""
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         self.database = database
@@ -88,12 +88,12 @@ class Simulation:
         self.consumers: Callable[[], int] = lambda: 0
         self.taken_until: dict[str, float] = {}
         self.may_declare = True
-        self.lock = create_autospec(ActiveConsumerLock, instance=True)
-        self.health = ProcessHealth(database, HEARTBEAT_SECONDS)
+        self.lock = create_autospec(ConsumerLock, instance=True)
+        self.health = Health(database, HEARTBEAT_SECONDS)
         self.health.set_standby()
         pause: Any = self._pause
         own_settings = settings(single_active_consumer=True)
-        self.takeover = QueueTakeover(own_settings, database, self.lock, self.health, pause)
+        self.takeover = Takeover(own_settings, database, self.lock, self.health, pause)
         store_status_report(database, "tests", replace(SIGN, id=self.health.activity.process_id))
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "inspect_declaration", self._see)
@@ -119,17 +119,13 @@ class Simulation:
         self.reasons_not_ready.add(self.health.not_ready_reason)
         self.states.update(self.health.states())
 
-    def _see(self, broker: object, queue: QueueOrExchangeDeclaration) -> QueueOrExchangeStatus:
-        return QueueOrExchangeStatus(queue, True, self.ready, self.consumers())
+    def _see(self, broker: object, queue: Declaration) -> DeclarationStatus:
+        return DeclarationStatus(queue, True, self.ready, self.consumers())
 
-    def _claim_token(self, broker: object, name: str) -> ConsumerLockQueueClaim:
+    def _claim_token(self, broker: object, name: str) -> Token:
         if not self.may_declare:
-            return ConsumerLockQueueClaim.REFUSED
-        return (
-            ConsumerLockQueueClaim.TAKEN
-            if self.now < self.taken_until.get(name, 0)
-            else ConsumerLockQueueClaim.OURS
-        )
+            return Token.REFUSED
+        return Token.TAKEN if self.now < self.taken_until.get(name, 0) else Token.OURS
 
 
 @pytest.fixture

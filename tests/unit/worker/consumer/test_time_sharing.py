@@ -23,9 +23,9 @@ from tests.support.failing_batches import (
 )
 from tests.support.messages import create, update
 from tests.support.retrying import LONG_AGO
-from worker.consumer import batch_loop
-from worker.consumer.batch_size import BatchSizer
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.consumer import batcher
+from worker.consumer.pending import BatchSizer
+from worker.processing.scheduler import Scheduler
 
 
 @pytest.fixture
@@ -77,7 +77,7 @@ class Clock:
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     clock = Clock()
-    monkeypatch.setattr(batch_loop, "monotonic", clock)
+    monkeypatch.setattr(batcher, "monotonic", clock)
     return clock
 
 
@@ -134,7 +134,7 @@ def test_the_table_saves_up_no_time_while_it_has_no_work(harness, clock, monkeyp
 
 def test_batches_of_slow_waiting_commands_shrink_so_that_new_ones_stay_quick(harness, clock):
     def take_time(tags: list[int]) -> None:
-        clock.now += len(tags) * batch_loop.WAITING_COMMAND_BATCH_TARGET_SECONDS / 5.5
+        clock.now += len(tags) * batcher.WAITING_COMMAND_BATCH_TARGET_SECONDS / 5.5
 
     store_due_commands(harness, 60)
     harness.go_on(take_time)
@@ -144,7 +144,7 @@ def test_batches_of_slow_waiting_commands_shrink_so_that_new_ones_stay_quick(har
 def test_batches_from_a_few_long_lists_grow_again_after_a_slow_one(harness, clock):
     def be_slow_once(tags: list[int]) -> None:
         if len(harness.tried) == 1:
-            clock.now += len(tags) * batch_loop.WAITING_COMMAND_BATCH_TARGET_SECONDS / 32.5
+            clock.now += len(tags) * batcher.WAITING_COMMAND_BATCH_TARGET_SECONDS / 32.5
 
     for thing in [uuid4(), uuid4(), uuid4()] * 60:
         harness.deliver(update(thing), headers=IN_AN_HOUR)
@@ -174,11 +174,11 @@ def test_new_commands_go_on_while_waiting_commands_cannot_be_read(harness, clock
     def take_time(tags: list[int]) -> None:
         clock.now += 1 / 1024
 
-    def fail(scheduler: WaitingCommandScheduler, limit: int) -> None:
+    def fail(scheduler: Scheduler, limit: int) -> None:
         take_time([])
         raise REFUSED
 
-    monkeypatch.setattr(WaitingCommandScheduler, "take_due", fail)
+    monkeypatch.setattr(Scheduler, "take_due", fail)
     monkeypatch.setattr(BatchSizer, "size", 1)
     for _ in range(3):
         with pytest.raises(StatementRefused):

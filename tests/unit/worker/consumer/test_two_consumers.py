@@ -16,8 +16,8 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.processing.batch import BatchProcessor
-from worker.processing.locks import BatchLockWaitPolicy
+from worker.processing.processor import Processor
+from worker.processing.recovery import LockPolicy
 
 
 class Bug(Exception):
@@ -30,8 +30,8 @@ class ConsumerPair:
     def __init__(self, database: Database, other: Database) -> None:
         self.database = database
         self.failures = 0
-        self.one = BatchProcessor(component(database, self._sabotage))
-        self.two = BatchProcessor(component(other, self._sabotage))
+        self.one = Processor(component(database, self._sabotage))
+        self.two = Processor(component(other, self._sabotage))
 
     def _sabotage(self, command: Command) -> None:
         if self.failures:
@@ -82,9 +82,7 @@ def test_a_failed_attempt_is_counted_once(consumers):
 
 
 def test_a_command_is_given_up_once(consumers):
-    consumers.one = BatchProcessor(
-        component(consumers.database, consumers._sabotage, max_attempts=1)
-    )
+    consumers.one = Processor(component(consumers.database, consumers._sabotage, max_attempts=1))
     consumers.two._component.settings = consumers.one._component.settings
     consumers.failures = 2
     consumers.both_apply(CREATE, create())
@@ -102,7 +100,7 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
 
     def after_the_other(unit: UnitOfWork) -> None:
         with patch.object(UnitOfWork, "write", write):
-            skipped = consumers.two.apply(due, BatchLockWaitPolicy(waits=False))
+            skipped = consumers.two.apply(due, LockPolicy(waits=False))
         assert (skipped, skipped.locked_rows) == ({}, due)
         write(unit)
 

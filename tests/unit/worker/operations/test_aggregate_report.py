@@ -14,7 +14,7 @@ from sqlalchemy import func, select, text
 from persistence.engine.database import Database
 from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import (
-    ProcessConditionPeriod,
+    ConditionPeriod,
     record_hung_command,
     store_status_report,
 )
@@ -35,7 +35,7 @@ from tests.unit.worker.cli.test_tasks_and_schedules import (
 )
 from worker.cli import printing
 from worker.console.tokens import ConsoleAccessToken
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
 ERROR = "RuntimeError: the card of Ann is [bold]blocked"
@@ -79,10 +79,10 @@ def answers(database: Database, aggregate_id: object, **options) -> list[str]:
 
 def test_waiting_commands_are_shown_with_their_types_errors_and_blockers(things):
     thing = uuid4()
-    BatchProcessor(component(things)).apply([read(CREATE, create(thing))])
+    Processor(component(things)).apply([read(CREATE, create(thing))])
     date = (things.now() + timedelta(hours=2)).isoformat()
     first = update(thing)
-    faulty = BatchProcessor(component(things, fail, ordered_retries=True))
+    faulty = Processor(component(things, fail, ordered_retries=True))
     faulty.apply([read(UPDATE, update(thing), headers={"deliver-at": date})])
     faulty.apply([read(UPDATE, first)])
     faulty.apply([read(UPDATE, update(thing))])
@@ -96,7 +96,7 @@ def test_waiting_commands_are_shown_with_their_types_errors_and_blockers(things)
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)
 def test_the_session_that_holds_the_lock_is_named(things):
     thing = uuid4()
-    processor = BatchProcessor(component(things))
+    processor = Processor(component(things))
     processor.apply([read(CREATE, create(thing))])
     defer(processor, read(UPDATE, update(thing)))
     lock_row = select(func.pg_backend_pid()).select_from(THING.mapping.table).with_for_update()
@@ -131,7 +131,7 @@ def test_tasks_and_their_dead_letters_are_shown_with_their_own_aggregate(
 @on_sqlite
 def test_show_tells_why_an_aggregate_does_not_exist(things):
     thing = uuid4()
-    BatchProcessor(component(things, fail)).apply([read(CREATE, create(thing))])
+    Processor(component(things, fail)).apply([read(CREATE, create(thing))])
     answer = terminal("show", str(thing), exit_code=1)
     assert "There is no thing with this id." in answer
     assert ERROR in answer
@@ -140,7 +140,7 @@ def test_show_tells_why_an_aggregate_does_not_exist(things):
 @on_sqlite
 def test_a_reader_is_told_the_missing_role_and_not_whether_the_aggregate_exists(things):
     thing, stranger = uuid4(), uuid4()
-    BatchProcessor(component(things, fail)).apply([read(CREATE, create(thing))])
+    Processor(component(things, fail)).apply([read(CREATE, create(thing))])
     head = {"authorization": f"Bearer {READER.secret}"}
     with console(things, READER) as client:
         known, unknown = (
@@ -154,7 +154,7 @@ def test_a_reader_is_told_the_missing_role_and_not_whether_the_aggregate_exists(
 
 def test_a_wait_counts_from_the_first_attempt(things):
     body = create()
-    BatchProcessor(component(things, fail)).apply([read(CREATE, body)])
+    Processor(component(things, fail)).apply([read(CREATE, body)])
     (row,) = rows(things, retries)
     headers = row["properties"]["headers"]
     first_attempt = datetime.fromisoformat(headers["retry-history"]) - timedelta(hours=3)
@@ -175,11 +175,11 @@ def test_a_wait_counts_from_the_first_attempt(things):
 
 def test_a_command_in_a_hanging_handler_is_running(things):
     thing, command_id = uuid4(), uuid4()
-    BatchProcessor(component(things)).apply([read(CREATE, create(thing))])
+    Processor(component(things)).apply([read(CREATE, create(thing))])
     report = replace(
         SIGN,
         is_active=True,
-        spans=[ProcessConditionPeriod("in a handler", 12)],
+        spans=[ConditionPeriod("in a handler", 12)],
         command=command_id,
         command_type=UPDATE,
         aggregate_type="thing",

@@ -19,7 +19,7 @@ from tests.support.console import console, store_dead_letter, wrong
 from tests.support.messages import CREATE, create, read
 from worker.console import state
 from worker.console.tokens import ConsoleAccessToken
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 THING, APPLIED, WAITS = (UUID(int=number) for number in (1, 2, 3))
 LOOKS = {
@@ -44,8 +44,8 @@ def filled(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Databa
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
     store_dead_letter(sqlite, wrong())
-    BatchProcessor(component(sqlite)).apply([read(CREATE, create(THING, command_id=str(APPLIED)))])
-    BatchProcessor(component(sqlite, fail)).apply([read(CREATE, create(command_id=str(WAITS)))])
+    Processor(component(sqlite)).apply([read(CREATE, create(THING, command_id=str(APPLIED)))])
+    Processor(component(sqlite, fail)).apply([read(CREATE, create(command_id=str(WAITS)))])
     return sqlite
 
 

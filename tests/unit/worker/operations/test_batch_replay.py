@@ -20,7 +20,7 @@ from persistence.engine.errors import (
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
 from persistence.operations.retention import OPERATION_PURGE_RULE
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.tables import dead_letters, inbox, outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.support.component import rows
@@ -216,7 +216,7 @@ def test_an_outage_ends_it_and_what_was_sent_is_told_later(scenario):
 def test_a_replay_goes_on_where_nothing_that_people_did_is_kept(scenario):
     ids = scenario.failed(3)
     scenario.broken.clear()
-    with RelayDatabaseSession(scenario.database, "tests") as session:
+    with RelaySession(scenario.database, "tests") as session:
         scenario.before_each = lambda: session.purge(OPERATION_PURGE_RULE, 0)
         ended = scenario.replay(ids)
     assert counts(ended) == {"asked": 3, "sent": 3, "applied": 3}

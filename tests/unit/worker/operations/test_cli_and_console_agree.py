@@ -34,7 +34,7 @@ from tests.support.retrying import read_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.cli import cli
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 __all__ = ["make_system", "system"]
 
@@ -117,12 +117,12 @@ def databases(sqlite_template: Path, tmp_path: Path) -> Iterator[list[Database]]
     first, second = tmp_path / "by-command-line.db", tmp_path / "by-console.db"
     shutil.copyfile(sqlite_template, first)
     with Database(f"sqlite:///{first}") as database:
-        processor = BatchProcessor(component(database, fail, max_attempts=1))
+        processor = Processor(component(database, fail, max_attempts=1))
         processor.apply([read(CREATE, THING)])
         processor.apply([*(read(UPDATE, body) for body in BROKEN), read(UPDATE, WRONG)])
         # The retry must not become due during a test.
         failing = component(database, fail_to_create, retry_delays=(3600,))
-        BatchProcessor(failing).apply([read(CREATE, WAITING)])
+        Processor(failing).apply([read(CREATE, WAITING)])
     shutil.copyfile(first, second)
     with Database(f"sqlite:///{first}") as one, Database(f"sqlite:///{second}") as other:
         yield [one, other]
@@ -139,7 +139,7 @@ def working(name: str, database: Database) -> Iterator[None]:
 
     def work() -> None:
         with Database(url) as own:
-            processor = BatchProcessor(component(own))
+            processor = Processor(component(own))
             while not ended.wait(0.01):
                 if due := read_due(own):
                     processor.apply(due)

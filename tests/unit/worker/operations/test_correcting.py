@@ -15,7 +15,7 @@ from tests.support.retrying import read_due
 from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
 from worker.operations.replaying import replay_dead_letter
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -24,7 +24,7 @@ def wrong(database: Database) -> tuple[Component, dict[str, Any]]:
     """A component with a letter whose value is a number; and the body of the letter."""
     made, thing_id = component(database), uuid4()
     body = update(thing_id, 7)
-    processor = BatchProcessor(made)
+    processor = Processor(made)
     processor.apply([read(CREATE, create(thing_id))])
     processor.apply([read(UPDATE, body, reply_to="shop", headers={"user-id": "ann"})])
     return made, body
@@ -40,7 +40,7 @@ def test_it_is_applied_under_a_new_command_id_and_the_letter_goes(wrong):
     made, body = wrong
     command_id = correct(made, {**body, "value": "seven"})
     assert rows(made.database, dead_letters) == []
-    assert BatchProcessor(made).apply(read_due(made.database)) == {"applied": 1}
+    assert Processor(made).apply(read_due(made.database)) == {"applied": 1}
     assert [row["value"] for row in rows(made.database, things)] == ["seven"]
     statuses = {row["command_id"]: row["status"] for row in rows(made.database, inbox)}
     assert statuses[UUID(body["command_id"])] == "failed"
@@ -86,9 +86,9 @@ def test_what_does_not_fit_the_schema_is_refused_and_changes_nothing(wrong, chan
 )
 def test_what_was_said_of_the_old_body_does_not_hold_for_the_new_one(database, label):
     made, body = component(database), create()
-    BatchProcessor(made).apply([read(CREATE, b"<create/>", **label)])
+    Processor(made).apply([read(CREATE, b"<create/>", **label)])
     correct(made, body)
-    assert BatchProcessor(made).apply(read_due(made.database)) == {"applied": 1}
+    assert Processor(made).apply(read_due(made.database)) == {"applied": 1}
 
 
 def test_what_was_an_event_is_not_corrected(wrong):

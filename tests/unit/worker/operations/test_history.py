@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.processes.reports import ProcessConditionPeriod, store_status_report
+from persistence.processes.reports import ConditionPeriod, store_status_report
 from persistence.tables import dead_letters, inbox, processes
 from tests.support.command_line import worker
 from tests.support.component import component, rows
@@ -19,7 +19,7 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from worker.console.tokens import ConsoleAccessToken
 from worker.operations.actions import OperatorActions
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 HTML = {"accept": "text/html"}
 READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123456789")
@@ -41,7 +41,7 @@ def fail(command: object) -> None:
 
 def apply(database: Database, *bodies: dict, attempts: int = 1) -> None:
     batch = [read(UPDATE if "value" in body else CREATE, body) for body in bodies]
-    BatchProcessor(component(database, fail, max_attempts=attempts)).apply(batch)
+    Processor(component(database, fail, max_attempts=attempts)).apply(batch)
 
 
 def states(database: Database, sought: object) -> list[str]:
@@ -126,8 +126,8 @@ def test_events_of_one_batch_are_listed_by_their_versions(database):
 def test_commands_that_wait_for_their_turn_say_why_they_are_not_sent_now(database):
     thing, ordered = uuid4(), component(database, fail, ordered_retries=True)
     behind = [update(thing), update(thing)]
-    BatchProcessor(ordered).apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "bug"))])
-    BatchProcessor(ordered).apply([read(UPDATE, body) for body in behind])
+    Processor(ordered).apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "bug"))])
+    Processor(ordered).apply([read(UPDATE, body) for body in behind])
     with console(database) as client:
         answer = client.post(
             "/waiting/now", data={"id": [body["command_id"] for body in behind]}, headers=HTML
@@ -138,7 +138,7 @@ def test_commands_that_wait_for_their_turn_say_why_they_are_not_sent_now(databas
 def test_a_next_try_in_months_has_its_date(database):
     date = database.now() + timedelta(days=90)
     dated = read(CREATE, create(), headers={"deliver-at": date.isoformat()})
-    BatchProcessor(component(database)).apply([dated])
+    Processor(component(database)).apply([dated])
     with console(database) as client:
         assert f"in 90 days, on {date:%Y-%m-%d}" in client.get("/waiting", headers=HTML).text
 
@@ -160,8 +160,8 @@ def incidents(database: Database) -> None:
     database.write(processes.update().values(times))
     for number, name in enumerate(["consume-2", "relay"]):
         spans = [
-            ProcessConditionPeriod("without the broker", 900 - number, 600),
-            ProcessConditionPeriod("active", 500),
+            ConditionPeriod("without the broker", 900 - number, 600),
+            ConditionPeriod("active", 500),
         ]
         store_status_report(
             database, "tests", replace(SIGN, id=UUID(int=5 + number), name=name, spans=spans)

@@ -6,7 +6,7 @@ from typing import Any
 from uuid import UUID
 
 from persistence.processes import conditions
-from persistence.processes.reports import ProcessConditionPeriod, ProcessStatus
+from persistence.processes.reports import ConditionPeriod, ProcessStatus
 from tests.support.processes import SIGN
 from worker.operations.processes import list_process_incidents
 from worker.runtime import activity
@@ -18,7 +18,7 @@ CONSUMER = ProcessStatus(
 
 
 def process(*spans: tuple[Any, ...], **changes: Any) -> ProcessStatus:
-    return replace(CONSUMER, spans=[ProcessConditionPeriod(*span) for span in spans], **changes)
+    return replace(CONSUMER, spans=[ConditionPeriod(*span) for span in spans], **changes)
 
 
 def listed(*processes: ProcessStatus) -> list[str]:
@@ -62,7 +62,7 @@ def test_a_lock_lasts_from_the_first_wait_to_the_last_retry():
 
 
 def test_retries_at_a_lock_form_one_period_until_they_pause(monkeypatch):
-    main_thread = activity.MainThreadActivity()
+    main_thread = activity.Activity()
     for now in (0, 2, 4, 100):
         monkeypatch.setattr(activity, "monotonic", lambda now=now: now)
         main_thread.note_lock_wait(now)

@@ -18,8 +18,8 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.operations.replaying import replay_dead_letter
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 
 
@@ -31,7 +31,7 @@ class SingleReplayScenario:
         self.bug = True
         settings = {"max_attempts": 2, "max_message_bytes": 2**20}
         self.component = component(database, self._sabotage, **settings)
-        self.processor = BatchProcessor(self.component)
+        self.processor = Processor(self.component)
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
@@ -95,7 +95,7 @@ def test_a_replayed_command_may_fail_as_often_as_any(scenario):
     assert (scenario.status(), len(letter["attempts"])) == (("failed", 4), 2)
 
 
-@pytest.mark.parametrize("settle", [BatchProcessor.apply, BatchProcessor.fail])
+@pytest.mark.parametrize("settle", [Processor.apply, Processor.fail])
 def test_no_copy_of_before_passes_for_the_new_attempt(scenario, settle):
     received = read(CREATE, create())
     scenario.processor.apply([received])
@@ -110,7 +110,7 @@ def test_no_copy_of_before_passes_for_the_new_attempt(scenario, settle):
     assert scenario.processor.apply(scenario.due()) == {"applied": 1}
 
 
-def expire(processor: BatchProcessor, batch: list[DecodedMessage]) -> None:
+def expire(processor: Processor, batch: list[DecodedMessage]) -> None:
     """Give up what has waited in the queue for longer than its sender allowed."""
     (one,) = batch
     deaths = [{"queue": "tests.commands", "reason": "expired"}]
@@ -118,7 +118,7 @@ def expire(processor: BatchProcessor, batch: list[DecodedMessage]) -> None:
     processor.fail([one._replace(message=one.message._replace(headers=headers))])
 
 
-def postpone(processor: BatchProcessor, batch: list[DecodedMessage]) -> None:
+def postpone(processor: Processor, batch: list[DecodedMessage]) -> None:
     defer(processor, *batch, error="LockTimeout: lock timeout")
 
 
@@ -252,12 +252,12 @@ def test_a_letter_is_replayed_once(scenario):
     assert len(rows(scenario.database, retries)) == 1
 
 
-def meanwhile(scenario: SingleReplayScenario, do: Callable[[BatchProcessor], object]) -> None:
+def meanwhile(scenario: SingleReplayScenario, do: Callable[[Processor], object]) -> None:
     """Replay the letter; before anything of that is written, somebody else does this."""
     url = scenario.database.url.render_as_string(hide_password=False)
     write = UnitOfWork.write
     with Database(url) as other:
-        elsewhere = BatchProcessor(component(other))
+        elsewhere = Processor(component(other))
 
         def after_the_other(unit: UnitOfWork) -> None:
             with patch.object(UnitOfWork, "write", write):
@@ -276,7 +276,7 @@ def test_who_settles_a_command_during_its_replay_wins(postgresql):
     with postgresql.engine.begin() as connection:
         connection.execute(dead_letters.insert(), {**letter, "id": letter["id"] + 1})
 
-    def other(elsewhere: BatchProcessor) -> None:
+    def other(elsewhere: Processor) -> None:
         replay_dead_letter(elsewhere._component, letter["id"] + 1, "ann")
         elsewhere.apply(scenario.due())
 

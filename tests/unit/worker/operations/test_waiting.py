@@ -30,8 +30,8 @@ from tests.support.waiting import wait_for
 from worker.operations.actions import OperatorActions
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.waiting import cancel_waiting_command, describe_waiting_command
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 
 
 class WaitingScenario:
@@ -41,7 +41,7 @@ class WaitingScenario:
         self.database = database
         self.bug = True
         self.component = component(database, self._sabotage)
-        self.processor = BatchProcessor(self.component)
+        self.processor = Processor(self.component)
         self.waiting = WaitingCommands(database, "tests")
 
     def _sabotage(self, command: Command) -> None:

@@ -18,10 +18,10 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.replaying import replay_dead_letter
-from worker.processing.batch import BatchProcessor
 from worker.processing.dead_letters import build_dead_letter
-from worker.processing.decisions import wait_decision_after_database_error
+from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 
 CANCEL = "CancelCommand"
@@ -35,7 +35,7 @@ class RestrictedComponent:
         self.database = database
         self.bug = False
         self.component = component(database, self._sabotage, allowed_senders=RULES)
-        self.processor = BatchProcessor(self.component)
+        self.processor = Processor(self.component)
 
     def _sabotage(self, command: Command) -> None:
         if self.bug:
@@ -95,7 +95,7 @@ def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(harne
 
 @pytest.mark.parametrize("rules", ["thing.Create=shop; thing.UpdateValue=shop", "*=shop"])
 def test_who_may_send_no_command_may_not_send_what_is_none(database, rules):
-    some = BatchProcessor(component(database, allowed_senders=parse_allowed_senders(rules)))
+    some = Processor(component(database, allowed_senders=parse_allowed_senders(rules)))
     odd = [read("thing.Odd", update(uuid4()), user_id=user) for user in ("stranger", "shop")]
     assert some.apply(odd) == {"dead": 1, "failed": 1}
 
@@ -133,7 +133,7 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(harness):
     harness.processor.apply([read(CREATE, create(), user_id="shop", reply_to="r")])
     make_due(harness.database)
     (attempt,) = read_due(harness.database)
-    processor = BatchProcessor(
+    processor = Processor(
         component(harness.database, allowed_senders=parse_allowed_senders("*=new"))
     )
     assert processor.apply([attempt]) == {"applied": 1}
@@ -199,7 +199,7 @@ def cancel(command: DecodedMessage, **more: Any) -> dict[str, str]:
 
 def test_who_may_not_send_a_command_may_not_cancel_it(database):
     rules = parse_allowed_senders("thing.Create=shop; thing.UpdateValue=office")
-    some = BatchProcessor(component(database, allowed_senders=rules))
+    some = Processor(component(database, allowed_senders=rules))
     waiting = later(CREATE, create(), "shop")
     wanted = create()
     wish = cancel(waiting, command_id=wanted["command_id"])
@@ -213,7 +213,7 @@ def test_who_may_not_send_a_command_may_not_cancel_it(database):
 @pytest.mark.parametrize("waits", [True, False])
 def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, waits, depth):
     rules = parse_allowed_senders("thing.Create=shop,boss; thing.UpdateValue=office,boss")
-    some = BatchProcessor(component(database, allowed_senders=rules))
+    some = Processor(component(database, allowed_senders=rules))
     last = later(CREATE, create(), "shop")
     if waits:
         some.apply([last])
@@ -229,7 +229,7 @@ def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, w
 
 
 def test_without_rules_everybody_cancels_a_cancellation(database):
-    some = BatchProcessor(component(database))
+    some = Processor(component(database))
     wish = later(CANCEL, cancel(read(CREATE, create())), None)
     some.apply([wish])
     assert some.apply([read(CANCEL, cancel(wish))]) == {"applied": 1}
@@ -238,7 +238,7 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
 @pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
 def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
     command = read(CREATE, create(), user_id="stranger")
-    wait = wait_decision_after_database_error("no", harness.database.now())
+    wait = wait_after_database_error("no", harness.database.now())
     arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
     assert getattr(harness.processor, way)([command], *arguments) == {"dead": 1}
     assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]
@@ -247,7 +247,7 @@ def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
 
 def test_a_type_without_a_rule_is_everybody_s(database):
     some = component(database, allowed_senders=parse_allowed_senders("thing.Create=shop"))
-    assert BatchProcessor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
+    assert Processor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
 
 
 # Replays
@@ -269,7 +269,7 @@ def test_a_replay_asks_who_may_send_it_by_now(database, kind, user):
         raise RuntimeError("a bug")
 
     free = component(database, fail if kind == "failed" else None, max_attempts=1)
-    processor, body = BatchProcessor(free), create(more=1) if kind == "invalid" else create()
+    processor, body = Processor(free), create(more=1) if kind == "invalid" else create()
     command = read(CREATE, body, user_id=user)
     if kind == "crash":
         processor.fail([command])
@@ -293,7 +293,7 @@ def test_a_refused_cancellation_is_not_replayed(harness):
     waiting = later(CREATE, create(), "shop")
     rules = parse_allowed_senders("thing.Create=shop")
     some = component(harness.database, allowed_senders=rules)
-    BatchProcessor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
+    Processor(some).apply([waiting, read(CANCEL, cancel(waiting), user_id="office")])
     with pytest.raises(NotReplayable, match="waiting cancel"):
         replay_dead_letter(some, harness.letters()[0]["id"], "ann")
 
@@ -314,7 +314,7 @@ def test_it_can_be_replayed_once_its_sender_may_send_it(harness):
     harness.processor.apply([read(CREATE, create(), user_id="new")])
     changed = component(harness.database, allowed_senders=parse_allowed_senders("thing.Create=new"))
     replay_dead_letter(changed, harness.letters()[0]["id"], "ann")
-    assert BatchProcessor(changed).apply([harness.next_attempt()]) == {"applied": 1}
+    assert Processor(changed).apply([harness.next_attempt()]) == {"applied": 1}
 
 
 def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_user(harness):

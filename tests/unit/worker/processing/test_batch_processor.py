@@ -10,11 +10,11 @@ from persistence.tables import inbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due
-from worker.processing import batch as module
-from worker.processing.batch import BatchProcessor
-from worker.processing.decisions import wait_decision_after_database_error
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.processing.locks import BatchLockWaitPolicy
+from worker.processing import processor as module
+from worker.processing.decisions import wait_after_database_error
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.processing.recovery import LockPolicy
 from worker.runtime.exceptions import BrokerUnavailable
 
 
@@ -40,12 +40,12 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
 
 
 @pytest.fixture
-def processor(database: Database, clock: Clock) -> BatchProcessor:
-    return BatchProcessor(component(database, clock.tick))
+def processor(database: Database, clock: Clock) -> Processor:
+    return Processor(component(database, clock.tick))
 
 
 def commands(count: int) -> Sequence[DecodedMessage]:
-    reader = CommandMessageDecoder(codec(), 10_000)
+    reader = CommandDecoder(codec(), 10_000)
     messages = [message(CREATE, create(uuid4())) for _ in range(count)]
     return [reader.decode(one) for one in messages]
 
@@ -64,13 +64,13 @@ def test_one_command_is_done_however_long_it_takes(processor, clock):
 
 
 def test_a_batch_with_time_is_done_whole(processor):
-    assert processor.apply(commands(10), BatchLockWaitPolicy(waits=False)) == {"applied": 10}
+    assert processor.apply(commands(10), LockPolicy(waits=False)) == {"applied": 10}
 
 
 def test_a_slow_database_is_no_silence(database, clock):
     steps: list[str] = []
     slow = component(database, lambda command: steps.append("handled"))
-    BatchProcessor(slow, heartbeat=lambda: steps.append("alive")).apply(commands(1))
+    Processor(slow, heartbeat=lambda: steps.append("alive")).apply(commands(1))
     handled = steps.index("handled")
     assert steps[handled - 1] == "alive"
     assert steps[handled + 1 :].count("alive") >= 4, "what is written has four parts or more"
@@ -86,7 +86,7 @@ def test_a_connection_lost_meanwhile_ends_the_batch_and_is_no_fault_of_it(databa
             raise BrokerUnavailable("lost")
 
     with pytest.raises(BrokerUnavailable):
-        BatchProcessor(lost, heartbeat=alive).apply(commands(1))
+        Processor(lost, heartbeat=alive).apply(commands(1))
     assert rows(database, inbox) == rows(database, retries) == []
 
 
@@ -97,7 +97,7 @@ def test_a_dry_run_leaves_nothing(processor, database):
 
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
-    wait = wait_decision_after_database_error("LockTimeout: lock timeout", database.now())
+    wait = wait_after_database_error("LockTimeout: lock timeout", database.now())
     assert processor.defer([postponed], wait) == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
     assert processor.apply([postponed]) == {"duplicate": 1}

@@ -14,7 +14,7 @@ from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.wire import MAX_HEADERS_PER_MESSAGE, message_from_pika
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 WHO = {"user-id": "u-1", "session-id": 7}
 
@@ -28,16 +28,16 @@ def sent(database: Database) -> list[dict[str, Any]]:
 
 
 @pytest.fixture
-def processor(sqlite: Database) -> BatchProcessor:
-    return BatchProcessor(component(sqlite))
+def processor(sqlite: Database) -> Processor:
+    return Processor(component(sqlite))
 
 
 @pytest.fixture
-def buggy(sqlite: Database) -> BatchProcessor:
+def buggy(sqlite: Database) -> Processor:
     def fail(command: Command) -> None:
         raise RuntimeError("a bug")
 
-    return BatchProcessor(component(sqlite, fail, max_attempts=2))
+    return Processor(component(sqlite, fail, max_attempts=2))
 
 
 def test_events_and_replies_have_the_headers(processor, sqlite):
@@ -77,7 +77,7 @@ def test_the_headers_outlive_many_others(sqlite):
 
 
 def test_only_the_headers_that_are_named_are_copied(sqlite):
-    processor = BatchProcessor(component(sqlite, correlation_headers=("session-id",)))
+    processor = Processor(component(sqlite, correlation_headers=("session-id",)))
     processor.apply([read(CREATE, create(), headers=WHO)])
     assert sent(sqlite) == [{"session-id": 7}]
 
@@ -97,7 +97,7 @@ def test_what_is_logged_of_a_command_has_the_headers(buggy):
 
 
 def test_a_header_takes_the_place_of_nothing_that_the_log_says_itself(sqlite):
-    processor = BatchProcessor(component(sqlite, correlation_headers=("command_id", "event")))
+    processor = Processor(component(sqlite, correlation_headers=("command_id", "event")))
     command = read(CREATE, create(), headers={"command_id": "x", "event": "y"})
     with capture_logs() as lines:
         processor.apply([command])

@@ -23,11 +23,11 @@ from worker.processing.decisions import (
     Run,
     Wait,
     WaitListState,
-    decide_action_for_dead_lettered,
-    decide_action_for_deferred_command,
-    decide_command_action,
-    wait_decision_after_database_error,
-    wait_decision_for_suspected_poison,
+    decide_command,
+    decide_dead_lettered,
+    decide_deferred,
+    wait_after_database_error,
+    wait_as_suspected_poison,
 )
 from worker.processing.decoding import DecodedMessage
 
@@ -179,15 +179,15 @@ def brief(decision: Decision) -> Expected:
 @cases(FROM_INBOX | FROM_MESSAGE)
 def test_the_inbox_and_the_message_are_considered_before_the_wait_list(item, entry, expected):
     for wait_list in (FREE, LOCKED, BLOCKED_LIST, READY_LIST, LOCKED_LIST):
-        assert brief(decide_command_action(item, entry, wait_list, CONTEXT)) == expected
+        assert brief(decide_command(item, entry, wait_list, CONTEXT)) == expected
 
 
 @cases(ATTEMPTS)
 def test_a_command_is_attempted_only_if_nothing_is_in_its_way(item, entry, expected):
-    assert brief(decide_command_action(item, entry, FREE, CONTEXT)) == expected
-    assert decide_command_action(item, entry, LOCKED, CONTEXT) == FOR_LOCK
+    assert brief(decide_command(item, entry, FREE, CONTEXT)) == expected
+    assert decide_command(item, entry, LOCKED, CONTEXT) == FOR_LOCK
     for wait_list in (BLOCKED_LIST, READY_LIST, LOCKED_LIST):
-        assert decide_command_action(item, entry, wait_list, CONTEXT) == FOR_TURN
+        assert decide_command(item, entry, wait_list, CONTEXT) == FOR_TURN
 
 
 @pytest.mark.parametrize(
@@ -203,48 +203,39 @@ def test_a_command_is_attempted_only_if_nothing_is_in_its_way(item, entry, expec
 def test_with_parallel_consumers_only_a_new_command_passes_a_ready_list(
     item, entry, wait_list, expected
 ):
-    assert (
-        decide_command_action(item, entry, wait_list, CONTEXT._replace(keeps_order=False))
-        == expected
-    )
+    assert decide_command(item, entry, wait_list, CONTEXT._replace(keeps_order=False)) == expected
 
 
 @pytest.mark.parametrize(("crashes", "expected"), [(1, Run()), (2, "crash")])
 def test_a_single_crash_does_not_fail_a_command_that_has_one_attempt(crashes, expected):
     context = CONTEXT._replace(max_attempts=1)
-    assert (
-        brief(decide_command_action(stored(VALID, crashes=crashes), WAITING, FREE, context))
-        == expected
-    )
+    assert brief(decide_command(stored(VALID, crashes=crashes), WAITING, FREE, context)) == expected
 
 
 @cases(FROM_INBOX | FROM_MESSAGE)
 def test_deferring_changes_no_decision_that_needs_no_handler(item, entry, expected):
-    wait = wait_decision_after_database_error("timeout", NOW)
+    wait = wait_after_database_error("timeout", NOW)
     for wait_list in (FREE, BLOCKED_LIST):
-        assert (
-            brief(decide_action_for_deferred_command(item, entry, wait_list, CONTEXT, wait))
-            == expected
-        )
+        assert brief(decide_deferred(item, entry, wait_list, CONTEXT, wait)) == expected
 
 
 @pytest.mark.parametrize(
     "wait",
-    [wait_decision_after_database_error("timeout", NOW), wait_decision_for_suspected_poison(NOW)],
+    [wait_after_database_error("timeout", NOW), wait_as_suspected_poison(NOW)],
     ids=["error", "crashes"],
 )
 @pytest.mark.parametrize("case", ATTEMPTS)
 def test_a_deferred_command_waits_instead_of_its_attempt(case, wait):
     item, entry, _ = ATTEMPTS[case]
-    assert decide_action_for_deferred_command(item, entry, FREE, CONTEXT, wait) == wait
+    assert decide_deferred(item, entry, FREE, CONTEXT, wait) == wait
     for wait_list in (BLOCKED_LIST, READY_LIST):
-        decision = decide_action_for_deferred_command(item, entry, wait_list, CONTEXT, wait)
+        decision = decide_deferred(item, entry, wait_list, CONTEXT, wait)
         assert decision == Wait(Reason.TURN, error=wait.error)
 
 
 @cases(FROM_INBOX)
 def test_the_inbox_is_considered_first_for_a_dead_lettered_message(item, entry, expected):
-    assert brief(decide_action_for_dead_lettered(item, entry, CONTEXT, QUEUE)) == expected
+    assert brief(decide_dead_lettered(item, entry, CONTEXT, QUEUE)) == expected
 
 
 EXPIRED_HERE = {"queue": QUEUE, "reason": "expired"}
@@ -268,4 +259,4 @@ OVER_LIMIT = {"queue": QUEUE, "reason": "delivery_limit"}
     ],
 )
 def test_a_new_dead_lettered_message_fails_for_the_latest_reason_of_the_broker(item, kind):
-    assert brief(decide_action_for_dead_lettered(item, None, CONTEXT, QUEUE)) == kind
+    assert brief(decide_dead_lettered(item, None, CONTEXT, QUEUE)) == kind

@@ -12,13 +12,13 @@ from marshmallow.fields import Integer, Raw
 
 from domain.messages import Command
 from schemas import fields
-from schemas.catalogue import MessageSchemaCatalogue
+from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.digests import command_digest
 from schemas.message import CommandSchema
 from tests.sample.thing import Create, UpdateValue
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, create, message, read, update
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.older_releases import message_matches_stored_digest
 
 
@@ -344,7 +344,7 @@ class NumbersSchema(CommandSchema):
 def numbers(a: str, b: str, c: str) -> DecodedMessage:
     """Return what is read of a message with these numbers, as they are written."""
     body = f'{{"command_id": "{UUID(int=1)}", "a": {a}, "b": {{"b": [{b}], "c": [{c}]}}}}'
-    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([NumbersSchema])), 10**6)
+    reader = CommandDecoder(MessageCodec(SchemaCatalogue([NumbersSchema])), 10**6)
     return reader.decode(message("thing.Numbers", body.encode()))
 
 
@@ -387,7 +387,7 @@ class DeepSchema(CommandSchema):
 
 @pytest.mark.parametrize("depth", [10, 700])
 def test_a_deep_repeat_with_another_content_is_told_from_the_first(depth):
-    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([DeepSchema])), MAX_BYTES)
+    reader = CommandDecoder(MessageCodec(SchemaCatalogue([DeepSchema])), MAX_BYTES)
 
     def deep(number: int) -> DecodedMessage:
         anything = f"{'[' * depth}{number}{']' * depth}"
@@ -563,7 +563,7 @@ def test_what_breaks_without_a_command_id_is_invalid():
         def look(self, data, **kwargs):
             raise Bug("cannot\0look")
 
-    reader = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([Broken])), MAX_BYTES)
+    reader = CommandDecoder(MessageCodec(SchemaCatalogue([Broken])), MAX_BYTES)
     fault = reader.decode(message("number.Even", {"number": 1})).error
     assert (fault.kind, fault.reason) == ("invalid", "The program could make no command of it.")
     assert isinstance(fault.bug, Bug)
@@ -573,7 +573,7 @@ def test_an_invalid_command_is_identified_by_its_renamed_command_id():
     class Renamed(EvenSchema):
         command_id = fields.Uuid(required=True, data_key="Id")
 
-    decoder = CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([Renamed])), MAX_BYTES)
+    decoder = CommandDecoder(MessageCodec(SchemaCatalogue([Renamed])), MAX_BYTES)
     item = decoder.decode(message("number.Even", {"Id": ID["command_id"], "number": "two"}))
     assert (item.error.kind, item.command_id) == ("invalid", UUID(ID["command_id"]))
 
@@ -581,5 +581,5 @@ def test_an_invalid_command_is_identified_by_its_renamed_command_id():
 ID = {"command_id": str(uuid4())}
 
 
-def reader_of_even() -> CommandMessageDecoder:
-    return CommandMessageDecoder(MessageCodec(MessageSchemaCatalogue([EvenSchema])), MAX_BYTES)
+def reader_of_even() -> CommandDecoder:
+    return CommandDecoder(MessageCodec(SchemaCatalogue([EvenSchema])), MAX_BYTES)

@@ -10,7 +10,7 @@ from persistence.engine.database import Database
 from persistence.tables import dead_letters, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 DAY = 24 * 3600 * 1000
 NOT_WHOLE = "x-delay: Not a whole number of milliseconds, such as 5000."
@@ -20,7 +20,7 @@ TOO_FAR = "More than ten years away."
 def comes(database: Database, **headers: Any) -> dict[str, int]:
     """Let a command with these headers come; return how it ended."""
     named = {name.replace("_", "-"): value for name, value in headers.items()}
-    return dict(BatchProcessor(component(database)).apply([read(CREATE, create(), headers=named)]))
+    return dict(Processor(component(database)).apply([read(CREATE, create(), headers=named)]))
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 from pika import BasicProperties
 
 from domain.messages import CommandID, CommandRejected, EventID
-from persistence.aggregates.identity_map import EventWithAggregateVersion
+from persistence.aggregates.identity_map import SavedEvent
 from persistence.stored_messages import OutgoingMessage
 from tests.sample.thing import ThingID, Updated
 from tests.sample.things import THING
@@ -30,7 +30,7 @@ def of_change(*, at: datetime | None = None, **properties: object) -> OutgoingMe
         thing_id=ThingID(THING_ID),
         value="blue",
     )
-    saved = EventWithAggregateVersion(event, "thing", THING_ID, 7)
+    saved = SavedEvent(event, "thing", THING_ID, 7)
     (only,) = OUTCOMES.encode_aggregate_event(saved, message(UPDATE, {}, **properties))
     return only
 

@@ -9,8 +9,8 @@ from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import read
 from tests.support.mistakes import MISTAKES, REPLY_TO, Mistake
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
+from worker.processing.processor import Processor
 
 # What only somebody who knows Python, its libraries or our program would understand.
 OF_PYTHON = ("codec", "Traceback", "Error", "dict", "<class", "'utf-8' can't", "marshmallow")
@@ -31,7 +31,7 @@ def test_a_usual_mistake_has_a_reason_that_says_what_to_change(mistake: Mistake)
 
 
 def test_whoever_makes_a_usual_mistake_is_answered(database: Database) -> None:
-    BatchProcessor(component(database)).apply([of(mistake) for mistake in MISTAKES])
+    Processor(component(database)).apply([of(mistake) for mistake in MISTAKES])
     replies = {row["correlation_id"]: row for row in rows(database, outbox) if row["reply_to"]}
     told = {name: json.loads(row["body"]).get("code") for name, row in replies.items()}
     assert told == {mistake.name: mistake.code for mistake in MISTAKES}

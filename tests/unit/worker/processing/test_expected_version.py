@@ -8,7 +8,7 @@ import pytest
 from persistence.tables import outbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 def ended(database, type, body, **headers):
@@ -16,7 +16,7 @@ def ended(database, type, body, **headers):
     named = {name.replace("_", "-"): value for name, value in headers.items()}
     with database.engine.begin() as connection:
         connection.execute(outbox.delete())
-    BatchProcessor(component(database)).apply([read(type, body, headers=named, reply_to="mine")])
+    Processor(component(database)).apply([read(type, body, headers=named, reply_to="mine")])
     (answer,) = (row for row in rows(database, outbox) if row["reply_to"])
     content = json.loads(answer["body"])
     return content.get("code", answer["type"]), answer["headers"].get("new-version"), content

@@ -35,7 +35,7 @@ from tests.support.failing_batches import (
 )
 from tests.support.messages import create, update
 from tests.support.postgresql import connect
-from worker.consumer import batch_loop
+from worker.consumer import batcher
 from worker.processing.recovery import MIN_CONFLICTS_FOR_OUTAGE
 
 
@@ -198,7 +198,7 @@ def test_while_no_write_passes_nothing_is_tried_and_nobody_blamed(harness, monke
         raise DatabaseUnavailable("read-only")
 
     gone = DatabaseUnavailable("gone")
-    monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
+    monkeypatch.setattr(batcher, "check_database_writable", no_write)
     for _ in range(3):
         with pytest.raises(DatabaseUnavailable):
             harness.settle(2, objecting(gone, 1))
@@ -211,7 +211,7 @@ def test_a_lock_on_our_own_tables_holds_nobody_but_all(harness, monkeypatch):
     def no_write(database: Database) -> None:
         raise LockTimeout("lock timeout")
 
-    monkeypatch.setattr(batch_loop, "check_database_writable", no_write)
+    monkeypatch.setattr(batcher, "check_database_writable", no_write)
     with pytest.raises(DatabaseUnavailable):
         harness.settle(1, objecting(LOCKED, 1))
     assert harness.loop.batch_for_dry_run

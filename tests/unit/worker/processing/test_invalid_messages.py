@@ -14,7 +14,7 @@ from tests.support.component import rows
 from tests.support.messages import CREATE, MAX_BYTES, UPDATE, codec, create, read, update
 from worker.amqp import wire
 from worker.amqp.wire import amqp_properties_for_outbox_message
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
+from worker.processing.decoding import CommandDecoder, DecodedMessage
 
 
 @pytest.fixture
@@ -116,7 +116,7 @@ def outcome_of(harness: BatchHarness, *received: DecodedMessage) -> DecodedMessa
     harness.forget(outbox)
     encoded = b"".join(amqp_properties_for_outbox_message(outgoing, "other").encode())
     arrived = wire.message_from_pika(BasicProperties().decode(encoded), outgoing.body.encode())
-    return CommandMessageDecoder(codec(), MAX_BYTES).decode(arrived)
+    return CommandDecoder(codec(), MAX_BYTES).decode(arrived)
 
 
 @pytest.mark.parametrize(

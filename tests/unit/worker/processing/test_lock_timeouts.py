@@ -27,10 +27,9 @@ from tests.support.failing_batches import (
 )
 from tests.support.messages import create, update
 from worker.definition.aggregate import AggregateKindAndId
-from worker.dispatch import CommandDispatcher
-from worker.processing import locks, settlement
-from worker.processing.locks import LOCKED_TABLE_RETRY_SECONDS
-from worker.processing.recovery import MIN_CONFLICTS_FOR_OUTAGE
+from worker.dispatch import Dispatcher
+from worker.processing import recovery, settlement
+from worker.processing.recovery import LOCKED_TABLE_RETRY_SECONDS, MIN_CONFLICTS_FOR_OUTAGE
 
 
 @pytest.fixture
@@ -83,18 +82,18 @@ def test_however_many_rows_are_locked_the_others_go_on(harness):
 
 
 def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
-    passed, thing, lock = [0.0], uuid4(), CommandDispatcher.lock
-    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
+    passed, thing, lock = [0.0], uuid4(), Dispatcher.lock
+    monkeypatch.setattr(recovery, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
     harness.deliver(create(thing))
     harness.go_on(fine)
     locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
-    monkeypatch.setattr(CommandDispatcher, "lock", locked)
+    monkeypatch.setattr(Dispatcher, "lock", locked)
     harness.locks.note_long_lock()
     harness.deliver(update(thing, "a"))
     harness.go_on(fine)
     for _ in range(8):
-        passed[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
+        passed[0] += 0.4 * recovery.SKIP_LOCKED_MODE_DURATION_SECONDS
         harness.make_all_due()
         harness.go_on(fine)
     assert harness.waited == [True] + 9 * [False]
@@ -112,7 +111,7 @@ def test_a_locked_table_moves_no_backlog_into_ours(harness):
 def test_what_a_locked_table_kept_is_applied_in_its_order(harness, monkeypatch):
     with pytest.raises(LockTimeout):
         harness.settle(20, locked_table("thing"))
-    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
+    monkeypatch.setattr(recovery, "monotonic", lambda: monotonic() + LOCKED_TABLE_RETRY_SECONDS)
     assert harness.go_on(fine) == {"applied": 20}
     assert harness.intake.settled == list(range(1, 21))
 
@@ -120,7 +119,7 @@ def test_what_a_locked_table_kept_is_applied_in_its_order(harness, monkeypatch):
 def test_a_command_whose_class_raises_stays_behind_those_that_a_locked_table_keeps(
     harness, monkeypatch
 ):
-    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    monkeypatch.setattr(recovery, "monotonic", lambda: 0.0)
     thing = uuid4()
     harness.deliver(create(thing))
     with pytest.raises(LockTimeout):
@@ -146,7 +145,7 @@ def test_a_locked_table_is_tried_again_with_one_of_the_commands_that_wait_for_it
 
 def test_what_waited_before_a_table_was_locked_comes_first(harness, monkeypatch):
     thing, passed = uuid4(), [0.0]
-    monkeypatch.setattr(locks, "monotonic", lambda: monotonic() + passed[0])
+    monkeypatch.setattr(recovery, "monotonic", lambda: monotonic() + passed[0])
     harness.deliver(create(thing))
     harness.go_on(fine)
     harness.deliver(update(thing, "first"))
@@ -167,15 +166,15 @@ def test_what_waited_before_a_table_was_locked_comes_first(harness, monkeypatch)
 
 def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(harness, monkeypatch):
     """Its first command waits for a second aggregate, which the new one does not name."""
-    thing, lock = uuid4(), CommandDispatcher.lock
+    thing, lock = uuid4(), Dispatcher.lock
 
     def second_is_locked(
-        handlers: CommandDispatcher, commands: Any, **policy: Any
+        handlers: Dispatcher, commands: Any, **policy: Any
     ) -> set[AggregateKindAndId]:
         needs_it = any(getattr(command, "value", None) == "first" for command in commands)
         return lock(handlers, commands, **policy) | ({("thing", thing)} if needs_it else set())
 
-    monkeypatch.setattr(CommandDispatcher, "lock", second_is_locked)
+    monkeypatch.setattr(Dispatcher, "lock", second_is_locked)
     harness.takes_waiting = True
     harness.deliver(create(thing))
     harness.deliver(update(thing, "first"))
@@ -191,11 +190,11 @@ def test_a_line_that_cannot_go_on_has_one_turn_before_a_new_command(harness, mon
 def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
     harness, monkeypatch, looks
 ):
-    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    monkeypatch.setattr(recovery, "monotonic", lambda: 0.0)
     with pytest.raises(LockTimeout):
         harness.settle(4, locked_table("thing"))
     clock = itertools.chain([0.0] * looks, itertools.repeat(2 * LOCKED_TABLE_RETRY_SECONDS))
-    monkeypatch.setattr(locks, "monotonic", lambda: next(clock))
+    monkeypatch.setattr(recovery, "monotonic", lambda: next(clock))
     harness.objection = fine
     for _ in range(9):
         harness.loop.step()
@@ -203,7 +202,7 @@ def test_whenever_a_locked_table_is_tried_again_its_first_command_is_first(
 
 
 def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(harness, monkeypatch):
-    monkeypatch.setattr(locks, "monotonic", lambda: 0.0)
+    monkeypatch.setattr(recovery, "monotonic", lambda: 0.0)
     harness.settle(1, objecting(REFUSED, 1))
     harness.make_all_due()
     harness.objection = locked_table("thing")
@@ -218,10 +217,10 @@ def test_a_due_command_of_a_locked_table_is_not_read_without_a_pause(harness, mo
 def test_nobody_waits_again_for_another_lock_that_stays(harness, monkeypatch):
     """The lock is not that of an aggregate, so it cannot be skipped."""
     now = [0.0]
-    monkeypatch.setattr(locks, "monotonic", lambda: now[0])
+    monkeypatch.setattr(recovery, "monotonic", lambda: now[0])
     harness.settle(1, objecting(LOCKED, 1))
     for _ in range(8):
-        now[0] += 0.4 * locks.SKIP_LOCKED_MODE_DURATION_SECONDS
+        now[0] += 0.4 * recovery.SKIP_LOCKED_MODE_DURATION_SECONDS
         harness.make_all_due()
         harness.go_on(objecting(LOCKED, 1))
     assert harness.waited == [True] + 9 * [False]

@@ -10,16 +10,16 @@ from structlog.testing import capture_logs
 from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.outbox.store import OutboxRow
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import dead_letters, inbox
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.component import Component
-from worker.processing.batch import BatchProcessor
 from worker.processing.decoding import DecodedMessage
 from worker.processing.log_lines import command_log_line, outgoing_message_log_line
+from worker.processing.processor import Processor
 from worker.relay.unsendable import give_up_message
 
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -113,7 +113,7 @@ def test_an_event_is_named_by_its_own_id_and_those_of_its_command(parts):
 def test_every_line_about_a_failing_command_names_it(failing):
     received = creating()
     with capture_logs() as logs:
-        BatchProcessor(failing).apply([received])
+        Processor(failing).apply([received])
     assert {line["event"] for line in logs} == {"command settled", "traceback", "attempt failed"}
     assert [line for line in logs if not has(line, named(received))] == []
 
@@ -121,13 +121,13 @@ def test_every_line_about_a_failing_command_names_it(failing):
 def test_the_line_about_a_crash_names_the_command(parts):
     received = creating()
     with capture_logs() as logs:
-        BatchProcessor(parts).fail([received])
+        Processor(parts).fail([received])
     (line,) = [line for line in logs if line["event"] == "command given up"]
     assert has(line, named(received))
 
 
 def test_commands_that_end_well_one_by_one_are_no_lines_at_info(parts):
-    processor = BatchProcessor(parts)
+    processor = Processor(parts)
     thing_id = uuid4()
     with capture_logs() as logs:
         for received in (
@@ -144,7 +144,7 @@ def test_commands_that_end_well_one_by_one_are_no_lines_at_info(parts):
 
 def test_nothing_of_a_body_is_ever_logged(failing, parts):
     thing_id, twice = uuid4(), str(uuid4())
-    processor, other = BatchProcessor(failing), BatchProcessor(parts)
+    processor, other = Processor(failing), Processor(parts)
     with capture_logs() as logs:
         other.apply([read(CREATE, create(thing_id))])
         for body in (
@@ -168,7 +168,7 @@ def test_nothing_of_a_body_is_ever_logged(failing, parts):
         with parts.unit_of_work() as unit:
             unit.outbox.add(event, aggregate_id=thing_id)
             unit.commit()
-        with RelayDatabaseSession(parts.database, "tests") as session:
+        with RelaySession(parts.database, "tests") as session:
             for row in session.read_oldest(100):
                 give_up_message(parts, row, "event", "why")
     assert len(rows(parts.database, dead_letters)) > 5

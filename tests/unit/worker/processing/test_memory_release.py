@@ -13,9 +13,9 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
-from worker.processing import batch as memory
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing import processor as memory
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 
 LARGE = "x" * 2**20
 HUGE = 2 * 2**20
@@ -38,12 +38,12 @@ def _uncollected() -> Iterator[None]:
     gc.enable()
 
 
-def processor(database: Database, sabotage: Sabotage = nothing) -> BatchProcessor:
-    return BatchProcessor(component(database, sabotage, max_message_bytes=HUGE))
+def processor(database: Database, sabotage: Sabotage = nothing) -> Processor:
+    return Processor(component(database, sabotage, max_message_bytes=HUGE))
 
 
-def apply(processor: BatchProcessor, body: Any, type: str = UPDATE) -> None:
-    processor.apply([CommandMessageDecoder(codec(), HUGE).decode(message(type, body))])
+def apply(processor: Processor, body: Any, type: str = UPDATE) -> None:
+    processor.apply([CommandDecoder(codec(), HUGE).decode(message(type, body))])
 
 
 def memory_after(work: Callable[[], None]) -> int:

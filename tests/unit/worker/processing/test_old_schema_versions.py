@@ -15,9 +15,9 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
 from worker.operations.replaying import replay_dead_letter
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.processing.scheduler import Scheduler
 
 THING_ID = uuid4()
 
@@ -31,26 +31,24 @@ class Deploy:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        BatchProcessor(component(database)).apply([read(CREATE, create(THING_ID))])
-        self.before = BatchProcessor(component(database, broken, max_attempts=2))
+        Processor(component(database)).apply([read(CREATE, create(THING_ID))])
+        self.before = Processor(component(database, broken, max_attempts=2))
         url = database.url.render_as_string(hide_password=False)
         self.today = compose(settings(url), [LATER])
         self.today.database.dispose()
         self.today.database = database
 
     def read(self, type: str | None, body: Any, **properties: Any) -> DecodedMessage:
-        return CommandMessageDecoder(self.today.codec, 10_000).decode(
-            message(type, body, **properties)
-        )
+        return CommandDecoder(self.today.codec, 10_000).decode(message(type, body, **properties))
 
     def apply(self, *received: DecodedMessage) -> dict[str, int]:
-        return dict(BatchProcessor(self.today).apply(received))
+        return dict(Processor(self.today).apply(received))
 
     def next_attempt(self) -> DecodedMessage:
         """Let the time of the one waiting command have come, and read it as today's release."""
         make_due(self.database)
-        decoder = CommandMessageDecoder(self.today.codec, 10_000)
-        (item,) = WaitingCommandScheduler(self.database, "tests", lambda: True).take_due(10)
+        decoder = CommandDecoder(self.today.codec, 10_000)
+        (item,) = Scheduler(self.database, "tests", lambda: True).take_due(10)
         return decoder.finish_decoding(item)
 
     def value(self) -> str:
@@ -87,7 +85,7 @@ def test_a_command_of_version_1_among_the_dead_letters_is_applied(deploy):
 
 def test_a_repeat_of_what_the_release_before_has_applied_is_a_duplicate(deploy):
     body = update(THING_ID, "once")
-    BatchProcessor(component(deploy.database)).apply([read(UPDATE, body)])
+    Processor(component(deploy.database)).apply([read(UPDATE, body)])
     assert deploy.apply(deploy.read(UPDATE, body)) == {"duplicate": 1}
 
 
@@ -111,5 +109,5 @@ def test_what_an_upcaster_cannot_do_is_tried_again_as_any_bug(deploy, monkeypatc
     monkeypatch.setattr(UpdateValue1, "upcast", staticmethod(raises))
     url = deploy.database.url.render_as_string(hide_password=False)
     codec = compose(settings(url), [LATER]).codec
-    received = CommandMessageDecoder(codec, 10_000).decode(message(UPDATE, update(THING_ID)))
+    received = CommandDecoder(codec, 10_000).decode(message(UPDATE, update(THING_ID)))
     assert deploy.apply(received) == {"retrying": 1}

@@ -22,7 +22,7 @@ from tests.support.failing_batches import (
 )
 from tests.support.messages import create, message, update
 from worker.amqp.intake import Delivery
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 
 
 @pytest.fixture
@@ -82,16 +82,16 @@ def test_a_start_is_counted_until_the_process_has_survived_it(harness, monkeypat
     def write(unit: UnitOfWork) -> None:
         raise DatabaseUnavailable("gone")
 
-    def look_and_survive(processor: BatchProcessor) -> None:
+    def look_and_survive(processor: Processor) -> None:
         during.append(waiting())
         survive(processor)
 
     during: list[tuple[int, bool]] = []
-    survive = BatchProcessor.lower_crash_counts
+    survive = Processor.lower_crash_counts
     harness.settle(1, objecting(REFUSED, 1))
     harness.make_all_due(starts)
     monkeypatch.setattr(UnitOfWork, "write", write)
-    monkeypatch.setattr(BatchProcessor, "lower_crash_counts", look_and_survive)
+    monkeypatch.setattr(Processor, "lower_crash_counts", look_and_survive)
     with pytest.raises(DatabaseUnavailable):
         harness.go_on(fine)
     assert during[-1] == (starts + 1, starts > 0)

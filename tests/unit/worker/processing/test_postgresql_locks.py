@@ -32,7 +32,7 @@ from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.processing import decisions, locks, scheduler
+from worker.processing import decisions, recovery, scheduler
 
 pytestmark = pytest.mark.slow
 
@@ -108,7 +108,7 @@ class LockingHarness:
     @contextmanager
     def locking(self, statement: Executable) -> Iterator[None]:
         """Hold a lock. The time for another try of a locked table does not come meanwhile."""
-        stopped_clock = patch.object(locks, "monotonic", return_value=monotonic())
+        stopped_clock = patch.object(recovery, "monotonic", return_value=monotonic())
         with stopped_clock, self.database.engine.begin() as connection:
             connection.execute(text("SET LOCAL idle_in_transaction_session_timeout = 0"))
             assert connection.execute(statement).rowcount != 0, "there is nothing to lock"
@@ -214,7 +214,7 @@ def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(harness):
     with harness.locking(LOCK_CUSTOMERS):
         harness.send(command("customer.Register", uuid4()))
         for _ in range(4):
-            locks.monotonic.return_value += 2 * locks.LOCKED_TABLE_RETRY_SECONDS
+            recovery.monotonic.return_value += 2 * recovery.LOCKED_TABLE_RETRY_SECONDS
             with suppress(LockTimeout):
                 harness.parts.loop.step()
         assert harness.statuses(due) == ["applied"]

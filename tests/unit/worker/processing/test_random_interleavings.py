@@ -37,9 +37,9 @@ from worker.amqp.wire import ReceivedMessage
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.waiting import cancel_commands_in_one_transaction
 from worker.processing import attempts
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder, DecodedMessage
-from worker.processing.scheduler import WaitingCommandScheduler
+from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.processor import Processor
+from worker.processing.scheduler import Scheduler
 from worker.runtime.exceptions import NotReplayable
 
 IDS = [UUID(int=2**100 + i) for i in range(3)]
@@ -214,9 +214,9 @@ class Interleavings(RuleBasedStateMachine):
             "ordered_retries": self.ordered_retries,
         }
         self._component = component(self.database, self._sabotage, **changes)
-        self._processor = BatchProcessor(self._component)
-        self._elsewhere = BatchProcessor(component(self.other, self._sabotage, **changes))
-        self._decoder = CommandMessageDecoder(codec(), MAX_BYTES)
+        self._processor = Processor(self._component)
+        self._elsewhere = Processor(component(self.other, self._sabotage, **changes))
+        self._decoder = CommandDecoder(codec(), MAX_BYTES)
         self._queue: list[ReceivedMessage] = []
         self._sent: list[ReceivedMessage] = []
         self.send_creates([IDS[0], IDS[1]], is_odd=False)  # Updates of these reach their handler.
@@ -331,7 +331,7 @@ class Interleavings(RuleBasedStateMachine):
     @precondition(lambda self: self._any("retrying"))
     @rule(count=strategies.integers(1, 6), dies=strategies.sampled_from([False, False, True]))
     def take_what_is_due(self, count: int, dies: bool) -> None:
-        scheduler = WaitingCommandScheduler(self.database, "tests", lambda: True)
+        scheduler = Scheduler(self.database, "tests", lambda: True)
         for _ in range(MAX_DRAIN_BATCHES):  # A call may only give dated rows their places.
             batch = scheduler.take_due(count)
             if batch or scheduler.seconds_until_work:

@@ -17,7 +17,7 @@ from worker.processing.recovery import (
     Repeat,
     RepeatWithoutWaiting,
     Split,
-    decide_failed_batch_recovery,
+    decide,
 )
 
 WORKING, AWAY, WRITABLE = DatabaseState.WORKING, DatabaseState.UNAVAILABLE, DatabaseState.WRITABLE
@@ -52,10 +52,10 @@ def test_the_table_has_every_error_that_the_database_reports():
 def test_each_error_has_its_decision(error_class, is_repeated, for_several, for_one, size):
     error = error_class("failed")
     batch = FailedBatch(error, size, waited_for_locks=False)
-    decision, tried = decide_failed_batch_recovery(batch, RecoveryState())
+    decision, tried = decide(batch, RecoveryState())
     if is_repeated:
         assert (decision, tried) == (Repeat(), REPEATED)
-        decision, tried = decide_failed_batch_recovery(batch, tried)
+        decision, tried = decide(batch, tried)
     expected = for_one if size == 1 else for_several
     assert decision == (expected if isinstance(expected, Split) else expected(error))
     assert not tried.was_repeated
@@ -73,7 +73,7 @@ def test_a_lock_timeout_ends_the_waiting_for_locks(tried, size, waited, kind, sk
     error = errors.LockTimeout("lock timeout")
     error.aggregate_type = kind
     batch = FailedBatch(error, size, waited_for_locks=waited)
-    assert decide_failed_batch_recovery(batch, tried) == (
+    assert decide(batch, tried) == (
         RepeatWithoutWaiting(skipped_kind),
         REPEATED,
     )
@@ -90,7 +90,7 @@ def test_a_lock_timeout_ends_the_waiting_for_locks(tried, size, waited, kind, sk
     ],
 )
 def test_after_a_test_write_a_command_is_taken_for_the_cause(error_class, size, decision_class):
-    decision, tried = decide_failed_batch_recovery(
+    decision, tried = decide(
         FailedBatch(error_class("away"), size), RecoveryState(database=WRITABLE)
     )
     assert type(decision) is decision_class
@@ -99,24 +99,17 @@ def test_after_a_test_write_a_command_is_taken_for_the_cause(error_class, size, 
 
 def test_a_statement_that_somebody_cancelled_costs_no_attempt():
     error = errors.StatementTimeout("cancelled")
-    assert decide_failed_batch_recovery(
-        FailedBatch(error, 1, ended_before_deadline=True), RecoveryState()
-    )[0] == Defer(error)
-    assert (
-        decide_failed_batch_recovery(
-            FailedBatch(error, 4, ended_before_deadline=True), RecoveryState()
-        )[0]
-        == PARTS
+    assert decide(FailedBatch(error, 1, ended_before_deadline=True), RecoveryState())[0] == Defer(
+        error
     )
+    assert decide(FailedBatch(error, 4, ended_before_deadline=True), RecoveryState())[0] == PARTS
 
 
 @pytest.mark.parametrize(("size", "allowed"), [(1, 8), (16, 8), (50, 11), (1024, 20)])
 def test_the_first_conflict_allows_enough_further_ones_to_isolate_a_command(size, allowed):
-    _, tried = decide_failed_batch_recovery(FailedBatch(CONFLICT, size), REPEATED)
+    _, tried = decide(FailedBatch(CONFLICT, size), REPEATED)
     assert (tried.conflicts, tried.max_conflicts) == (1, allowed)
-    _, tried = decide_failed_batch_recovery(
-        FailedBatch(CONFLICT, 1), replace(tried, was_repeated=True)
-    )
+    _, tried = decide(FailedBatch(CONFLICT, 1), replace(tried, was_repeated=True))
     assert (tried.conflicts, tried.max_conflicts) == (2, allowed)
 
 
@@ -132,9 +125,7 @@ def test_the_first_conflict_allows_enough_further_ones_to_isolate_a_command(size
 def test_too_many_successive_conflicts_of_new_commands_are_an_outage(
     earlier_conflicts, batch, decision, conflicts_added
 ):
-    decided, tried = decide_failed_batch_recovery(
-        batch, replace(REPEATED, conflicts=earlier_conflicts)
-    )
+    decided, tried = decide(batch, replace(REPEATED, conflicts=earlier_conflicts))
     assert decided == decision
     assert tried.conflicts == earlier_conflicts + conflicts_added
     assert tried.database is (AWAY if isinstance(decision, Outage) else WORKING)
@@ -153,15 +144,13 @@ def test_a_commit_resets_the_conflicts_and_a_deferral_keeps_them(
     before, has_pending, after_commit, after_deferral
 ):
     tried = RecoveryState(was_repeated=True, database=before, conflicts=3, max_conflicts=20)
-    committed = recovery.recovery_state_after_commit(tried, has_pending_commands=has_pending)
-    deferred = recovery.recovery_state_after_deferral(tried, has_pending_commands=has_pending)
+    committed = recovery.after_commit(tried, has_pending_commands=has_pending)
+    deferred = recovery.after_deferral(tried, has_pending_commands=has_pending)
     assert committed == RecoveryState(database=after_commit)
     assert deferred == RecoveryState(database=after_deferral, conflicts=3, max_conflicts=20)
 
 
 def test_an_outage_and_its_test_write_keep_the_conflicts():
-    away = recovery.recovery_state_after_outage(RecoveryState(conflicts=9))
+    away = recovery.after_outage(RecoveryState(conflicts=9))
     assert away == RecoveryState(database=AWAY, conflicts=9)
-    assert recovery.recovery_state_after_test_write(away) == RecoveryState(
-        database=WRITABLE, conflicts=9
-    )
+    assert recovery.after_test_write(away) == RecoveryState(database=WRITABLE, conflicts=9)

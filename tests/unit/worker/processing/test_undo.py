@@ -19,8 +19,8 @@ from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import OrdersHarness, add, close, drop, place
 from worker.amqp.wire import ReceivedMessage
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 
 
 class Bug(Exception):
@@ -324,9 +324,9 @@ def test_a_connection_that_is_lost_under_a_handler_s_sql_is_an_outage(harness, t
         session.execute(text("SELECT pg_terminate_backend(pg_backend_pid())"))
 
     harness.mischief = lose
-    reader = CommandMessageDecoder(harness.component.codec, 10_000)
+    reader = CommandDecoder(harness.component.codec, 10_000)
     with pytest.raises(DatabaseUnavailable):
-        BatchProcessor(harness.component).apply([reader.decode(value(thing_id, "1"))])
+        Processor(harness.component).apply([reader.decode(value(thing_id, "1"))])
 
 
 # What a listener writes by SQL
@@ -404,8 +404,8 @@ def test_an_object_that_a_handler_keeps_is_undone_with_who_changed_it(harness, t
 
 
 def test_a_dry_run_may_need_savepoints_too(harness, thing_id):
-    reader = CommandMessageDecoder(harness.component.codec, 10_000)
-    BatchProcessor(harness.component).dry_run([reader.decode(value(thing_id, "sells, bug"))])
+    reader = CommandDecoder(harness.component.codec, 10_000)
+    Processor(harness.component).dry_run([reader.decode(value(thing_id, "sells, bug"))])
     assert (harness.sold(), rows(harness.database, retries)) == ([], [])
 
 

@@ -30,14 +30,14 @@ from tests.support.triggers import leave_out
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
 from worker.definition.aggregate import AggregateKindAndId
-from worker.dispatch import CommandDispatcher
+from worker.dispatch import Dispatcher
 from worker.operations.replaying import replay_dead_letter
 from worker.processing import scheduler
-from worker.processing.builtin import BuiltinCommandHandlers, NotWaiting
-from worker.processing.decisions import wait_decision_after_database_error
+from worker.processing.builtin import BuiltinHandlers, NotWaiting
+from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import DecodedMessage
 from worker.processing.handler_runner import HandlerRunner
-from worker.processing.wait_lists import BatchBlockingTracker
+from worker.processing.wait_lists import WaitLists
 
 THINGS = [UUID(int=2**100 + i) for i in range(3)]
 MAX_STEPS = 500
@@ -111,15 +111,15 @@ class WaitListHarness:
 
     def _work(self, consumer: LoopParts) -> None:
         """Let a consumer do all that it can now; things that others have locked are left out."""
-        lock = CommandDispatcher.lock
+        lock = Dispatcher.lock
 
         def leave_out(
-            handlers: CommandDispatcher, commands: Any, **options: Any
+            handlers: Dispatcher, commands: Any, **options: Any
         ) -> set[AggregateKindAndId]:
             taken = {("thing", thing) for thing in self.locked}
             return taken | lock(handlers, commands, **options)
 
-        with patch.object(CommandDispatcher, "lock", leave_out):
+        with patch.object(Dispatcher, "lock", leave_out):
             for _ in range(MAX_STEPS):
                 if consumer.loop.seconds_until_work:
                     return
@@ -133,7 +133,7 @@ class WaitListHarness:
         """
         (consumer,) = self.consumers
         lengths = []
-        with patch.object(scheduler.WaitingCommandScheduler, "take_due", return_value=[]):
+        with patch.object(scheduler.Scheduler, "take_due", return_value=[]):
             while len(lengths) < batches:
                 if not consumer.intake:
                     lengths.append(len(self.waiting()))
@@ -487,7 +487,7 @@ def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(emp
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     harness = WaitListHarness(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    wait = wait_decision_after_database_error("LockTimeout: lock timeout", harness.database.now())
+    wait = wait_after_database_error("LockTimeout: lock timeout", harness.database.now())
     assert harness.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
@@ -515,10 +515,10 @@ def test_a_line_that_others_have_locked_is_not_begun(empty):
     assert {row["starts"] for row in harness.waiting()} == {0}
 
 
-find_waiting = BuiltinCommandHandlers._find_waiting
+find_waiting = BuiltinHandlers._find_waiting
 
 
-def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessage:
+def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
     """Cancel whatever has become of the command."""
     try:
         return find_waiting(handlers, command_id)
@@ -535,7 +535,7 @@ def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessa
             test_a_line_goes_on_whose_first_command_others_have_ended,
         ),
         (
-            patch.object(BatchBlockingTracker, "note_join"),
+            patch.object(WaitLists, "note_join"),
             test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving,
         ),
         (
@@ -545,7 +545,7 @@ def careless(handlers: BuiltinCommandHandlers, command_id: UUID) -> DecodedMessa
             ),
         ),
         (
-            patch.object(BuiltinCommandHandlers, "_find_waiting", careless),
+            patch.object(BuiltinHandlers, "_find_waiting", careless),
             partial(
                 test_each_command_is_applied_or_cancelled_and_never_both, consumers=1, seeds=range
             ),

@@ -8,13 +8,13 @@ import pytest
 from structlog.testing import capture_logs
 
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.tables import dead_letters, operations, outbox
 from tests.support.component import rows
 from tests.support.natural_ids import IDS, Warehouse
 from worker.amqp.publisher import PublishStatus
 from worker.operations.replaying import replay_dead_letter
-from worker.relay.snapshot_source import SnapshotMessageSource
+from worker.relay.snapshot_source import SnapshotSource
 from worker.relay.unsendable import give_up_message
 
 MAX_PAGES = 100
@@ -34,7 +34,7 @@ def publish_snapshot(warehouse, page_size):
     confirmed = PublishStatus("", "late", None)
     confirmed.confirmed = True
     published = []
-    with closing(SnapshotMessageSource(warehouse.component)) as source:
+    with closing(SnapshotSource(warehouse.component)) as source:
         for _ in range(MAX_PAGES):
             page = source.read(None, page_size)
             assert page, rows(warehouse.database, operations)[0]["reason"]
@@ -68,7 +68,7 @@ def test_a_snapshot_has_each_stored_and_removed_aggregate_once(warehouse, page_s
 def test_an_unsendable_event_is_logged_with_its_id_and_goes_back(warehouse, kind, aggregate_id):
     warehouse.create(kind, [aggregate_id])
     (before,) = rows(warehouse.database, outbox)
-    with RelayDatabaseSession(warehouse.database, "tests") as session:
+    with RelaySession(warehouse.database, "tests") as session:
         (row,) = session.read_oldest(1)
 
     with capture_logs() as lines:

@@ -16,7 +16,7 @@ from worker.relay import retention
 from worker.relay.retention import (
     PURGE_INTERVAL_SECONDS,
     PURGE_RETRY_SECONDS,
-    ExpiredRowPurger,
+    Purger,
     retention_days_by_table,
 )
 
@@ -72,12 +72,12 @@ def later(monkeypatch: pytest.MonkeyPatch) -> Any:
     [(INBOX_PURGE_RULE.limit, 0), (INBOX_PURGE_RULE.limit - 1, PURGE_INTERVAL_SECONDS)],
 )
 def test_after_a_full_batch_the_next_one_follows_at_once(purges, wait):
-    assert ExpiredRowPurger(lambda: None, 30, {}).purge(Session(purges=purges)) == wait
+    assert Purger(lambda: None, 30, {}).purge(Session(purges=purges)) == wait
 
 
 @pytest.mark.parametrize("doubt", [PASSING, LASTING])
 def test_in_doubt_nothing_is_forgotten_and_it_is_said_once(later, doubt):
-    session, purger = Session(doubt), ExpiredRowPurger(lambda: None, 30, {})
+    session, purger = Session(doubt), Purger(lambda: None, 30, {})
     with capture_logs() as logs:
         for _ in range(59):
             assert purger.purge(session) == PURGE_INTERVAL_SECONDS
@@ -89,7 +89,7 @@ def test_in_doubt_nothing_is_forgotten_and_it_is_said_once(later, doubt):
 def test_a_doubt_that_passes_is_over_after_an_hour_until_all_is_forgotten(later):
     session, purger = (
         Session(PASSING, purges=INBOX_PURGE_RULE.limit),
-        ExpiredRowPurger(lambda: None, 30, {}),
+        Purger(lambda: None, 30, {}),
     )
     purger.purge(session)
     later(PURGE_RETRY_SECONDS + 1)
@@ -99,7 +99,7 @@ def test_a_doubt_that_passes_is_over_after_an_hour_until_all_is_forgotten(later)
 
 
 def test_a_doubt_that_lasts_is_said_once_an_hour(later):
-    session, purger = Session(LASTING), ExpiredRowPurger(lambda: None, 30, {})
+    session, purger = Session(LASTING), Purger(lambda: None, 30, {})
     with capture_logs() as logs:
         for _ in range(3):
             purger.purge(session)
@@ -108,7 +108,7 @@ def test_a_doubt_that_lasts_is_said_once_an_hour(later):
 
 
 def test_a_doubt_that_has_gone_is_a_new_one_when_it_comes_again(later):
-    session, purger = Session(PASSING), ExpiredRowPurger(lambda: None, 30, {})
+    session, purger = Session(PASSING), Purger(lambda: None, 30, {})
     purger.purge(session)
     session.doubt = None
     purger.purge(session)
@@ -136,7 +136,7 @@ def test_letters_and_what_people_have_done_end_by_settings_of_their_own():
 
 def test_other_things_end_with_the_commands_and_in_doubt_they_stay(later):
     session, others = Session(LASTING), Session()
-    purger = ExpiredRowPurger(lambda: others, 30, {DEAD_LETTER_PURGE_RULE: 90})
+    purger = Purger(lambda: others, 30, {DEAD_LETTER_PURGE_RULE: 90})
     purger.purge(session)
     assert others.ended == []
     session.doubt, others.left = None, [0, DEAD_LETTER_PURGE_RULE.limit]
@@ -153,7 +153,7 @@ def test_what_fails_rests_for_an_hour_and_keeps_nothing_else_from_its_turn(later
         return sessions[-1]
 
     session = Session(purges=INBOX_PURGE_RULE.limit)
-    purger = ExpiredRowPurger(open_session, 30, {DEAD_LETTER_PURGE_RULE: 90, AUDIT_PURGE_RULE: 365})
+    purger = Purger(open_session, 30, {DEAD_LETTER_PURGE_RULE: 90, AUDIT_PURGE_RULE: 365})
     with capture_logs() as logs:
         for _ in range(5):
             assert purger.purge(session) == 0

@@ -12,10 +12,10 @@ from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementRefused, TransactionConflict
 from tests.support.component import component
 from worker.relay import relay as module
-from worker.relay.relay import OutboxRelay
+from worker.relay.relay import Relay
 from worker.runtime import health, pause, stop
 from worker.runtime.exceptions import StopRequested
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 
 
@@ -40,8 +40,8 @@ class RelayHarness:
         for part in (module, stop, pause, health):
             monkeypatch.setattr(part, "monotonic", lambda: self.now)
         monkeypatch.setattr(pause, "sleep", self.pass_by)
-        self.health = ProcessHealth(database, 30)
-        self.relay = OutboxRelay(component(database), StopFlag(1), self.health)
+        self.health = Health(database, 30)
+        self.relay = Relay(component(database), StopFlag(1), self.health)
         self.publisher = FakePublisher()
         self.relay._publishers = [self.publisher]
         self.waits: list[float] = []

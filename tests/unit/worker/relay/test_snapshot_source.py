@@ -21,9 +21,9 @@ from tests.support.component import rows
 from tests.support.messages import message
 from tests.support.orders import orders_component
 from worker.amqp.publisher import PublishStatus
-from worker.processing.batch import BatchProcessor
-from worker.processing.decoding import CommandMessageDecoder
-from worker.relay.snapshot_source import SnapshotMessage, SnapshotMessageSource
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
+from worker.relay.snapshot_source import SnapshotMessage, SnapshotSource
 
 MAX_PAGES = 20
 UNUSED_SESSION: Any = None
@@ -36,16 +36,16 @@ class Shop:
         metadata.create_all(database.engine)
         self.database = database
         self.component = orders_component(database, lambda command, session: None)
-        self.source = SnapshotMessageSource(self.component)
+        self.source = SnapshotSource(self.component)
         self.published: list[SnapshotMessage] = []
         self.apply("Place", 1, 2, 3, 4)
         self.apply("Close", 1, 3)
 
     def apply(self, name: str, *numbers: int) -> None:
-        decoder = CommandMessageDecoder(self.component.codec, 10_000)
+        decoder = CommandDecoder(self.component.codec, 10_000)
         bodies = [{"command_id": str(uuid4()), "order_id": str(UUID(int=n))} for n in numbers]
         batch = [decoder.decode(message(f"order.{name}", body)) for body in bodies]
-        assert BatchProcessor(self.component).apply(batch) == {"applied": len(numbers)}
+        assert Processor(self.component).apply(batch) == {"applied": len(numbers)}
 
     def begin_snapshot(self, *kinds: str) -> int:
         row = SnapshotRequest("late", "c", {}).to_operation_row("tests", "ann", uuid4(), kinds)

@@ -9,7 +9,7 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.outbox.store import OutboxRow
-from persistence.relay_session import RelayDatabaseSession
+from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import dead_letters, outbox
 from tests.support.component import component, rows
@@ -38,7 +38,7 @@ def stored(parts: Component, **to: Any) -> OutboxRow:
     with parts.unit_of_work() as unit:
         unit.outbox.add(EVENT, **to)
         unit.commit()
-    with RelayDatabaseSession(parts.database, parts.settings.component_name) as session:
+    with RelaySession(parts.database, parts.settings.component_name) as session:
         (row,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     return row
 
@@ -55,7 +55,7 @@ def test_what_is_set_aside_is_kept_whole_and_goes_back_as_it_was(database, parts
     assert (letter["body"], letter["command_id"]) == (EVENT.body.encode(), UUID(CAUSE))
     replay_dead_letter(parts, letter["id"], "ann")
     (again,) = rows(database, outbox)
-    with RelayDatabaseSession(database, parts.settings.component_name) as session:
+    with RelaySession(database, parts.settings.component_name) as session:
         (back,) = [*session.read_oldest(2), *session.read_oldest(2, "reply")]
     assert back == row._replace(id=again["id"])
     assert rows(database, dead_letters) == []

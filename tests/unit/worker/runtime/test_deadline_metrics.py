@@ -7,9 +7,9 @@ import pytest
 from persistence.engine.database import Database
 from tests.support.lending import Lending, lending_component
 from tests.support.retrying import make_due
-from worker.consumer.counting import UNNAMED_SENDER_LABEL, CommandsPerSenderCounter, ConsumerMetrics
+from worker.consumer.counting import UNNAMED_SENDER_LABEL, ConsumerMetrics, SenderCounter
 from worker.runtime.backlog_metrics import BacklogMetrics
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 
 
@@ -41,8 +41,8 @@ def test_a_deadline_is_no_retry_and_is_overdue_only_after_its_time(lending, metr
 
 
 def test_storing_and_applying_a_deadline_counts_no_retry_and_no_nameless_sender(lending, metrics):
-    counting = ConsumerMetrics(lending.database, ProcessHealth(lending.database, 60, metrics))
-    senders = CommandsPerSenderCounter(lending.database, "tests", metrics)
+    counting = ConsumerMetrics(lending.database, Health(lending.database, 60, metrics))
+    senders = SenderCounter(lending.database, "tests", metrics)
     counting.count_settled(lending.processor.apply([lending.delivery("loan.Lend", loan_id=7)]), 0.1)
     result = lending.apply_deadlines()
     counting.count_settled(result, 0.1)

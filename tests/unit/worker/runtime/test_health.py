@@ -17,22 +17,22 @@ from tests.support.health import get
 from tests.support.waiting import wait_for
 from worker.runtime import health as health_module
 from worker.runtime import health_server as module
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.health_server import HealthServer
 
-NOW = 1000.0  # the monotonic clock of `ProcessHealth` stands still at this value
+NOW = 1000.0  # the monotonic clock of `Health` stands still at this value
 
 
 @pytest.fixture
-def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> ProcessHealth:
+def health(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Health:
     monkeypatch.setattr(health_module, "monotonic", lambda: NOW)
-    health = ProcessHealth(sqlite, 30)
+    health = Health(sqlite, 30)
     health.set_serving(True)
     return health
 
 
 @contextmanager
-def serving(health: ProcessHealth, host: str = "127.0.0.1") -> Iterator[HealthServer]:
+def serving(health: Health, host: str = "127.0.0.1") -> Iterator[HealthServer]:
     with HealthServer(health, host, 0) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
@@ -40,7 +40,7 @@ def serving(health: ProcessHealth, host: str = "127.0.0.1") -> Iterator[HealthSe
 
 
 @pytest.fixture
-def server(health: ProcessHealth) -> Iterator[HealthServer]:
+def server(health: Health) -> Iterator[HealthServer]:
     with serving(health) as server:
         yield server
 
@@ -89,7 +89,7 @@ def broker(**state: Any) -> Any:
     return SimpleNamespace(**{"is_open": True, "blocked": False, "last_received_at": NOW, **state})
 
 
-def value(health: ProcessHealth, name: str) -> float | None:
+def value(health: Health, name: str) -> float | None:
     labels = {"component": "component"}
     return health.metrics.registry.get_sample_value(f"component_{name}", labels)
 

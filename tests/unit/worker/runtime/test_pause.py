@@ -7,9 +7,9 @@ from persistence.engine.database import Database
 from worker.runtime import pause as module
 from worker.runtime import stop as stop_module
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.outage import OutageRetrier, OutageTracker
-from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, MainLoopWaiter
+from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, Pause
 from worker.runtime.stop import StopFlag
 
 DRAIN = 5.0
@@ -25,11 +25,11 @@ class PauseHarness:
         monkeypatch.setattr(module, "monotonic", lambda: self.now)
         monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "sleep", self.sleep)
-        self.health = health = ProcessHealth(database, 30)
+        self.health = health = Health(database, 30)
         health.last_tick_at = self.now
         monkeypatch.setattr(health, "tick", self.tick)
         self.stop = StopFlag(DRAIN)
-        self.pause = MainLoopWaiter(self.stop, health)
+        self.pause = Pause(self.stop, health)
 
     def tick(self) -> None:
         self.ticks += 1

@@ -17,26 +17,24 @@ from persistence.engine.errors import DatabaseUnavailable, TransactionConflict
 from persistence.processes.reports import ProcessStatus, list_processes, read_hung_commands
 from tests.support.waiting import wait_for
 from worker.runtime import presence as module
-from worker.runtime.activity import MainThreadActivity
-from worker.runtime.presence import ProcessStatusReporter
+from worker.runtime.activity import Activity
+from worker.runtime.presence import Presence
 from worker.runtime.release import project_release
 
 COMMAND = UUID(int=7)
 
 
 @pytest.fixture
-def activity() -> MainThreadActivity:
-    return MainThreadActivity()
+def activity() -> Activity:
+    return Activity()
 
 
 @pytest.fixture
-def begin(
-    database: Database, activity: MainThreadActivity
-) -> Iterator[Callable[[], ProcessStatusReporter]]:
+def begin(database: Database, activity: Activity) -> Iterator[Callable[[], Presence]]:
     """Let a process say what it does."""
     url = database.url.render_as_string(hide_password=False)
     with Database(url, module.STATUS_WRITE_TIMEOUT_SECONDS, connections=1) as own:
-        presence = ProcessStatusReporter(
+        presence = Presence(
             own,
             "tests",
             "consumer",
@@ -45,7 +43,7 @@ def begin(
             lambda: {"active": 0} if activity.count_unacknowledged() else {},
         )
 
-        def start() -> ProcessStatusReporter:
+        def start() -> Presence:
             presence.start()
             return presence
 
@@ -147,7 +145,7 @@ def test_a_database_that_does_not_answer_holds_up_nobody(database, begin, monkey
 
 
 def test_who_ends_a_process_does_not_wait_for_long(database, activity, monkeypatch):
-    presence = ProcessStatusReporter(database, "tests", "consumer", "consume-1", activity, dict)
+    presence = Presence(database, "tests", "consumer", "consume-1", activity, dict)
     monkeypatch.setattr(module, "FINAL_WRITE_WAIT_SECONDS", 0.01)
     answer, asked, answered = Event(), Event(), Event()
 

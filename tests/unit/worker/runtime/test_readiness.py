@@ -6,13 +6,13 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from tests.support.postgresql import connect
-from worker.runtime.health import ProcessHealth
+from worker.runtime.health import Health
 from worker.runtime.health_server import strip_error_details_after_colon
 
 
 @pytest.fixture
-def health(database: Database) -> ProcessHealth:
-    health = ProcessHealth(database, 30)
+def health(database: Database) -> Health:
+    health = Health(database, 30)
     health.set_serving(True)
     return health
 
@@ -29,7 +29,7 @@ def test_it_is_not_ready_when_only_reading_works(health, database):
 
 @pytest.mark.parametrize("sqlstate", ["53100", "57P03"], ids=["full", "shutting down"])
 def test_it_is_not_ready_while_the_database_takes_nothing(postgresql, sqlstate):
-    health = ProcessHealth(postgresql, 30)
+    health = Health(postgresql, 30)
     health.set_serving(True)
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql(
@@ -44,7 +44,7 @@ def test_it_is_not_ready_while_the_database_takes_nothing(postgresql, sqlstate):
 
 
 def test_it_is_ready_when_a_new_session_sees_the_schema_again(postgresql):
-    health = ProcessHealth(postgresql, 30)
+    health = Health(postgresql, 30)
     health.set_serving(True)
     setting = f'ALTER DATABASE "{postgresql.url.database}" %s search_path'
     with connect(postgresql.url) as administrator:
@@ -73,6 +73,6 @@ def test_it_is_not_ready_while_the_main_loop_has_trouble_and_says_which(health):
 def test_a_lock_of_somebody_who_writes_is_no_trouble(sqlite):
     url = sqlite.url.render_as_string(hide_password=False)
     with Database(url, 0.3) as patient, sqlite.engine.begin():
-        health = ProcessHealth(patient, 30)
+        health = Health(patient, 30)
         health.set_serving(True)
         assert health.why_not_ready() is None

@@ -23,7 +23,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.wire import message_from_pika
 from worker.cli import cli, printing, watch
-from worker.processing.batch import BatchProcessor
+from worker.processing.processor import Processor
 from worker.runtime.logs import configure_logs
 from worker.runtime.showing import (
     escape_line,
@@ -180,7 +180,7 @@ def hostile(migrated_sqlite_url: str, monkeypatch: pytest.MonkeyPatch) -> UUID:
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
     thing_id = uuid4()
     with Database(migrated_sqlite_url) as database:
-        BatchProcessor(component(database)).apply(
+        Processor(component(database)).apply(
             [
                 read(CREATE, create(thing_id)),
                 read(UPDATE, update(thing_id, HOSTILE_TEXT)),

@@ -18,8 +18,8 @@ from tests.support.pipes import fill
 from tests.support.project import environment
 from worker.runtime import stop as stop_module
 from worker.runtime import watchdog as module
-from worker.runtime.activity import MainThreadActivity
-from worker.runtime.presence import ProcessStatusReporter
+from worker.runtime.activity import Activity
+from worker.runtime.presence import Presence
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE, Watchdog, hang_timeout_seconds
@@ -38,10 +38,8 @@ class WatchdogHarness:
         monkeypatch.setattr(stop_module, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "exit_immediately", self._leave)
         self.stop = StopFlag(drain_timeout=30)
-        self.health = SimpleNamespace(
-            is_serving=True, last_tick_at=self.now, activity=MainThreadActivity()
-        )
-        self.presence = create_autospec(ProcessStatusReporter, instance=True)
+        self.health = SimpleNamespace(is_serving=True, last_tick_at=self.now, activity=Activity())
+        self.presence = create_autospec(Presence, instance=True)
         self.watchdog = Watchdog(self.health, self.stop, self.presence, hang_timeout_seconds=60)  # type: ignore[arg-type]
 
     def pass_time(self, seconds: int) -> None:
@@ -150,9 +148,9 @@ import os, re, signal, sys, threading
 from types import SimpleNamespace
 from worker.runtime.stop import StopFlag
 from worker.runtime import watchdog
-from worker.runtime.activity import MainThreadActivity
+from worker.runtime.activity import Activity
 from time import monotonic
-health = SimpleNamespace(is_serving=True, last_tick_at=monotonic(), activity=MainThreadActivity())
+health = SimpleNamespace(is_serving=True, last_tick_at=monotonic(), activity=Activity())
 stop = StopFlag(0)
 stop.install_signal_handlers()
 presence = SimpleNamespace(lower_crash_counts=lambda: None)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from persistence.engine.server import PostgresReplicationStatus, SynchronousStandbys
+from persistence.engine.server import ReplicationStatus, SynchronousStandbys
 from worker.operations.doctor.postgresql import check_replication_is_synchronous
 
 
@@ -38,7 +38,7 @@ def test_each_form_of_synchronous_standby_names_is_read(setting, required, names
 )
 def test_standbys_are_judged_by_their_names(setting, connected, state, words):
     finding = check_replication_is_synchronous(
-        PostgresReplicationStatus(SynchronousStandbys.parse(setting), **connected)
+        ReplicationStatus(SynchronousStandbys.parse(setting), **connected)
     )
     assert finding.state == state
     assert words in finding.sentence

@@ -19,7 +19,7 @@ from tests.support.processes import SIGN
 from worker import Subscription
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import subscription_queue_declaration
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor.subscription_status import (
     ForeignExchangeStatus,
     SubscriptionStatus,
@@ -29,7 +29,7 @@ from worker.operations.doctor.subscriptions import check_subscriptions, warn_of_
 
 NOW = 1_800_000_000.0
 BINDING = Binding("carrier", "Scanned")
-QUEUE = QueueOrExchangeStatus(subscription_queue_declaration("shop"), True, consumers=1)
+QUEUE = DeclarationStatus(subscription_queue_declaration("shop"), True, consumers=1)
 
 
 @pytest.mark.parametrize(

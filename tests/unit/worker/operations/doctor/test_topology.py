@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.component import settings
 from worker.amqp.declarations import queue_and_exchange_declarations
-from worker.amqp.topology import QueueOrExchangeStatus
+from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor import broker as broker_checks
 from worker.operations.doctor import policies as policies_checks
 from worker.operations.doctor import queues
@@ -53,13 +53,13 @@ def blind(monkeypatch):
     monkeypatch.setattr(
         queues.topology,
         "inspect_declaration",
-        lambda _, declaration: QueueOrExchangeStatus(declaration, None),
+        lambda _, declaration: DeclarationStatus(declaration, None),
     )
 
 
 def test_the_management_api_tells_it(blind):
     pages = Pages(messages_ready=3, consumers=2)
-    assert queues.read_queue_or_exchange_state(None, COMMANDS, pages) == QueueOrExchangeStatus(
+    assert queues.read_queue_or_exchange_state(None, COMMANDS, pages) == DeclarationStatus(
         COMMANDS, True, 3, 2
     )
 

@@ -21,7 +21,7 @@ from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli
 from worker.composition import compose
-from worker.processing.headers import future_delivery_time_from_headers
+from worker.processing.headers import read_delivery_time
 from worker.tooling.contract.document import build_asyncapi_document
 from worker.tooling.contract.page import (
     generate_subscriber_code_examples,
@@ -72,12 +72,9 @@ def test_it_says_what_holds_in_this_installation():
 def test_the_latest_date_is_the_one_that_the_worker_takes():
     longest = timedelta(days=DOCUMENT["channels"]["commands"]["x-max-delay-days"])
     now = datetime(2026, 1, 31, tzinfo=UTC)
-    assert (
-        future_delivery_time_from_headers({"deliver-at": (now + longest).isoformat()}, now)
-        == now + longest
-    )
+    assert read_delivery_time({"deliver-at": (now + longest).isoformat()}, now) == now + longest
     with pytest.raises(Undecodable, match="More than ten years"):
-        future_delivery_time_from_headers({"deliver-at": (now + longest * 1.01).isoformat()}, now)
+        read_delivery_time({"deliver-at": (now + longest * 1.01).isoformat()}, now)
 
 
 def test_every_reference_leads_somewhere():

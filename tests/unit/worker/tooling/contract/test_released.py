@@ -20,7 +20,7 @@ from tests.support.schema_strategies import from_schema
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate
 from worker.composition import build_message_catalogue, compose, import_aggregate_definitions
-from worker.processing.decoding import CommandMessageDecoder
+from worker.processing.decoding import CommandDecoder
 from worker.tooling.contract.document import build_asyncapi_document
 
 Said = dict[str, Any]
@@ -47,7 +47,7 @@ def commands() -> list[Any]:
 
 @pytest.mark.parametrize(("said", "aggregates"), commands())
 def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, aggregates):
-    reader = CommandMessageDecoder(MessageCodec(build_message_catalogue(aggregates)), 1_000_000)
+    reader = CommandDecoder(MessageCodec(build_message_catalogue(aggregates)), 1_000_000)
 
     @hypothesis_settings(max_examples=25, database=None)
     @given(from_schema(said["payload"]))
@@ -68,9 +68,9 @@ def test_a_message_of_a_released_version_is_what_it_was(path: Path):
     aggregates = import_aggregate_definitions()
     if sample["channel"] == "commands":
         sent: ReceivedMessage = message(sample["type"], sample["body"], headers=sample["headers"])
-        received = CommandMessageDecoder(
-            MessageCodec(build_message_catalogue(aggregates)), 10_000
-        ).decode(sent)
+        received = CommandDecoder(MessageCodec(build_message_catalogue(aggregates)), 10_000).decode(
+            sent
+        )
         assert (received.error, str(received.command_id)) == (None, sample["body"]["command_id"])
     else:
         (said,) = [
@@ -99,7 +99,7 @@ def test_every_version_that_was_released_has_a_sample():
 def test_a_generated_command_finds_what_the_codec_does_not_read():
     """The proof above would fail: without the first version's schema its values are refused."""
     later = [s for s in LATER.schemas if issubclass(s, CommandSchema) and s.version != 1]
-    broken = CommandMessageDecoder(MessageCodec(build_message_catalogue([LATER])), 10_000)
+    broken = CommandDecoder(MessageCodec(build_message_catalogue([LATER])), 10_000)
     assert len(later) == 2
     contract, _ = released()["things 1"]
     payload = contract["components"]["messages"]["thing.UpdateValue"]["payload"]

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.project import ROOT
 from worker.runtime.exceptions import InvalidInput
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.changes import apply_file_changes, print_planned_file_changes
 from worker.tooling.scaffold.layout import read_python_source_file
 from worker.tooling.scaffold.programs import format_with_ruff
@@ -119,34 +119,32 @@ NEW = "Aggregate(commands=domain.box.commands)"
 
 
 def test_the_entries_are_known_by_their_packages():
-    assert [*AggregatesModuleSourceCode(SOURCE).entries_by_name] == ["entity", "order"]
+    assert [*AggregateList(SOURCE).entries_by_name] == ["entity", "order"]
 
 
 def test_an_entry_is_given_as_it_is_written():
-    entry = AggregatesModuleSourceCode(SOURCE).entries_by_name["entity"]
+    entry = AggregateList(SOURCE).entries_by_name["entity"]
     assert entry == 'Aggregate(name="ž", commands=domain.entity.commands)'
 
 
 def test_a_new_entry_is_the_last_one():
-    source = AggregatesModuleSourceCode(SOURCE).with_entry(NEW, "import domain.box.commands")
-    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["entity", "order", "box"]
+    source = AggregateList(SOURCE).with_entry(NEW, "import domain.box.commands")
+    assert [*AggregateList(source).entries_by_name] == ["entity", "order", "box"]
     assert "\nimport domain.box.commands\n" in source
     assert "# as ever" in source
 
 
 def test_an_entry_goes_with_its_imports_and_nothing_else_does():
-    source = AggregatesModuleSourceCode(SOURCE).without_entry("order")
-    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["entity"]
+    source = AggregateList(SOURCE).without_entry("order")
+    assert [*AggregateList(source).entries_by_name] == ["entity"]
     assert "order" not in source
     assert "# The first." in source
 
 
 def test_the_first_of_two_entries_can_go():
-    assert [
-        *AggregatesModuleSourceCode(
-            AggregatesModuleSourceCode(SOURCE).without_entry("entity")
-        ).entries_by_name
-    ] == ["order"]
+    assert [*AggregateList(AggregateList(SOURCE).without_entry("entity")).entries_by_name] == [
+        "order"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -154,10 +152,10 @@ def test_the_first_of_two_entries_can_go():
     ["AGGREGATES = ()", "AGGREGATES: tuple[Aggregate, ...] = ()", "AGGREGATES = (\n)\n"],
 )
 def test_the_first_entry_can_be_put_into_an_empty_list(listed):
-    source = AggregatesModuleSourceCode(f"import worker\n\n{listed}").with_entry(
+    source = AggregateList(f"import worker\n\n{listed}").with_entry(
         NEW, "import domain.box.commands"
     )
-    assert [*AggregatesModuleSourceCode(source).entries_by_name] == ["box"]
+    assert [*AggregateList(source).entries_by_name] == ["box"]
 
 
 def test_the_other_lists_of_a_new_project_stay_when_an_aggregate_is_added_and_removed():
@@ -166,31 +164,23 @@ def test_the_other_lists_of_a_new_project_stay_when_an_aggregate_is_added_and_re
     assert "\nTASK_HANDLERS = " in other_lists
     assert "\nSCHEDULES: " in other_lists
 
-    added = AggregatesModuleSourceCode(template).with_entry(NEW, "import domain.box.commands")
-    assert list(AggregatesModuleSourceCode(added).entries_by_name) == ["box"]
+    added = AggregateList(template).with_entry(NEW, "import domain.box.commands")
+    assert list(AggregateList(added).entries_by_name) == ["box"]
     assert added.endswith(heading + other_lists)
-    assert AggregatesModuleSourceCode(added).without_entry("box") == template
+    assert AggregateList(added).without_entry("box") == template
 
 
 def test_an_entry_without_a_comma_behind_it_can_be_followed_and_can_go():
     source = "import a\n\nAGGREGATES = (Aggregate(domain.a.b), Aggregate(domain.c.d))"
-    assert [
-        *AggregatesModuleSourceCode(
-            AggregatesModuleSourceCode(source).with_entry(NEW, "")
-        ).entries_by_name
-    ] == [
+    assert [*AggregateList(AggregateList(source).with_entry(NEW, "")).entries_by_name] == [
         "a",
         "c",
         "box",
     ]
-    assert [
-        *AggregatesModuleSourceCode(
-            AggregatesModuleSourceCode(source).without_entry("c")
-        ).entries_by_name
-    ] == ["a"]
+    assert [*AggregateList(AggregateList(source).without_entry("c")).entries_by_name] == ["a"]
 
 
 @pytest.mark.parametrize("listed", ["AGGREGATES = [Aggregate()]", "AGGREGATES = made()", "A = ()"])
 def test_a_list_of_another_form_is_left_alone(listed):
     with pytest.raises(InvalidInput, match="has no `AGGREGATES = "):
-        AggregatesModuleSourceCode(listed)
+        AggregateList(listed)

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from worker.tooling.scaffold import creation, sample
-from worker.tooling.scaffold.aggregate_list import AggregatesModuleSourceCode
+from worker.tooling.scaffold.aggregate_list import AggregateList
 from worker.tooling.scaffold.layout import INSTALL_FOLDER, aggregates_module_path
 from worker.tooling.scaffold.names import NameSpellings
 
@@ -42,9 +42,7 @@ def test_a_name_that_something_else_has_is_refused(package, obstacle):
 def test_nothing_stands_in_the_way_of_a_good_name(package):
     is_taken = (
         package
-        in AggregatesModuleSourceCode(
-            (INSTALL_FOLDER / aggregates_module_path()).read_text()
-        ).entries_by_name
+        in AggregateList((INSTALL_FOLDER / aggregates_module_path()).read_text()).entries_by_name
     )  # by a team
     assert all(
         is_taken and o.endswith("exists")

@@ -5,11 +5,11 @@ from hashlib import sha256
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockHoldingConnection
+from persistence.engine.locks import LockSession
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 from persistence.waiting.store import due_command_notify_channel
 from worker.runtime.logger import log
-from worker.runtime.pause import MainLoopWaiter
+from worker.runtime.pause import Pause
 from worker.settings import Settings
 
 LOCK_POLL_SECONDS = 0.2
@@ -22,7 +22,7 @@ class NotActive(Exception):
     """The consumer must give its deliveries back to the queue: another one may be active."""
 
 
-class ActiveConsumerLock:
+class ConsumerLock:
     """Holds a consumer's two locks, in one database session that is used for nothing else.
 
     The lock of the queue makes a consumer the active one, so that commands keep their order. With
@@ -30,7 +30,7 @@ class ActiveConsumerLock:
     chooses the one consumer of the component that also takes the waiting commands.
     """
 
-    def __init__(self, settings: Settings, pause: MainLoopWaiter) -> None:
+    def __init__(self, settings: Settings, pause: Pause) -> None:
         self._settings = settings
         self._pause = pause
         # The pool that the batches use may close its sessions at any time, and a lock with them.
@@ -39,14 +39,14 @@ class ActiveConsumerLock:
         queue_digest = sha256(queue_name).hexdigest()[:8]
         self._queue_lock_name = f"{settings.component_name}.consumer.{queue_digest}"
         self._waiting_lock_name = f"{settings.component_name}.waiting"
-        self._session: LockHoldingConnection | None = None
+        self._session: LockSession | None = None
         self._has_queue_lock = False
         self._has_waiting_lock = False
         self._next_check_at = 0.0  # These times are those of `monotonic`.
         self._next_waiting_attempt_at = 0.0
 
     @property
-    def listening_session(self) -> LockHoldingConnection | None:
+    def listening_session(self) -> LockSession | None:
         """The database session that listens for due commands; None without the lock for them."""
         return self._session if self._has_waiting_lock else None
 
@@ -131,7 +131,7 @@ class ActiveConsumerLock:
             with suppress(PersistenceError):  # The server may have ended it already.
                 session.close()
 
-    def _open_session(self) -> LockHoldingConnection:
+    def _open_session(self) -> LockSession:
         if self._session is None:
-            self._session = LockHoldingConnection(self._database, self._queue_lock_name)
+            self._session = LockSession(self._database, self._queue_lock_name)
         return self._session

@@ -16,16 +16,13 @@ from persistence.engine.errors import (
 )
 from persistence.write_probe import check_database_writable
 from worker.component import Component
-from worker.consumer.batch_size import BatchSizer
-from worker.consumer.deliveries import QueueDeliveries
-from worker.consumer.pending import LockBlockedDuplicateCommands, PendingCommands
+from worker.consumer.pending import BatchSizer, BlockedDuplicates, Deliveries, PendingCommands
 from worker.processing import decisions, recovery
-from worker.processing.batch import BatchProcessor, BatchResult
 from worker.processing.decoding import DecodedMessage, MessageBatch
-from worker.processing.headers import schema_version_from_headers
-from worker.processing.locks import BatchLockWaitPolicy, LongLockTracker
-from worker.processing.recovery import DatabaseState
-from worker.processing.scheduler import SchedulerObserver, WaitingCommandScheduler
+from worker.processing.headers import read_schema_version
+from worker.processing.processor import BatchResult, Processor
+from worker.processing.recovery import DatabaseState, LockPolicy, LongLocks
+from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.runtime.logger import log
 
 # A new command waits for about so long while waiting ones are due.
@@ -34,7 +31,7 @@ WAITING_COMMAND_BATCH_TARGET_SECONDS = 0.2
 EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
 
-class BatchLoop:
+class Batcher:
     """Runs batches of commands, alternating between the queue and the stored waiting commands.
 
     Args:
@@ -52,11 +49,11 @@ class BatchLoop:
     def __init__(
         self,
         component: Component,
-        processor: BatchProcessor,
-        deliveries: QueueDeliveries,
-        scheduler: WaitingCommandScheduler | SchedulerObserver,
+        processor: Processor,
+        deliveries: Deliveries,
+        scheduler: Scheduler | SchedulerObserver,
         sizer: BatchSizer,
-        locks: LongLockTracker,
+        locks: LongLocks,
     ) -> None:
         settings = component.settings
         self._component = component
@@ -71,7 +68,7 @@ class BatchLoop:
         waiting_sizer = BatchSizer(settings.batch_size, waiting_seconds)
         self._from_queue = PendingCommands(sizer, slow_command_ids)
         self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
-        self._blocked_duplicates = LockBlockedDuplicateCommands()
+        self._blocked_duplicates = BlockedDuplicates()
         self._failed_source: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
         self._tried = recovery.RecoveryState()
@@ -115,11 +112,11 @@ class BatchLoop:
         """
         if self._tried.database is DatabaseState.UNAVAILABLE:
             check_database_writable(self._component.database)
-            self._tried = recovery.recovery_state_after_test_write(self._tried)
+            self._tried = recovery.after_test_write(self._tried)
         self._scheduler.begin()
         self._from_queue.extend(self._blocked_duplicates.take_due())
         policy = self._locks.policy()
-        source = self._choose_new_or_waiting_commands(policy)
+        source = self._choose_source(policy)
         if source is None:
             return BatchResult()
         # For each command that joins a wait list, the scheduler owes that list two rows. They count
@@ -128,11 +125,7 @@ class BatchLoop:
         started_at = monotonic()
         result = BatchResult()
         try:
-            batch = (
-                self._take_new(policy)
-                if source is self._from_queue
-                else self._take_batch_of_waiting_commands()
-            )
+            batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
             if batch:
                 result = self._apply_batch(source, batch, policy)
         finally:  # A failure counts too, or a source that keeps failing would keep its turn.
@@ -144,9 +137,7 @@ class BatchLoop:
 
     # Choosing the next batch
 
-    def _choose_new_or_waiting_commands(
-        self, policy: BatchLockWaitPolicy
-    ) -> PendingCommands | None:
+    def _choose_source(self, policy: LockPolicy) -> PendingCommands | None:
         queue_has_work = self._queue_has_work(policy)
         waiting_has_work = bool(self._from_waiting) or self._scheduler.seconds_until_work == 0
         if not (queue_has_work and waiting_has_work):
@@ -160,12 +151,12 @@ class BatchLoop:
             return self._from_waiting
         return self._from_queue
 
-    def _queue_has_work(self, policy: BatchLockWaitPolicy) -> bool:
+    def _queue_has_work(self, policy: LockPolicy) -> bool:
         if self._deliveries:
             return True
         return any(not self._is_command_table_locked(item, policy) for item in self._from_queue)
 
-    def _is_command_table_locked(self, item: DecodedMessage, policy: BatchLockWaitPolicy) -> bool:
+    def _is_command_table_locked(self, item: DecodedMessage, policy: LockPolicy) -> bool:
         """Tell whether the table of a new command's own aggregate is locked.
 
         Such a command stays unacknowledged, so that the backlog stays in the queue.
@@ -173,11 +164,11 @@ class BatchLoop:
         if not policy.locked_kinds:
             return False
         # By the type: a message of which its class made no command must keep its place, too.
-        version = schema_version_from_headers(item.message.headers) or 1
+        version = read_schema_version(item.message.headers) or 1
         owner = self._component.aggregate_for_type(item.message.type or "", version)
         return owner is not None and owner.name in policy.locked_kinds
 
-    def _take_new(self, policy: BatchLockWaitPolicy) -> MessageBatch:
+    def _take_new(self, policy: LockPolicy) -> MessageBatch:
         pending = self._from_queue
         if policy.locked_kinds:
             pending.extend(self._deliveries.take(pending.sizer.size))
@@ -186,7 +177,7 @@ class BatchLoop:
             pending.extend(self._deliveries.take(pending.sizer.size))
         return pending.next_batch()
 
-    def _take_batch_of_waiting_commands(self) -> MessageBatch:
+    def _take_waiting(self) -> MessageBatch:
         pending = self._from_waiting
         self._processor.lower_crash_counts()  # A count that is left would look like a crash.
         if self._scheduler.owes_rows:
@@ -199,7 +190,7 @@ class BatchLoop:
     # Running it
 
     def _apply_batch(
-        self, source: PendingCommands, batch: MessageBatch, policy: BatchLockWaitPolicy
+        self, source: PendingCommands, batch: MessageBatch, policy: LockPolicy
     ) -> BatchResult:
         started_at = monotonic()
         try:
@@ -214,7 +205,7 @@ class BatchLoop:
         if result:
             source.sizer.note_duration(result.total(), monotonic() - started_at)
         self._acknowledge_committed_batch(source, result)
-        self._tried = recovery.recovery_state_after_commit(
+        self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
@@ -227,7 +218,7 @@ class BatchLoop:
         log.warning(
             "stored redelivered commands that may have crashed a consumer", commands=len(batch)
         )
-        wait = decisions.wait_decision_for_suspected_poison(self._component.database.now())
+        wait = decisions.wait_as_suspected_poison(self._component.database.now())
         return self._processor.defer(batch, wait)
 
     def _acknowledge_committed_batch(self, source: PendingCommands, result: BatchResult) -> None:
@@ -248,7 +239,7 @@ class BatchLoop:
         self,
         source: PendingCommands,
         batch: MessageBatch,
-        policy: BatchLockWaitPolicy,
+        policy: LockPolicy,
         error: PersistenceError,
         seconds: float,
     ) -> BatchResult:
@@ -259,7 +250,7 @@ class BatchLoop:
             waited_for_locks=policy.waits,
             ended_before_deadline=seconds < self._early_end_seconds,
         )
-        decision, self._tried = recovery.decide_failed_batch_recovery(failed, self._tried)
+        decision, self._tried = recovery.decide(failed, self._tried)
         self._failed_source = source
         if isinstance(error, LockTimeout):
             # No batch waits for locks while this one keeps being met.
@@ -300,7 +291,7 @@ class BatchLoop:
             if self._tried.database is not DatabaseState.WRITABLE:
                 # If no command can be written, this one is not to blame.
                 check_database_writable(database)
-            wait = decisions.wait_decision_after_database_error(
+            wait = decisions.wait_after_database_error(
                 f"{type(error).__name__}: {error}", database.now()
             )
             result = self._processor.defer(batch, wait)
@@ -308,7 +299,7 @@ class BatchLoop:
             source.put_back(batch)
             self._raise_database_outage(DatabaseUnavailable(str(second_error)), batch)
         self._acknowledge_committed_batch(source, result)
-        self._tried = recovery.recovery_state_after_deferral(
+        self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
@@ -325,7 +316,7 @@ class BatchLoop:
             reason = f"a refused command cannot be stored: {second_error}"
             self._raise_database_outage(DatabaseUnavailable(reason), batch)
         self._acknowledge_committed_batch(source, result)
-        self._tried = recovery.recovery_state_after_commit(
+        self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
@@ -334,5 +325,5 @@ class BatchLoop:
         self, error: PersistenceError, batch_for_dry_run: MessageBatch
     ) -> NoReturn:
         self.batch_for_dry_run = batch_for_dry_run
-        self._tried = recovery.recovery_state_after_outage(self._tried)
+        self._tried = recovery.after_outage(self._tried)
         raise error

@@ -18,9 +18,9 @@ from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
 from worker.component import Component
 from worker.definition.aggregate import AggregateKindAndId
-from worker.dispatch import CommandDispatcher, HeartbeatCallback, noop_heartbeat
+from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing import decisions
-from worker.processing.attempts import retry_delay_after_attempts
+from worker.processing.attempts import retry_delay
 from worker.processing.decisions import (
     BatchContext,
     Decision,
@@ -30,16 +30,16 @@ from worker.processing.decisions import (
     WaitListState,
 )
 from worker.processing.decoding import (
-    CommandMessageDecoder,
+    CommandDecoder,
     DecodedMessage,
     MessageBatch,
     NotDecoded,
 )
-from worker.processing.locks import WAIT_FOR_LOCKS_POLICY, BatchLockWaitPolicy
-from worker.processing.log_lines import BatchFailureLogBuffer, command_log_line
-from worker.processing.settlement import CommandDecisionExecutor
-from worker.processing.wait_lists import BatchBlockingTracker, wait_list_key
-from worker.runtime.activity import CommandDetails, MainThreadActivity
+from worker.processing.log_lines import FailureLog, command_log_line
+from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
+from worker.processing.settlement import Settlement
+from worker.processing.wait_lists import WaitLists, wait_list_key
+from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
 
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
@@ -79,11 +79,11 @@ class _UncommittedBatch(NamedTuple):
     """A batch whose changes are written, but not yet committed."""
 
     result: BatchResult
-    failures: BatchFailureLogBuffer
+    failures: FailureLog
     deleted_row_ids: set[int]
 
 
-class BatchProcessor:
+class Processor:
     """Processes each batch of commands in one transaction: all of it is committed, or nothing.
 
     Each operation returns the results of the commands, or raises a `PersistenceError`. Then nothing
@@ -99,22 +99,20 @@ class BatchProcessor:
     def __init__(
         self,
         component: Component,
-        activity: MainThreadActivity | None = None,
-        heartbeat: HeartbeatCallback = noop_heartbeat,
+        activity: Activity | None = None,
+        heartbeat: Heartbeat = noop_heartbeat,
     ) -> None:
         self._component = component
         self._settings = component.settings
-        self._activity = activity or MainThreadActivity()
+        self._activity = activity or Activity()
         self._heartbeat = heartbeat
-        self._decoder = CommandMessageDecoder(component.codec, component.settings.max_message_bytes)
+        self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
 
     # Operations
 
-    def apply(
-        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy = WAIT_FOR_LOCKS_POLICY
-    ) -> BatchResult:
+    def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
         with (
             self._decode_under_crash_counts(batch) as decoded,
@@ -126,7 +124,7 @@ class BatchProcessor:
         """Apply commands and roll back, to learn whether the database would take them."""
         with (
             self._decode_under_crash_counts(batch) as decoded,
-            self._run_handlers_and_write_changes(decoded, WAIT_FOR_LOCKS_POLICY) as (_, written),
+            self._run_handlers_and_write_changes(decoded, WAIT_FOR_LOCKS) as (_, written),
         ):
             return written.result
 
@@ -139,9 +137,7 @@ class BatchProcessor:
             wait_list: WaitListState,
             context: BatchContext,
         ) -> Decision:
-            return decisions.decide_action_for_deferred_command(
-                item, entry, wait_list, context, wait
-            )
+            return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
         return self._record_results_without_handlers(batch, decide)
 
@@ -154,7 +150,7 @@ class BatchProcessor:
             wait_list: WaitListState,
             context: BatchContext,
         ) -> Decision:
-            decision = decisions.decide_command_action(item, entry, wait_list, context)
+            decision = decisions.decide_command(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
         return self._record_results_without_handlers(batch, decide)
@@ -165,7 +161,7 @@ class BatchProcessor:
         def decide(
             item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
         ) -> Decision:
-            return decisions.decide_action_for_dead_lettered(
+            return decisions.decide_dead_lettered(
                 item, entry, context, self._settings.command_queue
             )
 
@@ -181,7 +177,7 @@ class BatchProcessor:
 
     @contextmanager
     def _run_handlers_and_write_changes(
-        self, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+        self, batch: MessageBatch, lock_policy: LockPolicy
     ) -> Iterator[tuple[UnitOfWork, _UncommittedBatch]]:
         """Run the handlers and write their changes; the block may commit them.
 
@@ -203,12 +199,12 @@ class BatchProcessor:
                 yield unit, self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
 
     def _lock_aggregates_and_apply_batch(
-        self, unit: UnitOfWork, batch: MessageBatch, lock_policy: BatchLockWaitPolicy
+        self, unit: UnitOfWork, batch: MessageBatch, lock_policy: LockPolicy
     ) -> _UncommittedBatch:
         handlers = self._component.handlers(unit, self._heartbeat)
         locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
         return self._decide_and_write_command_results(
-            unit, handlers, batch, decisions.decide_command_action, locked_by_others
+            unit, handlers, batch, decisions.decide_command, locked_by_others
         )
 
     def _record_results_without_handlers(
@@ -229,7 +225,7 @@ class BatchProcessor:
     def _decide_and_write_command_results(
         self,
         unit: UnitOfWork,
-        handlers: CommandDispatcher,
+        handlers: Dispatcher,
         batch: MessageBatch,
         decide: CommandDecisionFunction,
         locked_by_others: Set[AggregateKindAndId],
@@ -241,9 +237,7 @@ class BatchProcessor:
         now = unit.now()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
-        settlement = CommandDecisionExecutor(
-            unit, self._component, handlers, wait_lists, now, self._activity
-        )
+        settlement = Settlement(unit, self._component, handlers, wait_lists, now, self._activity)
         settings = self._settings
         context = BatchContext(
             now,
@@ -279,9 +273,9 @@ class BatchProcessor:
     def _lock_aggregates(
         self,
         unit: UnitOfWork,
-        handlers: CommandDispatcher,
+        handlers: Dispatcher,
         batch: MessageBatch,
-        policy: BatchLockWaitPolicy,
+        policy: LockPolicy,
     ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         if not policy.waits:
@@ -332,7 +326,7 @@ class BatchProcessor:
         batch: MessageBatch,
         locked_by_others: Set[AggregateKindAndId],
         now: datetime,
-    ) -> BatchBlockingTracker:
+    ) -> WaitLists:
         """Read a batch's inbox entries, and return the wait lists of its aggregates."""
         command_ids = {item.command_id for item in batch if item.command_id}
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
@@ -343,7 +337,7 @@ class BatchProcessor:
         )
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
-        return BatchBlockingTracker(self._component, heads, locked_by_others, now)
+        return WaitLists(self._component, heads, locked_by_others, now)
 
     def _process_commands_until_deadline(
         self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
@@ -411,9 +405,7 @@ class BatchProcessor:
         try:
             for row in rows:
                 if row.crash_count:  # The delay grows slowly, since a restart takes time, too.
-                    delay = retry_delay_after_attempts(
-                        max(1, row.crash_count // 2), self._settings.retry_delays
-                    )
+                    delay = retry_delay(max(1, row.crash_count // 2), self._settings.retry_delays)
                     postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
             if rows:
                 self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
