@@ -100,7 +100,7 @@ compat: setup ## tests on RabbitMQ VERSIONS="4.0 4.3" (as root)
 	@$(PYTHON) -m tools.compat $(ARGS)
 
 libraries: setup ## each program of examples/libraries, VERSIONS="3.10 4.3" (as root)
-	@VERSIONS="$(or $(VERSIONS),3.10 4.3)" $(PYTHON) -m tools.compat tests/integration/every_library.py $(ARGS)
+	@VERSIONS="$(or $(VERSIONS),3.10 4.3)" $(PYTHON) -m tools.compat tests/extended/clients/every_library.py $(ARGS)
 
 containers: setup ## Dockerfile and Compose file, run (Docker, or as root)
 	@$(PYTHON) -m tools.containers

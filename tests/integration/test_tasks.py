@@ -10,7 +10,7 @@ from sqlalchemy import make_url
 
 from persistence.engine.database import Database
 from tests.integration.test_follow_ups import command, start_sample
-from tests.integration.test_processes import alive
+from tests.extended.runtime.test_processes import alive
 from tests.sample import bookings, odd_errors
 from tests.sample.errands import CUSTOMER, PASSWORD
 from tests.support.errands import Errands, log_lines

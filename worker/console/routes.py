@@ -51,7 +51,7 @@ class ConsoleRoute(NamedTuple):
 DEAD_LETTER_SEARCH_FIELDS = ("text", "aggregate")
 
 # Add a new page to the menu in templates/menu.html, to docs/reference/console-api.md, and to
-# tests/integration/test_console_page.py as well.
+# tests/extended/browser/test_console_page.py as well.
 CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("GET", "/login", (), login.log_in),
     ConsoleRoute("POST", "/login", (), login.log_in),

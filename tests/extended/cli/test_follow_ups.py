@@ -17,7 +17,7 @@ from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.deferring import defer
 from tests.support.messages import message
-from tests.unit.worker.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
+from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.cli.send_report import SendResultPrinter
 from worker.operations.drafts import CommandDraft
 from worker.tooling.dev.welcome import example_shell_lines

@@ -8,7 +8,7 @@ from tests.sample import payments, thanks
 from tests.support.billing import Billing
 from tests.support.command_line import worker
 from tests.support.console import console
-from tests.unit.worker.cli.library import as_json, on_terminal, run
+from tests.extended.cli.library import as_json, on_terminal, run
 from worker.operations import replaying
 from worker.tooling.contract.stored_commands import count_undecodable_commands
 

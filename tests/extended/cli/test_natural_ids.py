@@ -21,7 +21,7 @@ from tests.support.component import rows
 from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.support.waiting import wait_for
-from tests.unit.worker.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
+from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.drafts import build_validated_command_draft
 from worker.operations.events import event_matches_filters

@@ -24,7 +24,7 @@ from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.deferring import defer
 from tests.support.messages import message
-from tests.unit.worker.cli.library import NEXT_YEAR, as_json, on_terminal, run
+from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from worker.component import Component
 from worker.operations.doctor.tasks import check_tasks
 from worker.processing.decoding import CommandDecoder, DecodedMessage

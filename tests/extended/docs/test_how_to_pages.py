@@ -37,7 +37,7 @@ JOINED_PAGES = (
     "two-aggregates",
     "validate-a-command",
 )
-# tests/integration/test_web_api_page.py runs the last page, which needs a broker.
+# tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
 PAGES = (*JOINED_PAGES, "combine-examples", "web-api")
 PUBLIC_MODULES = {*PACKAGES, "worker.testing"}
 COMPONENT = """

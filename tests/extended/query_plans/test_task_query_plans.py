@@ -9,7 +9,7 @@ from sqlalchemy import event, text
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.task_claims import Lease, TaskClaimer
-from tests.integration.test_deadline_query_plans import explaining_statements
+from tests.extended.query_plans.test_deadline_query_plans import explaining_statements
 
 SIZES = [10_000, pytest.param(100_000, marks=pytest.mark.long)]
 TYPES = ["task.Due", "task.Later", "task.None"]

@@ -1,4 +1,4 @@
-"""What `worker dev` does with its own hands: the rest is in tests/integration/test_dev.py."""
+"""What `worker dev` does with its own hands: the rest is in tests/extended/tooling/test_dev_processes.py."""
 
 import signal
 import subprocess

@@ -27,7 +27,7 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
-from tests.unit.worker.cli.test_tasks_and_schedules import (
+from tests.extended.cli.test_tasks_and_schedules import (
     PROVIDER_DOWN,
     REFUSED,
     hotel,  # noqa: F401 - a fixture

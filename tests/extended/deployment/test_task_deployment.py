@@ -9,7 +9,7 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.integration.test_follow_ups import command, start_sample
-from tests.integration.test_processes import children_of
+from tests.extended.runtime.test_processes import children_of
 from tests.sample import bookings
 from tests.support.health import get
 from tests.support.postgresql import as_worker
