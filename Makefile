@@ -7,6 +7,8 @@ VERSION = 3.14
 PROCESSES ?= 3
 PARALLEL = -m pytest --numprocesses $(PROCESSES) --dist worksteal
 ARGS ?=
+# The folders that `test` leaves to `test-extended`.
+EXTENDED = tests/chaos tests/extended tests/upgrades
 # Servers and files of tests live in memory where there are 8 GB for it: no test cuts the power.
 IN_MEMORY = $(shell $(PYTHON) -c 'import os; s = os.statvfs("/dev/shm"); \
 	print("TMPDIR=/dev/shm" * (s.f_bavail * s.f_frsize > 8e9 and not s.f_flag & os.ST_NOEXEC))' 2>/dev/null)
@@ -52,10 +54,10 @@ run: .venv/runnable ## keep the component running, always with what was saved la
 	@$(PYTHON) -m tools.run
 
 test: setup ## the tests of every promise (or ARGS="-k some"), PROCESSES (3) at a time
-	@$(TEST) $(or $(ARGS),-m "not long and not extended")
+	@$(TEST) $(or $(ARGS),-m "not long" $(addprefix --ignore=,$(EXTENDED)))
 
 test-extended: setup ## the tests of tools, migrations and upgrades, which `test` leaves out
-	@$(TEST) -m "extended and not long" --durations=20 $(ARGS)
+	@$(TEST) -m "not long" --durations=20 $(EXTENDED) $(ARGS)
 
 test-all: ## both of these, as CI runs them
 	@$(MAKE) --no-print-directory test

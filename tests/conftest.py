@@ -17,7 +17,6 @@ from persistence.config import masking
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from tests.sample.things import make_table
-from tests.suites import is_extended
 from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
 from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
@@ -71,10 +70,8 @@ def pytest_configure_node(node: Any) -> None:
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects by marks
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark the extended tests, and those that need a server through a fixture or a parameter."""
+    """Mark the tests that need a server through a fixture or a parameter."""
     for item in items:
-        if is_extended(item.nodeid):
-            item.add_marker(pytest.mark.extended)
         chosen = getattr(item, "callspec", None)
         parameters = chosen.params.values() if chosen else ()
         fixtures = getattr(item, "fixturenames", ())

@@ -18,7 +18,7 @@ from worker.tooling.dev.processes import ServerFailed
 
 SUITES = {"4.0": "trixie", "4.3": "forky"}  # testing moves on: what was run is printed
 _PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin"  # without these programs themselves
-TESTS = ("tests/integration", "tests/upgrades", "tests/chaos")
+TESTS = ("tests/integration", "tests/extended", "tests/upgrades", "tests/chaos")
 
 
 def main(arguments: list[str]) -> int:

@@ -10,8 +10,8 @@ from domain.exceptions import NotFound
 from domain.handling import Change, handles
 from tests.sample.aggregates import AGGREGATES, ORDER
 from tests.sample.order import CommandHandler, Order, OrderView, Place
-from tests.sample.sales import metadata
 from tests.sample.thing import Create, UpdateValue
+from tests.sample.with_projection import metadata
 from tests.support.backends import Backend, MemoryBackend
 from tests.support.world import World
 from worker.component import Aggregate

@@ -10,9 +10,9 @@ from pytest_bdd import given, scenario
 
 from domain import Change, CommandAccepted, DomainError, Event, NotFound, handles
 from domain.ids import derive_command_id
-from tests.sample import timers
-from tests.sample.tickets import TICKET, Reserve
-from tests.sample.timers import Ring, Start, Timer, TimerDTO, TimerHandler, Tinker
+from tests.sample import with_follow_ups
+from tests.sample.with_deadlines import TICKET, Reserve
+from tests.sample.with_follow_ups import Ring, Start, Timer, TimerDTO, TimerHandler, Tinker
 from worker import Aggregate
 from worker.processing.follow_ups import InvalidFollowUp
 from worker.testing import World
@@ -24,10 +24,10 @@ MINUTE = timedelta(minutes=1)
 
 @pytest.fixture
 def kind(backend: Backend, monkeypatch: pytest.MonkeyPatch) -> Aggregate:
-    monkeypatch.setenv("AGGREGATES", timers.__name__)
+    monkeypatch.setenv("AGGREGATES", with_follow_ups.__name__)
     if isinstance(backend, SQLBackend):
-        timers.make_table(backend._database.engine)
-    return timers.TIMER
+        with_follow_ups.make_table(backend._database.engine)
+    return with_follow_ups.TIMER
 
 
 @scenario("deadlines.feature", "A timer rings when its time has come")
@@ -155,14 +155,14 @@ def test_a_bug_in_a_follow_up_is_raised_and_it_keeps_waiting(world: World) -> No
 
 
 def test_a_follow_up_that_causes_itself_for_ever_fails_the_test() -> None:
-    world = World(Facade(timers.TIMER, MemoryBackend()))
+    world = World(Facade(with_follow_ups.TIMER, MemoryBackend()))
     world.handle(Start(timer_id=world.id, seconds=0, times=1_500))
     with pytest.raises(AssertionError, match="Ring seems to cause itself for ever"):
         world.advance()
 
 
 def test_a_long_series_with_delays_is_not_taken_for_an_endless_one() -> None:
-    world = World(Facade(timers.TIMER, MemoryBackend()))
+    world = World(Facade(with_follow_ups.TIMER, MemoryBackend()))
     world.handle(Start(timer_id=world.id, times=1_500))
     world.advance(1_500 * MINUTE)
     assert world.view().rings == 1_500
@@ -171,4 +171,4 @@ def test_a_long_series_with_delays_is_not_taken_for_an_endless_one() -> None:
 @pytest.mark.parametrize(("by", "error"), [(-MINUTE, ValueError), (60, TypeError)])
 def test_advance_needs_a_duration(by: Any, error: type[Exception]) -> None:
     with pytest.raises(error, match="`advance`"):
-        World(Facade(timers.TIMER, MemoryBackend())).advance(by)
+        World(Facade(with_follow_ups.TIMER, MemoryBackend())).advance(by)

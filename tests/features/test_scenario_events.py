@@ -13,9 +13,9 @@ from domain.ids import derive_command_id
 from persistence.engine.database import Database
 from persistence.tables import dead_letters
 from schemas.errors import Undecodable
-from tests.sample import carrier_reports, deliveries
-from tests.sample.carrier_reports import Lost, Unit, UnknownParcel, Weighed, Weight
-from tests.sample.deliveries import Scanned
+from tests.sample import with_subscriptions, with_varied_subscriptions
+from tests.sample.with_subscriptions import Scanned
+from tests.sample.with_varied_subscriptions import Lost, Unit, UnknownParcel, Weighed, Weight
 from worker import Aggregate
 from worker.testing import Wire, World
 from worker.testing.backends import Backend, MemoryBackend, SQLBackend
@@ -34,25 +34,25 @@ WEIGHED = Weighed(
 
 @pytest.fixture(autouse=True)
 def project(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("AGGREGATES", carrier_reports.__name__)
+    monkeypatch.setenv("AGGREGATES", with_varied_subscriptions.__name__)
 
 
 @pytest.fixture
 def kind(backend: Backend) -> Aggregate:
     if isinstance(backend, SQLBackend):
-        deliveries.make_table(backend._database.engine)
-    return deliveries.DELIVERY
+        with_subscriptions.make_table(backend._database.engine)
+    return with_subscriptions.DELIVERY
 
 
 @pytest.fixture
 def in_memory() -> World:
-    return World(Facade(deliveries.DELIVERY, MemoryBackend()), id=7)
+    return World(Facade(with_subscriptions.DELIVERY, MemoryBackend()), id=7)
 
 
 @pytest.fixture
 def wire(database: Database) -> Wire:
-    deliveries.make_table(database.engine)
-    return Wire(database, carrier_reports.__name__)
+    with_subscriptions.make_table(database.engine)
+    return Wire(database, with_varied_subscriptions.__name__)
 
 
 @scenario("scenario_events.feature", "An event arrives twice")

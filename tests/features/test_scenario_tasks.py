@@ -13,9 +13,8 @@ from domain import Task
 from domain.ids import derive_command_id
 from persistence.engine.database import Database
 from persistence.tables import dead_letters
-from tests.sample import bookings, checked_bookings
-from tests.sample.bookings import Book, Charge, Confirm, Decline
-from tests.sample.checked_bookings import (
+from tests.sample import with_task_settings, with_tasks
+from tests.sample.with_task_settings import (
     BROKEN_YEAR,
     CLOSED_YEAR,
     Closed,
@@ -23,6 +22,7 @@ from tests.sample.checked_bookings import (
     ProviderSettings,
     SendReceipt,
 )
+from tests.sample.with_tasks import Book, Charge, Confirm, Decline
 from worker import Aggregate, TeamSettings
 from worker.definition.schedule import run_command
 from worker.processing.follow_ups import InvalidFollowUp
@@ -44,33 +44,33 @@ class Unhandled(Task):
 
 @pytest.fixture(autouse=True)
 def project(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("AGGREGATES", checked_bookings.__name__)
+    monkeypatch.setenv("AGGREGATES", with_task_settings.__name__)
     monkeypatch.setattr("worker.settings.read_team_settings", lambda env: ProviderSettings())
 
 
 @pytest.fixture
 def kind(backend: Backend) -> Aggregate:
     if isinstance(backend, SQLBackend):
-        bookings.make_table(backend._database.engine)
-    return bookings.BOOKING
+        with_tasks.make_table(backend._database.engine)
+    return with_tasks.BOOKING
 
 
 @pytest.fixture
 def wire(database: Database) -> Wire:
-    bookings.make_table(database.engine)
-    return Wire(database, checked_bookings.__name__)
+    with_tasks.make_table(database.engine)
+    return Wire(database, with_task_settings.__name__)
 
 
 @pytest.fixture(params=["world", "wire"])
 def booked(request: pytest.FixtureRequest) -> World | Wire:
     """A scenario in memory, or a `Wire` on SQLite, in which one `Charge` is due."""
     if request.param == "world":
-        world = World(Facade(bookings.BOOKING, MemoryBackend()))
+        world = World(Facade(with_tasks.BOOKING, MemoryBackend()))
         world.handle(Book(booking_id=BOOKING_ID))
         return world
     database = request.getfixturevalue("sqlite")
-    bookings.make_table(database.engine)
-    wire = Wire(database, checked_bookings.__name__)
+    with_tasks.make_table(database.engine)
+    wire = Wire(database, with_task_settings.__name__)
     wire.send("booking.Book", booking_id=BOOKING_ID)
     return wire
 
@@ -95,7 +95,7 @@ def a_booking(world: World) -> None:
 
 
 def test_the_steps_fail_if_other_tasks_are_due() -> None:
-    world = World(Facade(bookings.BOOKING, MemoryBackend()))
+    world = World(Facade(with_tasks.BOOKING, MemoryBackend()))
     a_booking(world)
     with pytest.raises(AssertionError, match=r"No task Refund is due\. Due tasks: Charge\."):
         steps.the_task_is_due(world, "Refund")
@@ -208,7 +208,7 @@ def test_bad_input_is_refused_and_the_task_keeps_waiting(booked: World | Wire) -
 
 
 def test_handle_refuses_a_task() -> None:
-    world = World(Facade(bookings.BOOKING, MemoryBackend()))
+    world = World(Facade(with_tasks.BOOKING, MemoryBackend()))
     with pytest.raises(TypeError, match="Charge is a task"):
         world.handle(Charge(booking_id=BOOKING_ID, amount=1))
 
@@ -264,7 +264,7 @@ def test_a_wrong_name_or_time_of_a_schedule_is_refused(booked: World | Wire) -> 
 
 
 def test_a_scenario_shows_the_errors_of_a_schedule() -> None:
-    world = World(Facade(bookings.BOOKING, MemoryBackend()))
+    world = World(Facade(with_tasks.BOOKING, MemoryBackend()))
     world.run_schedule("daily", at=datetime(CLOSED_YEAR, 1, 1, tzinfo=TOKYO))
     assert isinstance(world.error, Closed)
     with pytest.raises(RuntimeError, match="a bug"):

@@ -6,8 +6,8 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import timers
-from tests.sample.timers import Ring
+from tests.sample import with_follow_ups
+from tests.sample.with_follow_ups import Ring
 from worker.testing import Wire
 
 MINUTE = timedelta(minutes=1)
@@ -16,8 +16,8 @@ TIMER_ID = uuid4()
 
 @pytest.fixture
 def wire(database: Database) -> Wire:
-    timers.make_table(database.engine)
-    return Wire(database, timers.__name__)
+    with_follow_ups.make_table(database.engine)
+    return Wire(database, with_follow_ups.__name__)
 
 
 def test_advance_returns_the_events_of_due_follow_ups(wire: Wire) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import deliveries
+from tests.sample import with_subscriptions
 from tests.support.health import get
 from tests.support.system import Process, System, running_system
 from tests.support.traffic import Traffic, batches
@@ -107,8 +107,8 @@ def test_subscribed_events_are_read_while_a_node_stays_down(
         pytest.skip("This version keeps the token of a node that is down.")
     _, second, last = nodes
     with Database(system.database_url) as database:
-        deliveries.make_table(database.engine)
-    sample = {"AGGREGATES": deliveries.__name__, "CARRIER_EXCHANGE": "amq.fanout"}
+        with_subscriptions.make_table(database.engine)
+    sample = {"AGGREGATES": with_subscriptions.__name__, "CARRIER_EXCHANGE": "amq.fanout"}
     active = start_consumer(system, last.url + NO_TIMEOUTS, **sample)
     active.wait_for_log("reading subscribed events")
     standby = start_consumer(system, second.url + NO_TIMEOUTS, **sample)

@@ -9,7 +9,7 @@ import pytest
 
 from domain.ids import derive_command_id
 from persistence.engine.database import Database
-from tests.sample import renewals, tickers, tickets
+from tests.sample import with_deadlines, with_endless_follow_ups, with_new_fields
 from tests.support.foreign import SentCommand
 from tests.support.retrying import make_due
 from tests.support.system import Process, System
@@ -39,7 +39,7 @@ def test_an_unpaid_ticket_expires_and_an_obsolete_deadline_publishes_nothing(eit
             command("ticket.Reserve", ticket_id=unpaid_id, seconds=0.2),
         ]
     )
-    start_sample(system, tickets)
+    start_sample(system, with_deadlines)
     wait_for(lambda: subscriber.of_type("ticket.Expired"), "the unpaid ticket to expire")
 
     system.execute("UPDATE retries SET due_at = (SELECT max(recorded_at) FROM inbox)")
@@ -70,7 +70,7 @@ def test_a_sender_can_neither_send_nor_cancel_nor_suppress_a_deadline(system):
     cancel = command("CancelCommand", properties, cancels=deadline_id)
     system.sender().send([same_id, reserve, expire, cancel, same_id])
 
-    start_sample(system, tickets)
+    start_sample(system, with_deadlines)
     wait_for(lambda: system.queue_exists(f"{system.queue}.dead"), "the dead-letter queue")
     system.send_to(f"{system.queue}.dead", same_id)
     wait_for(lambda: len(replies.heard) == 5, "an answer to each")
@@ -97,7 +97,7 @@ def test_a_follow_up_that_causes_itself_starves_no_command_and_prevents_no_drain
 
     sender = system.sender()
     sender.send([command("ticker.Start", ticker_id=1)])
-    consumer = start_sample(system, tickers)
+    consumer = start_sample(system, with_endless_follow_ups)
     wait_for(lambda: ticks() > 3, "the chain of ticks")
 
     words = [str(number) for number in range(120)]
@@ -115,9 +115,9 @@ def test_a_follow_up_that_causes_itself_starves_no_command_and_prevents_no_drain
 def begin_plans(system: System, *plan_ids: int, **settings: str) -> None:
     """Store a task and a deadline for each plan, stop the consumer, and let the deadlines pass."""
     with Database(system.database_url) as database:
-        renewals.make_table(database.engine)
+        with_new_fields.make_table(database.engine)
     system.sender().send([command("plan.Begin", plan_id=plan_id) for plan_id in plan_ids])
-    consumer = system.start("consume", AGGREGATES=renewals.__name__, **settings)
+    consumer = system.start("consume", AGGREGATES=with_new_fields.__name__, **settings)
     wait_for(lambda: system.count("retries") == 2 * len(plan_ids), "the follow-ups")
     assert consumer.stop() == 0, consumer.log()
     with Database(system.database_url) as database:
@@ -131,8 +131,8 @@ def test_after_a_rollback_the_older_release_ignores_new_fields_with_a_default(ei
     assert b'"months":12' in bodies
     assert b'"language":"en"' in bodies
 
-    consumer = system.start("consume", AGGREGATES=renewals.__name__)
-    tasks = system.start("tasks", AGGREGATES=renewals.__name__)
+    consumer = system.start("consume", AGGREGATES=with_new_fields.__name__)
+    tasks = system.start("tasks", AGGREGATES=with_new_fields.__name__)
     wait_for(lambda: system.count("retries") == 0, "the deadline and the task")
     assert system.count("dead_letters") == 0
     assert system.query("SELECT renewals FROM plans") == [(1,)]
@@ -144,12 +144,12 @@ def test_after_a_rollback_the_older_release_ignores_new_fields_with_a_default(ei
     ("trap", "exit_code", "reason"),
     [
         ("exit", 9, "The cause is its class, its handler, or loading aggregate 13 from plans."),
-        pytest.param("hang", 70, "timed out 2 times", marks=pytest.mark.extended),
+        ("hang", 70, "timed out 2 times"),
     ],
 )
 def test_a_deadline_whose_class_ends_the_process_fails_alone(system, trap, exit_code, reason):
-    begin_plans(system, 12, renewals.TRAPPED_PLAN, 14)
-    settings = {"AGGREGATES": renewals.__name__, "TRAP": trap, "MAX_ATTEMPTS": "2"}
+    begin_plans(system, 12, with_new_fields.TRAPPED_PLAN, 14)
+    settings = {"AGGREGATES": with_new_fields.__name__, "TRAP": trap, "MAX_ATTEMPTS": "2"}
     settings |= {"RETRY_DELAYS": "0", "AMQP_URL": f"{system.amqp_url}?heartbeat=4"}
     for _ in range(2):  # first in a batch with the others, and then alone
         assert system.start("consume", **settings).wait() == exit_code

@@ -3,7 +3,7 @@
 from uuid import uuid4
 
 from persistence.engine.database import Database
-from tests.sample import tickets
+from tests.sample import with_deadlines
 from tests.support.foreign import SentCommand, create, update
 from tests.support.health import metric
 from tests.support.system import System
@@ -39,8 +39,8 @@ def test_a_relay_shows_what_it_has_sent_and_what_nobody_took(system: System) -> 
 def test_a_consumer_counts_an_internal_command_under_its_type(system: System) -> None:
     port = find_free_port()
     with Database(system.database_url) as database:
-        tickets.make_table(database.engine)
-    system.start("consume", AGGREGATES=tickets.__name__, HTTP_PORT=str(port))
+        with_deadlines.make_table(database.engine)
+    system.start("consume", AGGREGATES=with_deadlines.__name__, HTTP_PORT=str(port))
     body = {"command_id": str(uuid4()), "ticket_id": str(uuid4()), "seconds": 0}
     system.sender().send([SentCommand("ticket.Reserve", body)])
     labels = 'ending="applied",type="ticket.Expire"'

@@ -4,16 +4,16 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.integration.test_follow_ups import command, start_sample
-from tests.sample import bookings
+from tests.sample import with_tasks
 from tests.support.waiting import wait_for
 from worker.operations.tasks import is_task_process_running
 
-SAMPLE = {"AGGREGATES": bookings.__name__}
+SAMPLE = {"AGGREGATES": with_tasks.__name__}
 
 
 @pytest.mark.long
 def test_a_replay_counts_the_tasks_that_a_process_has_run(system):
-    start_sample(system, bookings)
+    start_sample(system, with_tasks)
     system.sender().send([command("booking.Book", booking_id=key) for key in range(1, 5)])
     wait_for(lambda: system.count("retries") == 4, "the tasks")
     assert "Cancelled 4 commands." in system.call("waiting", "cancel", "--all", "--yes", **SAMPLE)

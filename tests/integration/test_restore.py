@@ -12,7 +12,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import tickets
+from tests.sample import with_deadlines
 from tests.support import pages
 from tests.support.foreign import SentCommand, Subscriber, create, update
 from tests.support.system import System
@@ -105,13 +105,13 @@ def test_a_command_that_is_applied_again_after_a_restore_has_the_same_deadline_i
     def reserve_and_read_deadline_ids() -> list[tuple[object, ...]]:
         assert system.count("retries") == 0
         system.sender().send([reserve])
-        system.start("consume", AGGREGATES=tickets.__name__)
+        system.start("consume", AGGREGATES=with_deadlines.__name__)
         wait_for(lambda: system.count("retries"), "the deadline")
         system.stop("consume")
         return system.query("SELECT command_id FROM retries")
 
     with Database(system.database_url) as database:
-        tickets.make_table(database.engine)
+        with_deadlines.make_table(database.engine)
     _run("back-up-postgresql", system, tmp_path)
     first_ids = reserve_and_read_deadline_ids()
     _run("restore-postgresql", system, tmp_path)

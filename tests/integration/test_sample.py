@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample.sales import metadata
+from tests.sample.with_projection import metadata
 from tests.support.foreign import ReceivedMessage, SentCommand, Subscriber
 from tests.support.system import System
 from tests.support.waiting import wait_for

@@ -6,22 +6,22 @@ from datetime import UTC, datetime
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import timetable
+from tests.sample import with_frequent_schedule
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 
-SAMPLE = {"AGGREGATES": timetable.__name__}
+SAMPLE = {"AGGREGATES": with_frequent_schedule.__name__}
 STORED_RUN = "CAST(properties AS text) LIKE '%each-second%'"
 STORED_DISTANT_RUN = "CAST(properties AS text) LIKE '%leap-day%'"
 
 
 def create_table(system: System) -> None:
     with Database(system.database_url) as database:
-        timetable.make_table(database.engine)
+        with_frequent_schedule.make_table(database.engine)
 
 
 def booked_seconds(system: System) -> list[int]:
-    table = timetable.AGGREGATES[0].mapping.table.name
+    table = with_frequent_schedule.AGGREGATES[0].mapping.table.name
     return [int(str(row[0])) for row in system.query(f"SELECT id FROM {table} ORDER BY id")]
 
 

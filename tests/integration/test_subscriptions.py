@@ -13,8 +13,8 @@ import pika
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import deliveries
-from tests.sample.journeys import JOURNEY
+from tests.sample import with_subscriptions
+from tests.sample.with_events_and_commands import JOURNEY
 from tests.support.foreign import Sender, SentCommand, create
 from tests.support.journeys import READING, journeys_of
 from tests.support.span_collector import TRACE
@@ -62,11 +62,11 @@ def test_an_event_that_arrives_twice_takes_effect_once(either_system):
     exchange = f"carrier.{uuid4()}"
     subscriber = system.subscriber()
     with Database(system.database_url) as database:
-        deliveries.make_table(database.engine)
+        with_subscriptions.make_table(database.engine)
     with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
         channel = connection.channel()
         channel.exchange_declare(exchange, "fanout", auto_delete=True)
-        consumer = system.work(AGGREGATES=deliveries.__name__, CARRIER_EXCHANGE=exchange)
+        consumer = system.work(AGGREGATES=with_subscriptions.__name__, CARRIER_EXCHANGE=exchange)
         consumer.wait_for_log("reading subscribed events")
         events = [("1", "Brno"), ("1", "Linz"), ("2", ""), ("3", 7), ("3", 7), ("4", "Graz")]
         for message_id, place in events:

@@ -10,19 +10,19 @@ from sqlalchemy import make_url
 
 from persistence.engine.database import Database
 from tests.integration.test_follow_ups import command, start_sample
-from tests.extended.runtime.test_processes import alive
-from tests.sample import bookings, odd_errors
-from tests.sample.errands import CUSTOMER, PASSWORD
+from tests.sample import odd_errors, with_tasks
+from tests.sample.with_scripted_tasks import CUSTOMER, PASSWORD
 from tests.support.errands import Errands, log_lines
 from tests.support.health import get, metric
 from tests.support.postgresql import as_worker
+from tests.support.processes import alive
 from tests.support.proxy import Proxy
 from tests.support.span_collector import TRACE, collector
 from tests.support.system import ROOT, Process
 from tests.support.waiting import hold, wait_for
 from worker.tooling.dev.ports import find_free_port
 
-SAMPLE = {"AGGREGATES": bookings.__name__}
+SAMPLE = {"AGGREGATES": with_tasks.__name__}
 MAY_HAVE_BEEN_DONE = "Its work may have been done."
 
 
@@ -34,7 +34,7 @@ def errands(either_system):
 def test_the_result_of_each_task_is_applied_once(either_system):
     system = either_system
     subscriber = system.subscriber()
-    start_sample(system, bookings)
+    start_sample(system, with_tasks)
     tasks = system.start("tasks", **SAMPLE)
     amounts = {number: number * 20 for number in range(1, 101)}
     system.sender().send(

@@ -10,12 +10,12 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample.firms import metadata
+from tests.sample.with_child_rows import metadata
 from tests.support.customers import store
 from tests.support.foreign import SentCommand
 from tests.support.waiting import wait_for
 
-FIRMS = {"AGGREGATES": "tests.sample.firms"}
+FIRMS = {"AGGREGATES": "tests.sample.with_child_rows"}
 UNLOADABLE = {
     "customers.address": {"street": "rejected"},
     "customers.former": [{}],

@@ -1,8 +1,8 @@
 """Orders beside things: `AGGREGATES=tests.sample.aggregates`."""
 
 from tests.sample import order, order_schemas, order_table
-from tests.sample.sales import keep_sales
 from tests.sample.things import THING
+from tests.sample.with_projection import keep_sales
 from worker.component import Aggregate
 
 ORDER = Aggregate(

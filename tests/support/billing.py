@@ -11,7 +11,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.waiting.due_commands import DueCommands
-from tests.sample import payments
+from tests.sample import with_dotnet_events
 from tests.support.component import rows, settings
 from tests.support.messages import message
 from worker import Subscription
@@ -31,7 +31,7 @@ class Billing:
     """
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
-        payments.make_table(database.engine)
+        with_dotnet_events.make_table(database.engine)
         self.database = database
         self._monkeypatch = monkeypatch
         self._url = database.url.render_as_string(hide_password=False)
@@ -39,11 +39,11 @@ class Billing:
         monkeypatch.setenv("AMQP_URL", settings(self._url).amqp_url)
         monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")
         monkeypatch.setenv("COMPONENT_NAME", "tests")
-        self.release(payments.paid_with_note)
+        self.release(with_dotnet_events.paid_with_note)
 
     def release(
         self,
-        function: Callable[[Any], Any] = payments.paid,
+        function: Callable[[Any], Any] = with_dotnet_events.paid,
         *,
         exchange: str = "billing",
         name: str = "OrderPaid",
@@ -54,7 +54,7 @@ class Billing:
         options = {"id": lambda event: event.Id} | options
         module = ModuleType(f"billing_release_{next(_release_numbers)}")
         vars(module).update(
-            AGGREGATES=payments.AGGREGATES,
+            AGGREGATES=with_dotnet_events.AGGREGATES,
             SUBSCRIPTIONS=(Subscription(exchange, name, function, **options),),
             TASK_HANDLERS=task_handlers,
         )
@@ -88,5 +88,5 @@ class Billing:
     def cents_by_order(self) -> dict[int, int]:
         """Apply the due commands, and return the balances."""
         self.apply_due_commands()
-        table = payments.BALANCE.mapping.table
+        table = with_dotnet_events.BALANCE.mapping.table
         return {row["id"]: row["cents"] for row in rows(self.database, table)}

@@ -10,7 +10,7 @@ from sqlalchemy import Text, literal, select, type_coerce
 from domain import QueryHandler
 from persistence.engine.database import Database
 from persistence.tables import dead_letters
-from tests.sample.firms import AGGREGATES, metadata
+from tests.sample.with_child_rows import AGGREGATES, metadata
 from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message
 from worker.amqp.wire import ReceivedMessage

@@ -1,11 +1,11 @@
-"""Runs the scripted tasks of `tests.sample.errands` with real processes."""
+"""Runs the scripted tasks of `tests.sample.with_scripted_tasks` with real processes."""
 
 import json
 from typing import Any
 from uuid import uuid4
 
 from persistence.engine.database import Database
-from tests.sample import errands
+from tests.sample import with_scripted_tasks
 from tests.support.foreign import SentCommand
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
@@ -18,9 +18,12 @@ class Errands:
 
     def __init__(self, system: System) -> None:
         self.system = system
-        self.settings = {"AGGREGATES": errands.__name__, "ERRANDS_FOLDER": str(system.folder)}
+        self.settings = {
+            "AGGREGATES": with_scripted_tasks.__name__,
+            "ERRANDS_FOLDER": str(system.folder),
+        }
         with Database(system.database_url) as database:
-            errands.make_table(database.engine)
+            with_scripted_tasks.make_table(database.engine)
         system.start("consume", **self.settings)
         self._sender = system.sender()
         self._count = 0
@@ -37,10 +40,12 @@ class Errands:
             body = {"command_id": str(uuid4()), "errand_id": self._count, "script": script}
             commands.append(SentCommand("errand.Request", body, {"headers": headers or {}}))
         self._sender.send(commands)
-        wait_for(lambda: self.system.count(errands.TABLE.name) == self._count, "the errands")
+        wait_for(
+            lambda: self.system.count(with_scripted_tasks.TABLE.name) == self._count, "the errands"
+        )
 
     def attempts(self, errand_id: int) -> list[dict[str, Any]]:
-        return errands.read_attempts(self.system.folder, errand_id)
+        return with_scripted_tasks.read_attempts(self.system.folder, errand_id)
 
     def wait_for_attempt(self, errand_id: int, number: int = 1) -> None:
         what = f"attempt {number} of errand {errand_id}"
@@ -63,7 +68,9 @@ class Errands:
 
     def results(self) -> dict[object, object]:
         """Return the applied results by errand. Fail if one was applied twice."""
-        rows = self.system.query(f"SELECT id, result, version FROM {errands.TABLE.name}")
+        rows = self.system.query(
+            f"SELECT id, result, version FROM {with_scripted_tasks.TABLE.name}"
+        )
         assert all(version in (1, 2) for _, _, version in rows), rows
         return {errand_id: result for errand_id, result, _ in rows if result != "open"}
 

@@ -9,7 +9,7 @@ from uuid import uuid4
 import pika
 
 from persistence.engine.database import Database
-from tests.sample import journeys
+from tests.sample import with_events_and_commands
 from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import Process, System
@@ -48,7 +48,7 @@ class Journeys:
         self.channel.queue_bind(self.queue, self.exchange("fanout"))
 
     def start(self, role: str, **settings: str) -> Process:
-        return self.system.start(role, AGGREGATES=journeys.__name__, **settings)
+        return self.system.start(role, AGGREGATES=with_events_and_commands.__name__, **settings)
 
     def consume(self, **settings: str) -> Process:
         """Start a consumer whose readiness `is_ready` tells."""
@@ -77,7 +77,7 @@ class Journeys:
         return self.publish({"journey": journey, "place": place}, **options)
 
     def places(self, journey: int = 1) -> list[str]:
-        table = journeys.JOURNEY.mapping.table.name
+        table = with_events_and_commands.JOURNEY.mapping.table.name
         rows = self.system.query(f"SELECT places FROM {table} WHERE id = :id", id=journey)
         return str(rows[0][0]).split() if rows else []
 
@@ -96,7 +96,7 @@ class Journeys:
 def journeys_of(system: System) -> Iterator[Journeys]:
     """Create the table and the exchanges; delete those, and the queue, afterwards."""
     with Database(system.database_url) as database:
-        journeys.make_table(database.engine)
+        with_events_and_commands.make_table(database.engine)
     with pika.BlockingConnection(parameters_without_heartbeat(system.amqp_url)) as connection:
         sample = Journeys(system, connection)
         for kind in EXCHANGE_TYPES:

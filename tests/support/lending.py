@@ -7,7 +7,7 @@ from uuid import uuid4
 
 from persistence.engine.database import Database
 from persistence.waiting.due_commands import DueCommands
-from tests.sample import natural_ids, reviewed_loans
+from tests.sample import natural_ids, with_obsolete_deadline
 from tests.support.component import settings
 from tests.support.messages import message
 from tests.support.retrying import make_due
@@ -15,7 +15,7 @@ from worker.composition import compose
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.processor import BatchResult, Processor
 
-AGGREGATES = (*natural_ids.AGGREGATES, *reviewed_loans.AGGREGATES)
+AGGREGATES = (*natural_ids.AGGREGATES, *with_obsolete_deadline.AGGREGATES)
 
 
 class Lending:
@@ -52,7 +52,7 @@ class Lending:
 def lending_component(database: Database) -> Iterator[Lending]:
     """Create the tables of the aggregates, give the component, and drop the tables again."""
     natural_ids.make_table(database.engine)
-    reviewed_loans.make_table(database.engine)
+    with_obsolete_deadline.make_table(database.engine)
     lending = Lending(database)
     try:
         yield lending

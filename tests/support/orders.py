@@ -15,7 +15,7 @@ from persistence.tables import outbox
 from persistence.unit_of_work import UnitOfWork
 from tests.sample.aggregates import AGGREGATES
 from tests.sample.order_table import lines, metadata, orders
-from tests.sample.sales import sales
+from tests.sample.with_projection import sales
 from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.intake import FakeIntake

@@ -1,5 +1,6 @@
-"""A sample of the status record that a process stores about itself."""
+"""A sample of the status that a process stores, and what the system says of a process."""
 
+from pathlib import Path
 from uuid import UUID
 
 from persistence.processes.reports import ProcessStatusReport
@@ -19,3 +20,14 @@ SIGN = ProcessStatusReport(
     command=None,
     has_stopped=False,
 )
+
+
+def alive(pid: int) -> bool:
+    try:
+        return state(pid) != "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return False
+
+
+def state(pid: int) -> str:
+    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]

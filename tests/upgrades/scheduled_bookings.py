@@ -2,14 +2,14 @@
 
 from datetime import datetime
 
-from tests.sample import bookings
+from tests.sample import with_tasks
 from worker import Schedule
 
 
-def book_the_year(at: datetime) -> bookings.Book:
-    return bookings.Book(booking_id=at.year)
+def book_the_year(at: datetime) -> with_tasks.Book:
+    return with_tasks.Book(booking_id=at.year)
 
 
-AGGREGATES = bookings.AGGREGATES
-TASK_HANDLERS = bookings.TASK_HANDLERS
+AGGREGATES = with_tasks.AGGREGATES
+TASK_HANDLERS = with_tasks.TASK_HANDLERS
 SCHEDULES = (Schedule("yearly", "0 0 1 1 *", book_the_year),)

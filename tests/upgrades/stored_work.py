@@ -12,9 +12,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 from domain import Command, handles
-from tests.sample import bookings, deliveries, timers
-from tests.sample.bookings import Charge
-from tests.sample.deliveries import RecordScan, Scanned
+from tests.sample import with_follow_ups, with_subscriptions, with_tasks
+from tests.sample.with_subscriptions import RecordScan, Scanned
+from tests.sample.with_tasks import Charge
 from worker import Schedule, Subscription, TaskHandler
 from worker.testing import wait_for
 
@@ -60,10 +60,10 @@ def scanned(event: Scanned) -> RecordScan:
     return RecordScan(delivery_id=event.parcel, place=event.place)
 
 
-AGGREGATES = (bookings.BOOKING, timers.TIMER, deliveries.DELIVERY)
+AGGREGATES = (with_tasks.BOOKING, with_follow_ups.TIMER, with_subscriptions.DELIVERY)
 TASK_HANDLERS = (Payments,)
 SCHEDULES = tuple(
     Schedule(f"fees-{number}", cron, charge_fees)
     for number, cron in enumerate(os.environ.get("CRONS", "").splitlines())
 )
-SUBSCRIPTIONS = (Subscription(deliveries.EXCHANGE, "parcel.Scanned", scanned),)
+SUBSCRIPTIONS = (Subscription(with_subscriptions.EXCHANGE, "parcel.Scanned", scanned),)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 import domain.entity
-from tests.sample import deliveries
+from tests.sample import with_subscriptions
 from worker import Subscription
 from worker.aggregates import AGGREGATES as OURS
 
@@ -27,9 +27,11 @@ def renamed(event: Renamed) -> domain.entity.UpdateValue:
     return domain.entity.UpdateValue(entity_id=event.entity_id, value=f"translated {event.value}")
 
 
-AGGREGATES = (*(one for one in OURS if one.name == "entity"), deliveries.DELIVERY)
+AGGREGATES = (*(one for one in OURS if one.name == "entity"), with_subscriptions.DELIVERY)
 SUBSCRIPTIONS = (
-    *deliveries.SUBSCRIPTIONS,
-    Subscription(deliveries.EXCHANGE, "partner.Renamed", renamed),
-    Subscription(deliveries.EXCHANGE, "entity.UpdateValue", renamed),  # also a command's name
+    *with_subscriptions.SUBSCRIPTIONS,
+    Subscription(with_subscriptions.EXCHANGE, "partner.Renamed", renamed),
+    Subscription(
+        with_subscriptions.EXCHANGE, "entity.UpdateValue", renamed
+    ),  # also a command's name
 )

@@ -13,7 +13,7 @@ from worker.component import Aggregate
 
 @dataclass(frozen=True, kw_only=True)
 class Charge(Command):
-    """Has the fields of the task in `tests.sample.bookings`."""
+    """Has the fields of the task in `tests.sample.with_tasks`."""
 
     task_id: UUID = field(default_factory=uuid4)
     booking_id: int

@@ -10,7 +10,7 @@ import pika
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import deliveries
+from tests.sample import with_subscriptions
 from tests.support.foreign import parameters_without_heartbeat
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -36,7 +36,7 @@ def system(make_bare_system: Callable[[str], System], postgresql_database: str) 
     system.declare()
     system.call("migrate")
     with Database(system.database_url) as database:
-        deliveries.make_table(database.engine)
+        with_subscriptions.make_table(database.engine)
     system.execute("INSERT INTO deliveries (id, place, version) VALUES (1, 'Brno', 1)")
     system.sender().send([create(ENTITY_ID)])
     return system

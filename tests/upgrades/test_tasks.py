@@ -11,7 +11,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import bookings
+from tests.sample import with_tasks
 from tests.support.foreign import SentCommand
 from tests.support.health import metric
 from tests.support.system import Process, System
@@ -36,12 +36,12 @@ def system(make_bare_system: Callable[[str], System], postgresql_database: str) 
     system.declare()
     system.call("migrate")
     with Database(system.database_url) as database:
-        bookings.make_table(database.engine)
+        with_tasks.make_table(database.engine)
     return system
 
 
 def start_ours(system: System, role: str) -> Process:
-    return system.start(role, AGGREGATES=bookings.__name__)
+    return system.start(role, AGGREGATES=with_tasks.__name__)
 
 
 def store_task(system: System) -> str:
@@ -102,7 +102,7 @@ def test_it_cancels_a_task_which_only_we_can_replay(system: System, old: Path) -
     assert exit_code == 1
     assert "There is no command 'task.Charge'" in refusal
 
-    system.call("dead", "replay", letter_id, AGGREGATES=bookings.__name__)
+    system.call("dead", "replay", letter_id, AGGREGATES=with_tasks.__name__)
     start_ours(system, "consume")
     start_ours(system, "tasks")
     wait_until_confirmed_once(system)
@@ -137,7 +137,7 @@ def test_it_makes_a_dead_letter_of_a_result_which_we_can_replay(system: System, 
     ((letter_id, type_, kind),) = system.query("SELECT id, type, kind FROM dead_letters")
     assert (type_, kind) == ("booking.Confirm", "unknown-type")
 
-    system.call("dead", "replay", str(letter_id), AGGREGATES=bookings.__name__)
+    system.call("dead", "replay", str(letter_id), AGGREGATES=with_tasks.__name__)
     start_ours(system, "consume")
     wait_until_confirmed_once(system)
 

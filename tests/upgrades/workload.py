@@ -12,6 +12,7 @@ import pika
 from sqlalchemy import NullPool, create_engine
 
 from tests.support.foreign import ReceivedMessage, SentCommand, parameters_without_heartbeat
+from tests.support.project import ROOT
 from tests.support.system import System
 from tests.upgrades import stored_work
 from tests.upgrades.stored_work import RUN_AMOUNTS, RUN_PLACE, TASK_PLACES
@@ -30,6 +31,8 @@ TABLE_BY_EVENT = {
 def copy_component_into(root: Path) -> None:
     """Let the release in this folder run `stored_work`."""
     shutil.copy(stored_work.__file__, root / "tests" / "upgrades")
+    for sample in (ROOT / "tests" / "sample").glob("with_*.py"):
+        shutil.copy(sample, root / "tests" / "sample")
 
 
 class Workload:

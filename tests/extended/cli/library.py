@@ -12,7 +12,7 @@ from rich.console import Console
 
 from persistence.engine.database import Database
 from persistence.waiting.due_commands import DueCommands
-from tests.sample import loans
+from tests.sample import with_rejected_deadline
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.messages import message
@@ -29,9 +29,9 @@ class Library:
 
     def __init__(self, database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
         url = database.url.render_as_string(hide_password=False)
-        loans.make_table(database.engine)
+        with_rejected_deadline.make_table(database.engine)
         self.database = database
-        self.component = compose(settings(url), loans.AGGREGATES)
+        self.component = compose(settings(url), with_rejected_deadline.AGGREGATES)
         self.component.database.dispose()
         self.component.database = database
         self.processor = Processor(self.component)
@@ -40,7 +40,7 @@ class Library:
         monkeypatch.setenv("AMQP_URL", self.component.settings.amqp_url)
         monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")
         monkeypatch.setenv("COMPONENT_NAME", "tests")
-        monkeypatch.setenv("AGGREGATES", "tests.sample.loans")
+        monkeypatch.setenv("AGGREGATES", "tests.sample.with_rejected_deadline")
 
     def decode(
         self, type: str, headers: dict[str, Any] | None = None, **fields: Any

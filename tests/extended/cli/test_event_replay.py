@@ -4,11 +4,11 @@ import json
 
 import pytest
 
-from tests.sample import payments, thanks
+from tests.extended.cli.library import as_json, on_terminal, run
+from tests.sample import with_dotnet_events, with_task_from_event
 from tests.support.billing import Billing
 from tests.support.command_line import worker
 from tests.support.console import console
-from tests.extended.cli.library import as_json, on_terminal, run
 from worker.operations import replaying
 from worker.tooling.contract.stored_commands import count_undecodable_commands
 
@@ -48,7 +48,7 @@ def export_purge_and_import(folder, change=lambda letter: letter) -> None:
 
 
 def test_an_event_whose_id_was_known_is_applied_by_its_replay_alone(billing):
-    billing.release(payments.paid_with_note, id=None)
+    billing.release(with_dotnet_events.paid_with_note, id=None)
     billing.publish("a")
     (letter,) = as_json("dead", "list")
     billing.release(id=None)
@@ -90,7 +90,7 @@ def test_an_event_that_cannot_be_translated_is_kept(billing):
     billing.publish("a")
     (letter_id,) = letter_ids()
     assert "It still cannot be read (invalid): Note" in refusal("dead", "replay", letter_id)
-    billing.release(payments.divide_by_zero)
+    billing.release(with_dotnet_events.divide_by_zero)
     assert "ZeroDivisionError" in refusal("dead", "replay", letter_id)
     for change in ({"name": "OrderSent"}, {"version": 2}, {"exchange": "other"}):
         billing.release(**change)
@@ -146,14 +146,14 @@ def test_the_rejected_command_of_an_event_is_replayed_without_a_new_translation(
     export_purge_and_import(tmp_path)
     (letter,) = as_json("dead", "list")
     assert letter.items() >= (ORIGIN | {"kind": "rejected", "is_event": False}).items()
-    billing.release(payments.divide_by_zero)
+    billing.release(with_dotnet_events.divide_by_zero)
     run("dead", "replay", str(letter["id"]))
     assert billing.cents_by_order() == {7: 300}
 
 
 def test_an_event_that_gives_a_task_is_stored_for_the_task_processes(billing):
     billing.publish("a")
-    billing.release(thanks.thank, task_handlers=(thanks.Mail,))
+    billing.release(with_task_from_event.thank, task_handlers=(with_task_from_event.Mail,))
     run("dead", "replay", *letter_ids())
     assert as_json("waiting", "list")[0]["is_task"]
     run("waiting", "cancel", "--all", "--yes")
@@ -236,7 +236,7 @@ def test_forget_finds_the_dead_letters_of_events(billing):
 
 
 def test_the_check_of_stored_commands_does_not_take_an_event_for_a_command(billing):
-    billing.release(payments.divide_by_zero)
+    billing.release(with_dotnet_events.divide_by_zero)
     billing.publish("a")
     assert as_json("dead", "list")[0]["kind"] == "failed"
     assert not count_undecodable_commands(billing.component, billing.database)

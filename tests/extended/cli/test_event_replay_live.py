@@ -5,7 +5,7 @@ from uuid import uuid4
 import pika
 
 from persistence.engine.database import Database
-from tests.sample import payments
+from tests.sample import with_dotnet_events
 from tests.support.waiting import wait_for
 
 # No float has the digits of the first amount. The faulty release cannot read the second event.
@@ -19,10 +19,10 @@ EVENTS = (
 def test_events_of_a_dotnet_service_take_effect_once_after_the_code_is_corrected(either_system):
     system = either_system
     exchange = f"billing.{uuid4()}"
-    project = {"AGGREGATES": payments.__name__, "BILLING_EXCHANGE": exchange}
+    project = {"AGGREGATES": with_dotnet_events.__name__, "BILLING_EXCHANGE": exchange}
     subscriber = system.subscriber()
     with Database(system.database_url) as database:
-        payments.make_table(database.engine)
+        with_dotnet_events.make_table(database.engine)
 
     def publish_twice(*bodies: str) -> None:
         with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
@@ -49,7 +49,7 @@ def test_events_of_a_dotnet_service_take_effect_once_after_the_code_is_corrected
     wait_for(lambda: len(subscriber.all()) >= 4, "the last payment")
 
     assert corrected.stop() == 0
-    table = payments.BALANCE.mapping.table.name
+    table = with_dotnet_events.BALANCE.mapping.table.name
     balances = system.query(f"SELECT id, cents FROM {table} ORDER BY id")
     assert balances == [(1, 9007199254740993), (2, 2500)]
     assert [event.body["cents"] for event in subscriber.all()] == [9007199254740993, 500, 1999, 1]

@@ -12,12 +12,12 @@ from domain.ids import derive_command_id
 from persistence.engine.queries import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
 from persistence.tables import outbox, retries
-from tests.sample.loans import LOAN
+from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
+from tests.sample.with_rejected_deadline import LOAN
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.deferring import defer
 from tests.support.messages import message
-from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.cli.send_report import SendResultPrinter
 from worker.operations.drafts import CommandDraft
 from worker.tooling.dev.welcome import example_shell_lines

@@ -15,13 +15,13 @@ from persistence.operations.status import read_work_status
 from persistence.outbox.store import OutboxRow
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
+from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from tests.sample.natural_ids import INVOICE, PARCEL
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.support.waiting import wait_for
-from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal, run
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.drafts import build_validated_command_draft
 from worker.operations.events import event_matches_filters

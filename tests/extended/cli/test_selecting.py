@@ -19,12 +19,12 @@ from persistence.waiting import rescheduling
 from persistence.waiting.kinds import NewWaitingCommand
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
+from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from tests.sample import same_ids
 from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.deferring import defer
 from tests.support.messages import message
-from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from worker.component import Component
 from worker.operations.doctor.tasks import check_tasks
 from worker.processing.decoding import CommandDecoder, DecodedMessage

@@ -17,7 +17,7 @@ from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_origin
 from persistence.waiting.kinds import FromCommand
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
-from tests.sample import bookings, scheduled_bookings
+from tests.sample import with_tasks, with_yearly_schedule
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
 from tests.support.messages import message
@@ -51,9 +51,9 @@ class Hotel:
         self.database = database
         self.component = compose(
             settings(url, max_attempts=1),
-            bookings.AGGREGATES,
-            task_handlers=bookings.TASK_HANDLERS,
-            schedules=scheduled_bookings.SCHEDULES,
+            with_tasks.AGGREGATES,
+            task_handlers=with_tasks.TASK_HANDLERS,
+            schedules=with_yearly_schedule.SCHEDULES,
         )
         self.decoder = CommandDecoder(self.component.codec, 10_000)
 
@@ -95,12 +95,12 @@ def hotel(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Hotel
     monkeypatch.setenv("AMQP_URL", settings().amqp_url)
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setenv("MAX_ATTEMPTS", "1")
-    monkeypatch.setenv("AGGREGATES", scheduled_bookings.__name__)
-    bookings.make_table(database.engine)
+    monkeypatch.setenv("AGGREGATES", with_yearly_schedule.__name__)
+    with_tasks.make_table(database.engine)
     hotel = Hotel(database, url)
     yield hotel
     hotel.component.database.dispose()
-    bookings.BOOKING.mapping.table.drop(database.engine)
+    with_tasks.BOOKING.mapping.table.drop(database.engine)
 
 
 def succeed(*words: str, input: str | None = None) -> Result:
@@ -253,7 +253,7 @@ CUSTOMER = uuid4()
     ids=["nested", "list", "other fields", "uuid", "other uuid"],
 )
 def test_the_fields_in_which_a_task_names_an_aggregate(aggregate_id, content, expected):
-    component = compose(settings(), bookings.AGGREGATES, task_handlers=bookings.TASK_HANDLERS)
+    component = compose(settings(), with_tasks.AGGREGATES, task_handlers=with_tasks.TASK_HANDLERS)
     headers = encode_origin(FromCommand(uuid4())) | {"retry-internal": 1}
     properties = {"type": "task.Removed", "headers": headers}
     stored = StoredCommand(json.dumps(content).encode(), properties)

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select
 
 from persistence.aggregates import verification
-from tests.sample.customers import CUSTOMER
+from tests.sample.with_value_objects import CUSTOMER
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.customers import Customers, store
@@ -18,7 +18,7 @@ from worker.operations.doctor.database import check_stored_aggregates_can_load
 def customers(database, monkeypatch):
     customers = Customers(database)
     monkeypatch.setenv("DATABASE_URL", customers.url)
-    monkeypatch.setenv("AGGREGATES", "tests.sample.firms")
+    monkeypatch.setenv("AGGREGATES", "tests.sample.with_child_rows")
     monkeypatch.setenv("LOG_FORMAT", "json")
     monkeypatch.setattr(verification, "AGGREGATES_PER_PAGE", 4)
     return customers

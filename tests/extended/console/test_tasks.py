@@ -21,7 +21,7 @@ from persistence.processes.reports import (
 from persistence.tables import inbox, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.task_claims import Lease, TaskClaimer
-from tests.sample import bookings
+from tests.sample import with_tasks
 from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.messages import message
@@ -97,15 +97,15 @@ class Shop:
 
 @pytest.fixture
 def shop(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
-    monkeypatch.setenv("AGGREGATES", bookings.__name__)
+    monkeypatch.setenv("AGGREGATES", with_tasks.__name__)
     schedule = Schedule("yearly", "0 3 1 7 *", yearly, zone="Europe/Prague")
-    monkeypatch.setattr(bookings, "SCHEDULES", (schedule,), raising=False)
-    bookings.make_table(database.engine)
+    monkeypatch.setattr(with_tasks, "SCHEDULES", (schedule,), raising=False)
+    with_tasks.make_table(database.engine)
     try:
         with console(database, aggregates=None) as client:
             yield Shop(client)
     finally:
-        bookings.BOOKING.mapping.table.drop(database.engine)
+        with_tasks.BOOKING.mapping.table.drop(database.engine)
 
 
 def test_due_tasks_are_reported_with_the_reason_why_they_wait(shop):

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from persistence.engine.database import Database
-from tests.integration.test_follow_ups import command, start_sample
 from tests.extended.runtime.test_processes import children_of
-from tests.sample import bookings
+from tests.integration.test_follow_ups import command, start_sample
+from tests.sample import with_tasks
 from tests.support.health import get
 from tests.support.postgresql import as_worker
 from tests.support.system import System
@@ -20,7 +20,7 @@ from worker.settings import read_settings
 from worker.tooling.dev.addresses import choose_readiness_urls
 from worker.tooling.dev.ports import LOOPBACK, find_free_port
 
-SAMPLE = {"AGGREGATES": bookings.__name__}
+SAMPLE = {"AGGREGATES": with_tasks.__name__}
 
 
 def task_process_ids(supervisor_pid: int) -> list[int]:
@@ -39,7 +39,7 @@ def book_and_await_confirmation(system: System) -> None:
 
 def test_run_gives_the_task_process_a_health_port_and_restarts_it(system: System) -> None:
     with Database(system.database_url) as database:
-        bookings.make_table(database.engine)
+        with_tasks.make_table(database.engine)
     _, ports = choose_readiness_urls(read_settings())
     task_port = int(ports["HTTP_PORT"]) + 2
     supervisor = system.start("run", **SAMPLE, **ports)
@@ -77,7 +77,7 @@ def test_without_handlers_it_is_idle_and_ready_and_never_connects_to_the_broker(
 
 @pytest.mark.long
 def test_tasks_run_as_the_worker_user_behind_a_session_pooler(system: System) -> None:
-    start_sample(system, bookings)
+    start_sample(system, with_tasks)
     with pgbouncer(as_worker(system.database_url), "session", pool_size=12) as url:
         tasks = system.start("tasks", DATABASE_URL=url, **SAMPLE)
         book_and_await_confirmation(system)

@@ -220,7 +220,6 @@ def test_the_tests_of_each_page_pass_in_memory_and_on_both_databases(
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_the_programs_and_their_tests_pass_a_strict_type_check(project: Path) -> None:
     # As for an installed package, errors in the component's own files are not reported.
     arguments = ["mypy", "--strict", "--follow-imports=silent", "shop", "tests"]

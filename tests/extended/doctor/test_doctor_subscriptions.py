@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from persistence.engine.database import Database
-from tests.sample import deliveries
+from tests.sample import with_subscriptions
 from tests.support import pages
 from tests.support.command_line import worker
 from tests.support.console import console as console_client
@@ -35,9 +35,9 @@ EVENT = "parcel.Scanned"
 def exchange(monkeypatch) -> str:
     """The name of a subscribed exchange that does not exist yet."""
     name = f"carrier.{uuid4().hex}"
-    monkeypatch.setenv("AGGREGATES", deliveries.__name__)
-    subscription = Subscription(name, EVENT, deliveries.scanned)
-    monkeypatch.setattr(deliveries, "SUBSCRIPTIONS", (subscription,))
+    monkeypatch.setenv("AGGREGATES", with_subscriptions.__name__)
+    subscription = Subscription(name, EVENT, with_subscriptions.scanned)
+    monkeypatch.setattr(with_subscriptions, "SUBSCRIPTIONS", (subscription,))
     return name
 
 
@@ -168,7 +168,7 @@ def test_the_overview_has_a_tile_that_names_the_problem(ours, exchange):
 
 
 def test_a_project_without_subscriptions_sees_nothing_of_them(ours, monkeypatch):
-    monkeypatch.setattr(deliveries, "SUBSCRIPTIONS", ())
+    monkeypatch.setattr(with_subscriptions, "SUBSCRIPTIONS", ())
     output = worker("declare").output + worker("doctor", "--definitions").output
     output += " ".join(finding.sentence + finding.remedy for finding in examine(ours).findings)
     assert not re.search('subscriptions|subscribed|"bindings"', output)
@@ -187,7 +187,7 @@ def test_operators_see_an_exchange_come_and_go_while_the_consumer_runs(
     console = replace(doctor, amqp_url=user_with(managed_broker, rights("component_console"), ours))
     port = find_free_port()
     with Database(ours.database_url) as database:
-        deliveries.make_table(database.engine)
+        with_subscriptions.make_table(database.engine)
 
     def metric(name: str, /, **labels: str) -> float:
         with urlopen(f"http://127.0.0.1:{port}/metrics") as response:
@@ -207,7 +207,7 @@ def test_operators_see_an_exchange_come_and_go_while_the_consumer_runs(
             AMQP_URL=url,
             MANAGEMENT_URL=no_api,
             HTTP_PORT=str(port),
-            AGGREGATES=deliveries.__name__,
+            AGGREGATES=with_subscriptions.__name__,
             CARRIER_EXCHANGE=exchange,
         )
         consumer.wait_for_log("cannot bind to a subscribed exchange")

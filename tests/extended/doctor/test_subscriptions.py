@@ -13,7 +13,7 @@ from persistence.processes.reports import (
     list_processes,
     store_status_report,
 )
-from tests.sample.deliveries import scanned
+from tests.sample.with_subscriptions import scanned
 from tests.support.component import settings
 from tests.support.processes import SIGN
 from worker import Subscription

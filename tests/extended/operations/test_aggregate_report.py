@@ -19,6 +19,12 @@ from persistence.processes.reports import (
     store_status_report,
 )
 from persistence.tables import inbox, retries
+from tests.extended.cli.test_tasks_and_schedules import (
+    PROVIDER_DOWN,
+    REFUSED,
+    hotel,  # noqa: F401 - a fixture
+    on_sqlite,
+)
 from tests.sample.things import THING
 from tests.support.command_line import worker
 from tests.support.component import component, rows
@@ -27,12 +33,6 @@ from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
-from tests.extended.cli.test_tasks_and_schedules import (
-    PROVIDER_DOWN,
-    REFUSED,
-    hotel,  # noqa: F401 - a fixture
-    on_sqlite,
-)
 from worker.cli import printing
 from worker.console.tokens import ConsoleAccessToken
 from worker.processing.processor import Processor

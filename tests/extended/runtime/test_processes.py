@@ -24,6 +24,7 @@ from tests.support.health import get
 from tests.support.interpreter import worker_error
 from tests.support.pipes import fill
 from tests.support.postgresql import CLEANER, PostgreSQLServer
+from tests.support.processes import alive, state
 from tests.support.proxy import Proxy
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
@@ -39,17 +40,6 @@ def children_of(pid: int) -> list[int]:
         ["ps", "--ppid", str(pid), "-o", "pid="], capture_output=True, text=True, check=False
     ).stdout
     return [int(child) for child in children.split()]
-
-
-def alive(pid: int) -> bool:
-    try:
-        return state(pid) != "Z"
-    except (FileNotFoundError, ProcessLookupError):
-        return False
-
-
-def state(pid: int) -> str:
-    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])

@@ -5,7 +5,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample import tickets
+from tests.sample import with_deadlines
 from tests.support.foreign import SentCommand, create
 from tests.support.interpreter import worker_error
 from tests.support.span_collector import TRACE, collector
@@ -30,7 +30,7 @@ def test_a_collector_gets_the_spans_of_a_sampled_command(system: System) -> None
 
 def test_a_follow_up_continues_the_trace_of_its_cause(system: System) -> None:
     with Database(system.database_url) as database:
-        tickets.make_table(database.engine)
+        with_deadlines.make_table(database.engine)
     subscriber = system.subscriber()
     body = {"command_id": str(uuid4()), "ticket_id": str(uuid4()), "seconds": 0}
     senders_parent = f"00-{TRACE}-b7ad6b7169203331-01"
@@ -39,7 +39,7 @@ def test_a_follow_up_continues_the_trace_of_its_cause(system: System) -> None:
         system.start("relay")
         consumer = system.start(
             "consume",
-            AGGREGATES=tickets.__name__,
+            AGGREGATES=with_deadlines.__name__,
             OTEL_TRACES_EXPORTER="otlp",
             OTEL_EXPORTER_OTLP_ENDPOINT=address,
             OTEL_EXPORTER_OTLP_COMPRESSION="none",

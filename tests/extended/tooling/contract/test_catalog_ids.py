@@ -12,7 +12,7 @@ import pytest
 
 from examples import faults as faults_example
 from persistence.engine.database import Database
-from tests.sample import natural_ids, tickets
+from tests.sample import natural_ids, with_deadlines
 from tests.support.catalog_programs import catalogue, command_of, faults
 from tests.support.clients import LANGUAGES, clients_of
 from tests.support.foreign import SentCommand
@@ -114,7 +114,7 @@ def test_the_node_program_of_the_page_does_not_round_an_integer_id(
 
 def test_command_accepted_is_as_the_catalogue_says(system: System) -> None:
     subscriber = system.subscriber()
-    start(system, tickets.make_table, AGGREGATES="tests.sample.tickets")
+    start(system, with_deadlines.make_table, AGGREGATES="tests.sample.with_deadlines")
     ticket_id = str(uuid4())
     names = ("Reserve", "Pay", "Pay")
     system.sender().send(command(f"ticket.{name}", ticket_id=ticket_id) for name in names)

@@ -14,7 +14,7 @@ from hypothesis import given, settings
 
 from persistence.engine.database import Database
 from tests.sample.aggregates import AGGREGATES
-from tests.sample.sales import metadata
+from tests.sample.with_projection import metadata
 from tests.support import component
 from tests.support.catalog_programs import catalogue, command_of, faults
 from tests.support.foreign import ReceivedMessage, SentCommand, Subscriber

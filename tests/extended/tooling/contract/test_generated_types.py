@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from persistence.engine.database import Database
-from tests.sample.sales import metadata
+from tests.sample.with_projection import metadata
 from tests.support.foreign import SentCommand
 from tests.support.system import System
 from tests.support.waiting import wait_for

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 
 from domain import Command, CommandHandler, InternalCommand, handles
 from persistence import Mapping
-from tests.sample.tickets import TICKET, Ticket, TicketDTO
+from tests.sample.with_deadlines import TICKET, Ticket, TicketDTO
 from tests.support.component import settings
 from worker import Aggregate
 from worker.composition import compose

@@ -11,7 +11,7 @@ import pytest
 from jsonschema import Draft7Validator
 
 from domain import Meta
-from tests.sample.deliveries import DELIVERY
+from tests.sample.with_subscriptions import DELIVERY
 from tests.support.component import settings
 from worker import Subscription
 from worker.composition import compose

@@ -1,4 +1,4 @@
-"""What `worker dev` does with its own hands: the rest is in tests/extended/tooling/test_dev_processes.py."""
+"""What `worker dev` does itself. `test_dev_processes.py` tests it with real processes."""
 
 import signal
 import subprocess

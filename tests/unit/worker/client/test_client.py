@@ -9,9 +9,9 @@ from uuid import UUID
 
 import pytest
 
-from tests.sample import priced_items
-from tests.sample.priced_items import Expire, Offer
+from tests.sample import with_decimals
 from tests.sample.thing import Create
+from tests.sample.with_decimals import Expire, Offer
 from worker import Client, compose, read_settings
 
 RESERVED_ID = UUID("00000000-0000-8000-8000-0000dddc0f01")
@@ -27,7 +27,7 @@ def _servers_that_refuse_connections(monkeypatch: pytest.MonkeyPatch) -> Iterato
     with socket.socket() as unused:
         unused.bind(("127.0.0.1", 0))
         monkeypatch.setenv("AMQP_URL", f"amqp://127.0.0.1:{unused.getsockname()[1]}")
-        monkeypatch.setenv("AGGREGATES", priced_items.__name__)
+        monkeypatch.setenv("AGGREGATES", with_decimals.__name__)
         yield
 
 
@@ -37,7 +37,7 @@ def _servers_that_refuse_connections(monkeypatch: pytest.MonkeyPatch) -> Iterato
         (Expire(item_id=1), {}, TypeError, "Expire is an internal command"),
         (Offer, {}, TypeError, "the class Offer"),
         ({"item_id": 1}, {}, TypeError, "the class dict"),
-        (Create(), {}, TypeError, "not a command of the component in tests.sample.priced_items"),
+        (Create(), {}, TypeError, "not a command of the component in tests.sample.with_decimals"),
         (offer(command_id="7"), {}, TypeError, "command_id must be a UUID"),
         (offer(command_id=RESERVED_ID), {}, ValueError, "reserved"),
         (offer(price=Decimal("1.005")), {}, ValueError, "price"),

@@ -7,7 +7,7 @@ import pytest
 
 from domain import Change, CommandHandler, Event, Task, handles
 from domain.introspection import DefinitionError
-from tests.sample.deliveries import DELIVERY, Delivery, DeliveryDTO, RecordScan
+from tests.sample.with_subscriptions import DELIVERY, Delivery, DeliveryDTO, RecordScan
 from worker import Aggregate, TaskHandler, compose
 from worker.testing import World
 from worker.testing.backends import MemoryBackend, read_test_settings

@@ -15,7 +15,7 @@ from worker.cli.errors import message_for_user_fixable_error
 from worker.composition import compose
 from worker.runtime.schema_check import require_schema
 
-RIGHT = (ROOT / "tests" / "sample" / "account.py").read_text()
+RIGHT = (ROOT / "tests" / "sample" / "for_mistakes.py").read_text()
 SENTENCES = {
     "A field of a schema is missing in the class": (
         "The message definitions are inconsistent: account.DepositSchema has a field 'note', which "

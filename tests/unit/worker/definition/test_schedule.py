@@ -12,7 +12,7 @@ import pytest
 from domain.introspection import DefinitionError
 from schemas.base import CommandSchema
 from schemas.errors import CatalogueError
-from tests.sample import bookings, scripted
+from tests.sample import scripted, with_tasks
 from tests.support.component import settings
 from worker import Schedule, compose
 from worker.composition import build_message_catalogue
@@ -77,9 +77,9 @@ VALID = Schedule("nightly", "0 3 * * *", repr)
             ({"function": function}, "async def")
             for function in (awaited, streamed, partial(awaited), AwaitedJob())
         ],
-        ({"function": bookings.Book(booking_id=1)}, "not a value of the type Book"),
+        ({"function": with_tasks.Book(booking_id=1)}, "not a value of the type Book"),
         ({"function": lambda: None}, "one argument"),
-        ({"function": bookings.Book}, "one argument"),
+        ({"function": with_tasks.Book}, "one argument"),
     ],
 )
 def test_a_wrong_attribute_is_refused(change, message):
@@ -99,13 +99,13 @@ def test_a_wrong_list_is_refused(schedules, message):
 @pytest.mark.parametrize("wrap", [lambda function: function, partial])
 def test_a_task_in_the_module_of_the_function_needs_a_handler(monkeypatch, wrap):
     module = ModuleType("jobs")
-    module.Charge = bookings.Charge
+    module.Charge = with_tasks.Charge
     monkeypatch.setitem(sys.modules, "jobs", module)
     monkeypatch.setattr(nothing, "__module__", "jobs")
     schedules = [replace(VALID, function=wrap(nothing))]
     with pytest.raises(CatalogueError, match="Charge has no handler"):
         compose(settings(), [scripted.NOTE], schedules=schedules)
-    compose(settings(), [scripted.NOTE], task_handlers=[bookings.Payments], schedules=schedules)
+    compose(settings(), [scripted.NOTE], task_handlers=[with_tasks.Payments], schedules=schedules)
 
 
 def test_a_run_is_neither_in_the_catalogue_nor_offered_to_senders():

@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 import pytest
 
 from domain.introspection import DefinitionError
-from tests.sample.deliveries import DELIVERY, Scanned, scanned
+from tests.sample.with_subscriptions import DELIVERY, Scanned, scanned
 from tests.support.component import settings
 from worker import Subscription
 from worker.composition import compose
 from worker.runtime.exceptions import SettingsError
 
 if TYPE_CHECKING:
-    from tests.sample.deliveries import RecordScan
+    from tests.sample.with_subscriptions import RecordScan
 
 VALID = Subscription("carrier.events", "parcel.Scanned", scanned)
 

@@ -26,7 +26,7 @@ from domain import AggregateRoot, Command, CommandHandler, Task, handles
 from schemas import CommandSchema
 from schemas.fields import Integer
 from tests.sample import bookings
-from tests.sample.bookings import AGGREGATES, TASK_HANDLERS, Charge, Payments
+from tests.sample.with_tasks import AGGREGATES, TASK_HANDLERS, Charge, Payments
 from worker import Aggregate, TaskHandler, TeamSettings
 
 message = dataclass(frozen=True, kw_only=True)

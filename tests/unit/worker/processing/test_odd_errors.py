@@ -9,7 +9,7 @@ import sqlalchemy as sa
 
 from domain import DomainError
 from persistence import Mapping
-from tests.sample import customers, scripted
+from tests.sample import scripted, with_value_objects
 from tests.sample.odd_errors import CLASSES, TEXT, KeyLookup, raise_odd
 from tests.sample.things import THING
 from tests.support.batch_harness import BatchHarness
@@ -62,7 +62,7 @@ def test_a_stored_value_fails_only_its_aggregate(sqlite, name, monkeypatch):
     shop = Customers(sqlite)
     ids = shop.create(count=2)
     store(sqlite, "customers.address", ids[0], {"street": "odd"})
-    monkeypatch.setattr(customers.Address, "__post_init__", check)
+    monkeypatch.setattr(with_value_objects.Address, "__post_init__", check)
     results = shop.apply(*(command("customer.Edit", each) for each in ids))
     assert results == {"applied": 1, "failed": 1}
     assert f"{ids[0]}: {name}" in shop.dead_letter_reasons()[0]

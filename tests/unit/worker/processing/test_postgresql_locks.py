@@ -21,7 +21,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout
 from persistence.tables import inbox, outbox, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
-from tests.sample import firms
+from tests.sample import with_child_rows
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
@@ -48,19 +48,21 @@ class Serve(Command):
     customer_id: UUID | None = None
 
 
-class FirmHandler(CommandHandler[firms.Firm]):
+class FirmHandler(CommandHandler[with_child_rows.Firm]):
     @handles(Serve)
     def serve(self, command: Serve) -> Change:
-        new_firm = firms.Firm(firms.FirmDTO(command.firm_id, firms.Address("Main Street"), []))
+        new_firm = with_child_rows.Firm(
+            with_child_rows.FirmDTO(command.firm_id, with_child_rows.Address("Main Street"), [])
+        )
         firm = self.repository.find(command.firm_id) or new_firm
-        return self.saved(firm, firms.Firm.Changed())
+        return self.saved(firm, with_child_rows.Firm.Changed())
 
 
 FIRM = Aggregate(
     name="firm",
     handler=FirmHandler,
     commands=sys.modules[__name__],
-    mapping=firms.FIRM.mapping,
+    mapping=with_child_rows.FIRM.mapping,
     others={"customer_id": "customer"},
 )
 
@@ -71,7 +73,7 @@ class LockingHarness:
     def __init__(self, database: Database) -> None:
         self.database = database
         url = database.url.render_as_string(hide_password=False)
-        self.component = compose(settings(url), (THING, firms.CUSTOMER, FIRM))
+        self.component = compose(settings(url), (THING, with_child_rows.CUSTOMER, FIRM))
         self.component.database.dispose()
         self.component.database = Database(url, deadline=3)  # It waits for a lock for 1 s.
         self.parts = LoopParts(self.component)
@@ -157,11 +159,11 @@ class LockingHarness:
 def harness(postgresql: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[LockingHarness]:
     monkeypatch.setattr(decisions, "LOCK_RETRY_DELAY", timedelta(seconds=0.5))
     monkeypatch.setattr(scheduler, "SWEEP_INTERVAL_SECONDS", 0.1)
-    firms.metadata.create_all(postgresql.engine)
+    with_child_rows.metadata.create_all(postgresql.engine)
     harness = LockingHarness(postgresql)
     yield harness
     harness.component.database.dispose()
-    firms.metadata.drop_all(postgresql.engine)
+    with_child_rows.metadata.drop_all(postgresql.engine)
 
 
 def updates(thing: UUID, count: int) -> list[ReceivedMessage]:

@@ -13,7 +13,7 @@ from domain.follow_ups import FollowUp
 from persistence.inbox.purge import DELETE_EXPIRED_COMMANDS
 from persistence.inbox.store import Inbox
 from persistence.tables import inbox, retries
-from tests.sample import bookings, scripted
+from tests.sample import scripted, with_tasks
 from tests.support.batch_loops import LoopParts
 from tests.support.component import settings
 from tests.support.notes import Notes, NotNow
@@ -58,7 +58,7 @@ class Scheduled(Notes):
         self.component = compose(
             settings(self.database.url.render_as_string(hide_password=False), **changes),
             [scripted.NOTE],
-            task_handlers=[bookings.Payments],
+            task_handlers=[with_tasks.Payments],
             schedules=schedules,
         )
         self.component.database.dispose()
@@ -106,7 +106,9 @@ def test_a_run_happens_at_its_time_and_only_its_follow_ups_publish(database, mon
 
 def test_a_function_can_return_tasks_dated_commands_or_nothing(job):
     later = FollowUp(job.write(), after=timedelta(days=9))
-    job.result = lambda at: [bookings.Charge(booking_id=1, amount=1), later] if at.day < 2 else None
+    job.result = lambda at: (
+        [with_tasks.Charge(booking_id=1, amount=1), later] if at.day < 2 else None
+    )
     job.release(NIGHTLY)
     assert job.work_at(june(1)) == job.work_at(june(2)) == {"applied": 1}
     assert Counter(row["reason"] for row in job.waiting()) == {"task": 1, "date": 2}
@@ -189,7 +191,7 @@ def reject(_at):
         (lambda _at: 1 / 0, "failed", "ZeroDivisionError"),
         (lambda _at: sys.exit(3), "failed", "SystemExit"),
         (lambda _at: "text", "failed", "schedule 'job0' must return None, a command"),
-        (lambda _at: bookings.Book(booking_id=1), "failed", "not a command of any aggregate"),
+        (lambda _at: with_tasks.Book(booking_id=1), "failed", "not a command of any aggregate"),
         (reject, "rejected", "not-now"),
     ],
 )
@@ -296,7 +298,7 @@ def test_a_sender_who_uses_the_id_of_a_future_run_does_not_prevent_it(database, 
 
 
 def charge(booking_id):
-    return bookings.Charge(booking_id=booking_id, amount=5)
+    return with_tasks.Charge(booking_id=booking_id, amount=5)
 
 
 def ids_by_booking(job, results, **changes):

@@ -13,8 +13,8 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import dead_letters, retries
-from tests.sample.sales import sales
 from tests.sample.thing_table import things
+from tests.sample.with_projection import sales
 from tests.support.component import rows
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import OrdersHarness, add, close, drop, place

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import select, text
 from structlog.testing import capture_logs
 
-from tests.sample.customers import CUSTOMER
+from tests.sample.with_value_objects import CUSTOMER
 from tests.support.customers import Customers, command, store, stored_json
 
 OLD_ADDRESS = {"street": "A", "zip": "11000", "country": {"code": "CZ", "name": "Czechia"}}

@@ -1,8 +1,8 @@
-"""Bookings with a yearly schedule: `AGGREGATES=tests.sample.scheduled_bookings`."""
+"""Bookings with a yearly schedule: `AGGREGATES=tests.sample.with_yearly_schedule`."""
 
 from datetime import datetime
 
-from tests.sample.bookings import AGGREGATES, TASK_HANDLERS, Charge
+from tests.sample.with_tasks import AGGREGATES, TASK_HANDLERS, Charge
 from worker import Schedule
 
 __all__ = ["AGGREGATES", "SCHEDULES", "TASK_HANDLERS"]

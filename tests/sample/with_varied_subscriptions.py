@@ -8,7 +8,7 @@ from typing import Annotated
 from uuid import UUID
 
 from domain import DomainError, Meta, Task, handles
-from tests.sample.deliveries import AGGREGATES, RecordScan, Scanned, scanned
+from tests.sample.with_subscriptions import AGGREGATES, RecordScan, Scanned, scanned
 from worker import Subscription, TaskHandler
 
 __all__ = ["AGGREGATES", "SUBSCRIPTIONS", "TASK_HANDLERS"]

@@ -1,4 +1,4 @@
-"""Tasks that follow a script, and note each attempt in a file: `AGGREGATES=tests.sample.errands`.
+"""Tasks that follow a script, and note each attempt in a file.
 
 A script has one step for each attempt, and its last step repeats. A step such as `wait+fail` first
 waits until the test opens a gate, which is a file in `ERRANDS_FOLDER`.

@@ -1,4 +1,4 @@
-"""A follow-up that causes itself for ever: `AGGREGATES=tests.sample.tickers`."""
+"""A follow-up that causes itself for ever: `AGGREGATES=tests.sample.with_endless_follow_ups`."""
 
 from dataclasses import dataclass
 

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from domain import DomainError, Task, handles
 from domain.follow_ups import FollowUp
-from tests.sample.bookings import BOOKING, Book, Charge, Confirm, Decline
+from tests.sample.with_tasks import BOOKING, Book, Charge, Confirm, Decline
 from worker import Schedule, TaskHandler, TeamSettings
 
 CLOSED_YEAR = 2001

@@ -1,4 +1,4 @@
-"""Deliveries that another system's events create: `AGGREGATES=tests.sample.deliveries`."""
+"""Deliveries that another system's events create: `AGGREGATES=tests.sample.with_subscriptions`."""
 
 import os
 from dataclasses import dataclass

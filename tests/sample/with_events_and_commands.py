@@ -1,4 +1,4 @@
-"""Journeys that commands and foreign events extend: `AGGREGATES=tests.sample.journeys`.
+"""Journeys that both commands and foreign events extend.
 
 It subscribes to three exchanges, whose names begin with `COMPONENT_NAME`. Things are part of it, so
 that commands for another table can be sent.

@@ -1,4 +1,4 @@
-"""Bookings that a task charges: `AGGREGATES=tests.sample.bookings`."""
+"""Bookings that a task charges: `AGGREGATES=tests.sample.with_tasks`."""
 
 from dataclasses import dataclass
 

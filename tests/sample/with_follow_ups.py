@@ -1,4 +1,4 @@
-"""Timers whose handlers use follow-ups in every way, beside tickets: `tests.sample.timers`."""
+"""Timers whose handlers use follow-ups in every way, beside tickets."""
 
 from dataclasses import dataclass
 from datetime import timedelta
@@ -17,7 +17,7 @@ from domain import (
     Meta,
     handles,
 )
-from tests.sample import tickets
+from tests.sample import with_deadlines
 from worker import Aggregate
 
 
@@ -97,7 +97,7 @@ class TimerHandler(CommandHandler[Timer]):
                 rounded = Ring(timer_id=timer.id, fee=Decimal("0.001"))
                 return self.saved(timer, Timer.Started()).then(ring).then(rounded)
             case "pay":
-                return self.unchanged().then(tickets.Pay(ticket_id=timer.id))
+                return self.unchanged().then(with_deadlines.Pay(ticket_id=timer.id))
             case "bug later":
                 return self.unchanged().then(Tinker(timer_id=timer.id, way="bug"))
             case "bug":
@@ -106,7 +106,7 @@ class TimerHandler(CommandHandler[Timer]):
 
 
 TIMER = Aggregate(name="timer", handler=TimerHandler)
-AGGREGATES = (TIMER, tickets.TICKET)
+AGGREGATES = (TIMER, with_deadlines.TICKET)
 
 # No migration creates this table, so other tests must not find it among the program's tables.
 TIMER.mapping.table.metadata.remove(TIMER.mapping.table)
@@ -115,4 +115,4 @@ TIMER.mapping.table.metadata.remove(TIMER.mapping.table)
 def make_table(engine: Engine) -> None:
     """Create the tables of timers and tickets."""
     TIMER.mapping.table.create(engine, checkfirst=True)
-    tickets.make_table(engine)
+    with_deadlines.make_table(engine)

@@ -1,9 +1,9 @@
-"""A task that a payment of `tests.sample.payments` can cause."""
+"""A task that a payment of `tests.sample.with_dotnet_events` can cause."""
 
 from dataclasses import dataclass
 
 from domain import Task, handles
-from tests.sample.payments import OrderPaid
+from tests.sample.with_dotnet_events import OrderPaid
 from worker import TaskHandler
 
 

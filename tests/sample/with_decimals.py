@@ -1,4 +1,4 @@
-"""Items with a price: `AGGREGATES=tests.sample.priced_items`."""
+"""Items with a price: `AGGREGATES=tests.sample.with_decimals`."""
 
 from dataclasses import dataclass
 from decimal import Decimal

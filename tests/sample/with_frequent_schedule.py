@@ -1,8 +1,8 @@
-"""A schedule that creates a booking each second: `AGGREGATES=tests.sample.timetable`."""
+"""A schedule that creates a booking each second."""
 
 from datetime import datetime
 
-from tests.sample.bookings import AGGREGATES, TASK_HANDLERS, Book, make_table
+from tests.sample.with_tasks import AGGREGATES, TASK_HANDLERS, Book, make_table
 from worker import Schedule
 
 __all__ = ["AGGREGATES", "SCHEDULES", "TASK_HANDLERS", "make_table"]

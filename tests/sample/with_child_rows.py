@@ -1,4 +1,4 @@
-"""Customers and firms: `AGGREGATES=tests.sample.firms`.
+"""Customers and firms: `AGGREGATES=tests.sample.with_child_rows`.
 
 A firm has its offices in a second table, so the ORM stores it.
 """
@@ -12,7 +12,7 @@ from sqlalchemy.orm import relationship
 from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.mapping import Mapping
-from tests.sample.customers import CUSTOMER, Address, metadata
+from tests.sample.with_value_objects import CUSTOMER, Address, metadata
 from worker.component import Aggregate
 
 

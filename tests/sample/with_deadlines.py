@@ -1,4 +1,4 @@
-"""Tickets that expire unless they are paid: `AGGREGATES=tests.sample.tickets`."""
+"""Tickets that expire unless they are paid: `AGGREGATES=tests.sample.with_deadlines`."""
 
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,4 +1,4 @@
-"""Payments that a .NET service announces: `AGGREGATES=tests.sample.payments`."""
+"""Payments that a .NET service announces: `AGGREGATES=tests.sample.with_dotnet_events`."""
 
 import os
 from dataclasses import dataclass
