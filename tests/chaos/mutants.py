@@ -33,7 +33,7 @@ from tests.support import hanging
 from tests.support.misbehaving import held
 from worker.amqp.wire import message_from_stored_command
 from worker.cli import main
-from worker.consumer import batch_runner, database_outage
+from worker.consumer import consumer, database_outage
 from worker.consumer.batcher import Batcher
 from worker.consumer.takeover import Takeover
 from worker.definition.task_handler import TaskHandler
@@ -276,5 +276,5 @@ if __name__ == "__main__":
     if "HOLD" in os.environ:
         CommandHandler._methods[Create] = held(CommandHandler.create)
     if "GIVE_BACK_AFTER" in os.environ:
-        mutate(batch_runner, "GIVE_BACK_AFTER_SECONDS", float(os.environ["GIVE_BACK_AFTER"]))
+        mutate(consumer, "GIVE_BACK_AFTER_SECONDS", float(os.environ["GIVE_BACK_AFTER"]))
     main()

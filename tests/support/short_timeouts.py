@@ -2,11 +2,11 @@
 
 from persistence.engine import locks
 from worker.cli import main
-from worker.consumer import batch_runner
+from worker.consumer import consumer
 from worker.relay import publisher, relay
 
 if __name__ == "__main__":
-    batch_runner.GIVE_BACK_AFTER_SECONDS = 2.0
+    consumer.GIVE_BACK_AFTER_SECONDS = 2.0
     locks.IDLE_SESSION_TIMEOUT_SECONDS = 8.0
     relay.DATABASE_KEEPALIVE_SECONDS = relay.STUCK_OUTBOX_CHECK_SECONDS = 0.5
     relay.OUTBOX_STUCK_AFTER_SECONDS = publisher.UNDELIVERED_LOG_INTERVAL_SECONDS = 1.0

@@ -1,13 +1,14 @@
 """The main loop of a consumer process: stand by, take over the queue, consume, and drain.
 
-Begin with `Consumer.run`. From `_consume`, a batch goes through `batch_runner.py` to
-`batch_loop.py`, which chooses its commands, and to `batch.py`, which applies them.
+Begin with `Consumer.run`. From `_consume`, a batch goes to `batcher.py`, which chooses its commands
+and acknowledges them, and to `worker/processing/processor.py`, which applies them.
 """
 
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 from random import uniform
+from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
 from persistence.processes.conditions import NOT_READY_TABLE_LOCKED
@@ -21,10 +22,9 @@ from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.consumer.batch_runner import BatchRunner, BatchSource
 from worker.consumer.batcher import Batcher
 from worker.consumer.counting import ConsumerMetrics, SenderCounter
-from worker.consumer.database_outage import DatabaseOutage
+from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
 from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.notifications import DueListener
@@ -34,7 +34,7 @@ from worker.consumer.subscriptions.consumer import SubscriptionConsumer
 from worker.consumer.subscriptions.factory import SubscriptionConsumerFactory
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
-from worker.processing.processor import Processor
+from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler
@@ -50,6 +50,8 @@ READ_INTERVAL_WHEN_FULL_SECONDS = 0.1
 DRAIN_POLL_SECONDS = 0.05
 # A random time in this range, so that consumers do not act in step.
 RECONNECT_DELAY_RANGE_SECONDS = (0.1, 0.5)
+
+BatchSource = Batcher | DeadLetterQueue | SubscriptionConsumer
 
 
 class Consumer:
@@ -96,10 +98,7 @@ class Consumer:
         event_counts = self._subscriptions.translator.counts
         monitor = SubscriptionMonitor(component, event_counts, self._refused_bindings)
         monitor.register(health)
-        counting = ConsumerMetrics(database, health)
-        self._runner = BatchRunner(
-            self._lock, self._database_outage, counting, self._senders, health.activity, pause
-        )
+        self._metrics = ConsumerMetrics(database, health)
 
     def run(self) -> None:
         """Consume commands until asked to stop, then finish those that were already delivered.
@@ -158,7 +157,7 @@ class Consumer:
 
     def _consume_and_drain(self, broker: Broker, intake: Intake) -> None:
         scheduler = self._new_scheduler()
-        commands = self._new_batch_loop(intake, scheduler)
+        commands = self._new_batcher(intake, scheduler)
         try:
             with self._reading_subscribed_events(broker, scheduler):
                 listener = DueListener(broker, self._lock, scheduler.wake_up)
@@ -184,12 +183,53 @@ class Consumer:
         while not self._stop:
             notifications.read()
             self._wait_for_work(broker, intake, commands)
-            self._runner.run_next(commands)
+            self._run_batch(commands)
             if self._events and not scheduler.owes_rows:  # Events must not outrun wait lists.
-                self._runner.run_next(self._events)
-            self._runner.run_next(self._dead_letter_queue)
+                self._run_batch(self._events)
+            self._run_batch(self._dead_letter_queue)
             self._set_not_ready_if_tables_locked(commands)
         self._health.set_serving(False)
+
+    def _run_batch(self, source: BatchSource) -> bool:
+        """Run the next batch of commands, events or dead letters; tell whether any was settled.
+
+        No error of the database ends the process: this waits a moment, and returns False.
+
+        Raises:
+            NotActive: The lock is lost, or the outage has lasted too long.
+            BrokerUnavailable: The connection to the broker is lost.
+            StopRequested: The time to drain is over.
+        """
+        outage = self._database_outage
+        self._lock.ensure_held()
+        started_at = monotonic()
+        cpu_seconds_before = thread_time()
+        try:
+            result = source.step()
+        except PersistenceError as error:
+            self._back_off(source, error)
+            return False
+        if result:
+            self._count_batch(result, monotonic() - started_at, thread_time() - cpu_seconds_before)
+        if outage.seconds and (result or not source.unsettled):
+            outage.note_success(source)
+        if not outage.seconds:
+            self._senders.write_if_due()  # also when idle, to store the last counts
+        return bool(result)
+
+    def _back_off(self, source: BatchSource, error: PersistenceError) -> None:
+        outage = self._database_outage
+        self._lock.request_check()
+        pause_seconds = outage.note_failure(error, source, source.batch_for_dry_run)
+        if outage.seconds > GIVE_BACK_AFTER_SECONDS:
+            raise NotActive("cannot write to the database") from error
+        self._pause(pause_seconds)
+
+    def _count_batch(self, result: BatchResult, seconds: float, cpu_seconds: float) -> None:
+        self._health.activity.note_batch(seconds, cpu_seconds)
+        self._metrics.count_settled(result, seconds)
+        self._senders.count(command for command, _ in result.settled)
+        log.debug("batch", commands=result.total(), seconds=round(seconds, 4), **result)
 
     def _wait_for_work(self, broker: Broker, intake: Intake, commands: Batcher) -> None:
         """Wait for a message or a due command, then read all messages that have arrived.
@@ -235,7 +275,7 @@ class Consumer:
             sources.append(self._events)
         while any(source.unsettled for source in sources):
             self._stop.raise_if_drain_is_over()
-            has_settled = [self._runner.run_next(source) for source in sources]
+            has_settled = [self._run_batch(source) for source in sources]
             self._pause.wait_for_data(0 if any(has_settled) else DRAIN_POLL_SECONDS)
         self._senders.write()
         intake.flush_acknowledgements()
@@ -319,7 +359,7 @@ class Consumer:
         is_in_charge = self._lock.acquire_waiting_commands
         return Scheduler(database, name, is_in_charge, planner.store_next_runs)
 
-    def _new_batch_loop(self, intake: Intake, scheduler: Scheduler) -> Batcher:
+    def _new_batcher(self, intake: Intake, scheduler: Scheduler) -> Batcher:
         deliveries = self._new_delivery_source(intake)
         return Batcher(
             self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks

@@ -15,6 +15,9 @@ from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import Pause
 from worker.runtime.schema_check import require_schema
 
+# After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
+# would close the channel of a consumer that acknowledges nothing.
+GIVE_BACK_AFTER_SECONDS = 300.0
 MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN = 16
 
 
@@ -59,7 +62,7 @@ class DatabaseOutage(OutageRetrier):
     def note_failure(
         self, error: errors.PersistenceError, loop: object, dry_run: MessageBatch = ()
     ) -> float:
-        """Record a database error of a batch loop, and return the seconds to back off.
+        """Record a database error of a batcher, and return the seconds to back off.
 
         If the consumer leaves the queue, `dry_run` must succeed before it subscribes again.
         """
@@ -70,7 +73,7 @@ class DatabaseOutage(OutageRetrier):
         return self.next_delay()
 
     def note_success(self, loop: object) -> None:
-        """Record that a batch loop works again; end the database outage if no other one fails."""
+        """Record that a batcher works again; end the database outage if no other one fails."""
         self._failing_loops.discard(loop)
         if not self._failing_loops:
             self.record_recovery()

@@ -1,4 +1,7 @@
-"""Applies, defers or dead-letters a batch of commands in one database transaction."""
+"""Applies, defers or dead-letters a batch of commands in one database transaction.
+
+Begin with `Processor._run_transaction`, which has the five steps of that transaction.
+"""
 
 import gc
 from collections import Counter
@@ -8,7 +11,6 @@ from datetime import datetime
 from functools import partial
 from logging import DEBUG
 from time import monotonic
-from typing import NamedTuple
 from uuid import UUID
 
 from persistence.engine.errors import PersistenceError, SavepointsRequired
@@ -35,7 +37,7 @@ from worker.processing.decoding import (
     MessageBatch,
     NotDecoded,
 )
-from worker.processing.log_lines import FailureLog, command_log_line
+from worker.processing.log_lines import command_log_line
 from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
@@ -45,9 +47,7 @@ from worker.runtime.logger import log
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 
-CommandDecisionFunction = Callable[
-    [DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision
-]
+Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
 class BatchResult(Counter[str]):
@@ -73,14 +73,6 @@ class BatchResult(Counter[str]):
         self.joined_ready_lists = Counter[UUID]()
         self.next_due_at: datetime | None = None
         self.met_long_lock = False
-
-
-class _UncommittedBatch(NamedTuple):
-    """A batch whose changes are written, but not yet committed."""
-
-    result: BatchResult
-    failures: FailureLog
-    deleted_row_ids: set[int]
 
 
 class Processor:
@@ -114,19 +106,13 @@ class Processor:
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
-        with (
-            self._decode_under_crash_counts(batch) as decoded,
-            self._run_handlers_and_write_changes(decoded, lock_policy) as (unit, written),
-        ):
-            return self._commit(unit, written)
+        with self._decode_under_crash_counts(batch) as decoded:
+            return self._run_handlers(decoded, lock_policy)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
-        with (
-            self._decode_under_crash_counts(batch) as decoded,
-            self._run_handlers_and_write_changes(decoded, WAIT_FOR_LOCKS) as (_, written),
-        ):
-            return written.result
+        with self._decode_under_crash_counts(batch) as decoded:
+            return self._run_handlers(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
@@ -139,7 +125,8 @@ class Processor:
         ) -> Decision:
             return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
-        return self._record_results_without_handlers(batch, decide)
+        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+            return self._run_transaction(unit, decoded, decide)
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
@@ -153,7 +140,8 @@ class Processor:
             decision = decisions.decide_command(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
-        return self._record_results_without_handlers(batch, decide)
+        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+            return self._run_transaction(unit, decoded, decide)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
@@ -167,94 +155,77 @@ class Processor:
 
         with self._unit_of_work(batch) as unit:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
-            return self._write_results_and_commit(unit, batch, decide)
+            return self._run_transaction(unit, batch, decide)
 
     def lower_crash_counts(self) -> None:
         """Undo the precautionary increments of commands' crash counts that are still stored."""
         self._activity.crash_counts.lower_counts(self._component.database)
 
-    # Transactions
+    # The transaction
 
-    @contextmanager
-    def _run_handlers_and_write_changes(
-        self, batch: MessageBatch, lock_policy: LockPolicy
-    ) -> Iterator[tuple[UnitOfWork, _UncommittedBatch]]:
-        """Run the handlers and write their changes; the block may commit them.
+    def _run_handlers(
+        self, batch: MessageBatch, lock_policy: LockPolicy, *, is_dry_run: bool = False
+    ) -> BatchResult:
+        """Run the transaction with the handlers, and once more if it needs savepoints.
 
         A failed command is undone in memory. Where that is not enough, the batch starts again with
         a savepoint for each command.
         """
+        decide = decisions.decide_command
         headers = (item.message.headers for item in batch)
         with self._component.tracing.batch_span(self._settings.command_queue, headers):
             with self._unit_of_work(batch) as unit:
                 try:
-                    written = self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
+                    return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
                 except SavepointsRequired as error:
                     log.debug("again, with savepoints", commands=len(batch), because=str(error))
-                else:
-                    yield unit, written
-                    return
             with self._unit_of_work(batch) as unit:
                 unit.use_savepoints()
-                yield unit, self._lock_aggregates_and_apply_batch(unit, batch, lock_policy)
+                return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
 
-    def _lock_aggregates_and_apply_batch(
-        self, unit: UnitOfWork, batch: MessageBatch, lock_policy: LockPolicy
-    ) -> _UncommittedBatch:
-        handlers = self._component.handlers(unit, self._heartbeat)
-        locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
-        return self._decide_and_write_command_results(
-            unit, handlers, batch, decisions.decide_command, locked_by_others
-        )
-
-    def _record_results_without_handlers(
-        self, batch: MessageBatch, decide: CommandDecisionFunction
-    ) -> BatchResult:
-        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
-            return self._write_results_and_commit(unit, decoded, decide)
-
-    def _write_results_and_commit(
-        self, unit: UnitOfWork, batch: MessageBatch, decide: CommandDecisionFunction
-    ) -> BatchResult:
-        handlers = self._component.handlers(unit, self._heartbeat)
-        written = self._decide_and_write_command_results(
-            unit, handlers, batch, decide, locked_by_others=frozenset()
-        )
-        return self._commit(unit, written)
-
-    def _decide_and_write_command_results(
+    def _run_transaction(
         self,
         unit: UnitOfWork,
-        handlers: Dispatcher,
         batch: MessageBatch,
-        decide: CommandDecisionFunction,
-        locked_by_others: Set[AggregateKindAndId],
-    ) -> _UncommittedBatch:
-        """Lock the waiting rows, read the inbox, settle each command and write, without commit."""
+        decide: Decide,
+        lock_policy: LockPolicy | None = None,
+        is_dry_run: bool = False,
+    ) -> BatchResult:
+        """Settle a batch in a unit of work. If no handler will run, there is no `lock_policy`."""
+        # 1. Lock and load the aggregates, then lock the rows of the waiting commands.
+        handlers = self._component.handlers(unit, self._heartbeat)
+        locked_by_others: Set[AggregateKindAndId] = frozenset()
+        if lock_policy:
+            locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
         started_at = monotonic()
-        batch, locked_rows = self._lock_waiting_command_rows(unit, batch)
-        # Read only after all locks, to see what their previous holders have committed.
+        batch, locked_rows = self._lock_waiting_rows(unit, batch)
+
+        # 2. Read the inbox and the wait lists, which now show what the locks' holders committed.
         now = unit.now()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
-        settlement = Settlement(unit, self._component, handlers, wait_lists, now, self._activity)
-        settings = self._settings
-        context = BatchContext(
-            now,
-            settings.max_attempts,
-            settings.keeps_order,
-            self._component.why_not_allowed,
-            self._component.codec.internal_command_types,
-        )
 
-        def decide_and_act(item: DecodedMessage) -> CommandResult:
+        # 3. Decide about each command and carry that out, as far as the batch's time allows.
+        settlement = Settlement(unit, self._component, handlers, wait_lists, now, self._activity)
+        context = self._context(now)
+
+        def settle(item: DecodedMessage) -> CommandResult:
             entry = unit.inbox.get(item.command_id)
             decision = decide(item, entry, wait_lists.state_of(item), context)
             return settlement.carry_out(item, entry, decision)
 
-        settled = self._process_commands_until_deadline(batch, decide_and_act)
+        settled = self._settle_until_deadline(batch, settle)
         settlement.handler_runner.check_follow_up_ids()
+
+        # 4. Write the aggregates, the inbox, the outbox, waiting commands and dead letters.
         unit.write()
+        if settlement.met_lock:
+            self._activity.note_lock_wait(started_at)
+
+        # 5. Commit.
+        if not is_dry_run:
+            unit.commit()
+            self._after_commit(unit, settlement, settled)
 
         result = BatchResult(settled)
         result.unfinished = batch[len(settled) :]
@@ -263,10 +234,7 @@ class Processor:
         result.joined_ready_lists = wait_lists.joined_ready_lists
         result.next_due_at = unit.waiting.next_due_at
         result.met_long_lock = settlement.met_long_lock
-        if settlement.met_lock:
-            self._activity.note_lock_wait(started_at)
-        row_ids = {item.row.id for item, _ in settled if item.row}
-        return _UncommittedBatch(result, settlement.failures, row_ids - settlement.kept_row_ids)
+        return result
 
     # Steps
 
@@ -289,7 +257,7 @@ class Processor:
         ]
         return handlers.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
 
-    def _lock_waiting_command_rows(
+    def _lock_waiting_rows(
         self, unit: UnitOfWork, batch: MessageBatch
     ) -> tuple[MessageBatch, MessageBatch]:
         """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
@@ -339,7 +307,16 @@ class Processor:
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         return WaitLists(self._component, heads, locked_by_others, now)
 
-    def _process_commands_until_deadline(
+    def _context(self, now: datetime) -> BatchContext:
+        return BatchContext(
+            now,
+            self._settings.max_attempts,
+            self._settings.keeps_order,
+            self._component.why_not_allowed,
+            self._component.codec.internal_command_types,
+        )
+
+    def _settle_until_deadline(
         self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
     ) -> list[tuple[DecodedMessage, CommandResult]]:
         """Process a batch's commands in order until its time limit; return each with its result."""
@@ -384,14 +361,18 @@ class Processor:
             return CommandDetails(item.message.type)
         return CommandDetails(item.message.type, owner.name, str(aggregate_id))
 
-    def _commit(self, unit: UnitOfWork, written: _UncommittedBatch) -> BatchResult:
-        """Commit a batch's transaction, then log its failures and return its result."""
-        unit.commit()
-        self._activity.crash_counts.forget(written.deleted_row_ids)
-        written.failures.write()
+    def _after_commit(
+        self,
+        unit: UnitOfWork,
+        settlement: Settlement,
+        settled: Sequence[tuple[DecodedMessage, CommandResult]],
+    ) -> None:
+        """Forget the crash counts of the deleted rows, and write the batch's log lines."""
+        row_ids = {item.row.id for item, _ in settled if item.row}
+        self._activity.crash_counts.forget(row_ids - settlement.kept_row_ids)
+        settlement.failures.write()
         for lost in unit.lost_parts():
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
-        return written.result
 
     @contextmanager
     def _decode_under_crash_counts(self, batch: MessageBatch) -> Iterator[MessageBatch]:

@@ -209,7 +209,7 @@ class Scheduler:
 
 
 class SchedulerObserver:
-    """Takes the scheduler's place in a second batch loop, which runs no waiting commands itself.
+    """Takes the scheduler's place in a second batcher, which runs no waiting commands itself.
 
     The scheduler still learns what that loop's batches have added to the wait lists.
     """

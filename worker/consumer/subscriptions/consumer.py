@@ -32,7 +32,7 @@ class SubscriptionConsumer:
     Args:
         component: The component whose subscriptions these are.
         connect: Begins to open a second connection beside that of the command queue.
-        create_batch_loop: Returns the loop that applies the events of one connection.
+        create_batcher: Returns the loop that applies the events of one connection.
     """
 
     batch_for_dry_run: MessageBatch = ()  # No event may keep the process from taking commands.
@@ -41,15 +41,15 @@ class SubscriptionConsumer:
         self,
         component: Component,
         connect: Callable[[], Broker],
-        create_batch_loop: Callable[[Intake], Batcher],
+        create_batcher: Callable[[Intake], Batcher],
     ) -> None:
         self._settings = component.settings
         self._database = component.database
         self._bindings = component.definition.bindings
         self._connect = connect
-        self._create_batch_loop = create_batch_loop
+        self._create_batcher = create_batcher
         self._connection: SubscriptionConnection | None = None
-        self._batch_loop: Batcher | None = None
+        self._batcher: Batcher | None = None
         self._connect_at = 0.0
         self._reconnect_backoff = Backoff(0.5, MAX_RECONNECT_DELAY_SECONDS)
         self._logged_losses = LoggedErrors()
@@ -61,10 +61,10 @@ class SubscriptionConsumer:
     @property
     def unsettled(self) -> bool:
         """Whether events have been delivered that can be settled now."""
-        batch_loop = self._batch_loop
-        if batch_loop is None or monotonic() < self._retry_batch_at:
+        batcher = self._batcher
+        if batcher is None or monotonic() < self._retry_batch_at:
             return False
-        return batch_loop.unsettled and not batch_loop.is_blocked_by_locked_tables
+        return batcher.unsettled and not batcher.is_blocked_by_locked_tables
 
     @property
     def unacknowledged_bytes(self) -> int:
@@ -83,7 +83,7 @@ class SubscriptionConsumer:
         """The seconds for which the consumer may sleep before `step` has something to do."""
         if self._connection is None:
             return max(0.0, self._connect_at - monotonic())
-        until_batch = self._batch_loop.seconds_until_work if self._batch_loop else inf
+        until_batch = self._batcher.seconds_until_work if self._batcher else inf
         until_batch = max(until_batch, self._retry_batch_at - monotonic())
         return min(until_batch, self._connection.seconds_until_next_step)
 
@@ -96,8 +96,8 @@ class SubscriptionConsumer:
         with self._handling_connection_loss():
             if not self._is_stopped:
                 self._advance_connection()
-            if self._batch_loop is not None and monotonic() >= self._retry_batch_at:
-                return self._run_batch(self._batch_loop)
+            if self._batcher is not None and monotonic() >= self._retry_batch_at:
+                return self._run_batch(self._batcher)
         return BatchResult()
 
     def stop(self) -> None:
@@ -117,7 +117,7 @@ class SubscriptionConsumer:
         """Drop the connection. Unacknowledged events return to the queue."""
         connection = self._connection
         self._connection = None
-        self._batch_loop = None
+        self._batcher = None
         if connection:
             connection.drop()
 
@@ -132,20 +132,20 @@ class SubscriptionConsumer:
         intake = self._connection.intake
         if intake is None:
             return
-        if self._batch_loop is None:
-            self._batch_loop = self._create_batch_loop(intake)
+        if self._batcher is None:
+            self._batcher = self._create_batcher(intake)
             self._reconnect_backoff.reset()
             self._logged_losses.clear()
         intake.read_arrived(self._settings.batch_size)
 
-    def _run_batch(self, batch_loop: Batcher) -> BatchResult:
+    def _run_batch(self, batcher: Batcher) -> BatchResult:
         """Run the next batch. Raise a `PersistenceError` only if commands would meet it too."""
         try:
-            result = batch_loop.step()
+            result = batcher.step()
         except PersistenceError as error:
-            if not batch_loop.batch_for_dry_run:
+            if not batcher.batch_for_dry_run:
                 raise
-            # The batch loop suspects these events. That is right if a test write succeeds.
+            # The batcher suspects these events. That is right if a test write succeeds.
             check_database_writable(self._database)
             if self._logged_refusals.add_if_new(str(error)):
                 log.warning("subscribed events wait for the database", error=str(error))

@@ -53,10 +53,10 @@ class SubscriptionConsumerFactory:
         """Return a consumer that has not connected yet; None if there are no subscriptions."""
         if not self._component.definition.subscriptions:
             return None
-        create_batch_loop = partial(self._create_batch_loop, scheduler)
-        return SubscriptionConsumer(self._component, connect, create_batch_loop)
+        create_batcher = partial(self._create_batcher, scheduler)
+        return SubscriptionConsumer(self._component, connect, create_batcher)
 
-    def _create_batch_loop(self, scheduler: Scheduler, intake: Intake) -> Batcher:
+    def _create_batcher(self, scheduler: Scheduler, intake: Intake) -> Batcher:
         deliveries = Deliveries(intake, self.translator, self._activity, self._heartbeat)
         observer = SchedulerObserver(scheduler)
         return Batcher(

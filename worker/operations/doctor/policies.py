@@ -4,7 +4,7 @@ from typing import Any, NamedTuple
 
 from worker.amqp.declarations import NO_DELIVERY_LIMIT, QUEUE_DELIVERY_LIMIT, dead_letter_queue_name
 from worker.amqp.management import ManagementClient
-from worker.consumer.batch_runner import GIVE_BACK_AFTER_SECONDS
+from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.findings import (
     FINDING_WARNING,

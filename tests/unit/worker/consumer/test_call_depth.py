@@ -78,8 +78,8 @@ def test_a_command_makes_sixteen_named_hops_from_the_callback_to_the_aggregate(
     method = SimpleNamespace(delivery_tag=1, redelivered=False)
     properties = BasicProperties(type=CREATE, headers={})
     channel.deliver(channel, method, properties, json.dumps(create()).encode())
-    assert consumer._runner.run_next(batches)
+    assert consumer._run_batch(batches)
     consumer._lock.release()
     assert way[0] == "intake._on_message"
-    assert way[1] == "batch_runner.run_next"
+    assert way[1] == "consumer._run_batch"
     assert len(way) <= 16, "\n".join(way)

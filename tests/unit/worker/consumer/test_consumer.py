@@ -21,7 +21,6 @@ from tests.support.component import component
 from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, read
 from worker.amqp.intake import MAX_BATCH_BYTES
-from worker.consumer import batch_runner
 from worker.consumer import consumer as module
 from worker.consumer.consumer import Consumer
 from worker.consumer.lock import NotActive
@@ -99,7 +98,7 @@ class ConsumerHarness:
         return registry.get_sample_value(f"component_{name}", {"component": "tests", **labels})
 
     def work(self, batches: FakeBatches, times: int = 1) -> list[bool]:
-        return [self.consumer._runner.run_next(batches) for _ in range(times)]
+        return [self.consumer._run_batch(batches) for _ in range(times)]
 
 
 @pytest.fixture
@@ -218,7 +217,7 @@ def test_a_success_of_the_backstop_ends_no_outage_of_the_commands(harness):
 
 
 def test_after_a_long_outage_everything_is_given_back(harness, monkeypatch):
-    monkeypatch.setattr(batch_runner, "GIVE_BACK_AFTER_SECONDS", -1)
+    monkeypatch.setattr("worker.consumer.consumer.GIVE_BACK_AFTER_SECONDS", -1)
     with pytest.raises(NotActive):
         harness.work(FakeBatches(GONE))
 
@@ -262,7 +261,7 @@ def told(harness: ConsumerHarness, monkeypatch: pytest.MonkeyPatch, *, held: boo
         raise StopRequested
 
     monkeypatch.setattr(harness.consumer, "_wait_for_work", never_enough_time)
-    monkeypatch.setattr(harness.consumer, "_new_batch_loop", lambda *_: batches)
+    monkeypatch.setattr(harness.consumer, "_new_batcher", lambda *_: batches)
     with capture_logs() as logs, pytest.raises(StopRequested):
         harness.consumer._consume_and_drain(harness.broker, None)
     return [log["event"] for log in logs]

@@ -163,7 +163,7 @@ def test_a_batch_is_heard_once_it_has_been_settled(harness):
     batches = LoopParts(harness.component, intake=intake).loop
     consumer = Consumer(harness.component, StopFlag(1), Health(harness.database, 30))
     while batches.unsettled:
-        consumer._runner.run_next(batches)
+        consumer._run_batch(batches)
     consumer._lock.release()
     harness.senders = consumer._senders
     assert harness.counted() == {(1, "shop"): 1, (1, "(says no name)"): 1}
