@@ -25,7 +25,7 @@ from datetime import timedelta
 from domain import AggregateRoot, Command, CommandHandler, Task, handles
 from schemas import CommandSchema
 from schemas.fields import Integer
-from tests.sample import bookings
+from tests.sample import with_tasks
 from tests.sample.with_tasks import AGGREGATES, TASK_HANDLERS, Charge, Payments
 from worker import Aggregate, TaskHandler, TeamSettings
 
@@ -98,11 +98,11 @@ def charge_method(definition: str, handled: str = "Charge") -> str:
 
 
 MISTAKES = {
-    "no handler": ("TASK_HANDLERS = ()", CatalogueError, "bookings.Charge has no handler"),
+    "no handler": ("TASK_HANDLERS = ()", CatalogueError, "with_tasks.Charge has no handler"),
     "two handlers": (
         "class Own(Payments): ...\nTASK_HANDLERS = (Payments, Own)",
         CatalogueError,
-        "bookings.Charge has two handlers",
+        "with_tasks.Charge has two handlers",
     ),
     "no comma": ("TASK_HANDLERS = (Payments)", SettingsError, "must be a tuple. Add a comma"),
     "an instance": (
@@ -111,15 +111,15 @@ MISTAKES = {
         "List the class itself",
     ),
     "a command handler": (
-        "TASK_HANDLERS = (bookings.BookingHandler,)",
+        "TASK_HANDLERS = (with_tasks.BookingHandler,)",
         SettingsError,
         "not a subclass of `TaskHandler`",
     ),
     "no method": (payments_with("...", "TaskHandler"), DefinitionError, "Own handles no task"),
     "a command": (
-        charge_method("def book(self, task): ...", handled="bookings.Book"),
+        charge_method("def book(self, task): ...", handled="with_tasks.Book"),
         DefinitionError,
-        "bookings.Book, which is not a task",
+        "with_tasks.Book, which is not a task",
     ),
     "async def": (
         charge_method("async def charge(self, task): ..."),
@@ -137,9 +137,9 @@ MISTAKES = {
         "Own has two methods for",
     ),
     "a task in a command handler": (
-        "class Own(bookings.BookingHandler):\n"
+        "class Own(with_tasks.BookingHandler):\n"
         "    @handles(Charge)\n    def charge(self, task): ...\n"
-        "from dataclasses import replace\nAGGREGATES = (replace(bookings.BOOKING, handler=Own),)",
+        "from dataclasses import replace\nAGGREGATES = (replace(with_tasks.BOOKING, handler=Own),)",
         DefinitionError,
         "Move the method to a `TaskHandler`",
     ),
@@ -180,7 +180,7 @@ MISTAKES = {
         "Own.schemas lists",
     ),
     "the schema of a command": (
-        "class Book2(CommandSchema):\n    message = bookings.Book\n"
+        "class Book2(CommandSchema):\n    message = with_tasks.Book\n"
         + payments_with("schemas = (Book2,)"),
         DefinitionError,
         "Own.schemas lists",
@@ -237,7 +237,7 @@ def test_the_base_class_of_a_task_needs_no_handler(start):
 def test_two_tasks_of_one_name_are_both_named(start):
     with pytest.raises(CatalogueError, match=r"task\.Charge") as refusal:
         start((MAIL + MAILER).replace("Mail", "Charge"))
-    assert "bookings.Charge" in str(refusal.value)
+    assert "with_tasks.Charge" in str(refusal.value)
     assert "checked_shop.component.Charge" in str(refusal.value)
 
 
