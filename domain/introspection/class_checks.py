@@ -5,7 +5,7 @@ Each check raises `DefinitionError` for the first mistake that it finds.
 
 from dataclasses import MISSING, Field, fields, is_dataclass
 from datetime import datetime
-from inspect import Parameter, iscoroutinefunction
+from inspect import Parameter
 from typing import Any
 from uuid import UUID
 
@@ -18,6 +18,7 @@ from domain.introspection.attributes import (
     parse_annotation,
     qualified_class_name,
 )
+from domain.introspection.functions import check_is_synchronous
 from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     candidate_aggregate_id_fields,
@@ -31,7 +32,7 @@ from domain.messages import Command, Event
 _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an inner `class Event`."
 
 
-def check_command_handler_methods(handler: type[Any]) -> None:
+def check_handler_methods(handler: type[Any]) -> None:
     """Check that each `@handles` method is synchronous and the only one for a `Command` class."""
     method_names: dict[type[Command], str] = {}
     methods = methods_decorated_with_handles(handler)
@@ -42,8 +43,7 @@ def check_command_handler_methods(handler: type[Any]) -> None:
             raise DefinitionError(
                 f"{place} handles {command!r}, which is not a command. Derive it from `Command`."
             )
-        if iscoroutinefunction(method):
-            raise DefinitionError(f"{place} is `async`, but handlers are synchronous. Use `def`.")
+        check_is_synchronous(method, place)
         # Of two methods for a command, the alphabetically last one is used. That is intended
         # only if a subclass has added it.
         earlier_name = method_names.get(command, name)

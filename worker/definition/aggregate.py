@@ -223,7 +223,7 @@ class Aggregate:
             )
 
     def _derive_commands_and_root_class(self) -> None:
-        class_checks.check_command_handler_methods(self.handler)
+        class_checks.check_handler_methods(self.handler)
         for command in derivation.sorted_command_classes(self.handler):
             class_checks.check_command_class(command)
         if self.commands is DERIVED:

@@ -3,13 +3,12 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, tzinfo
-from inspect import isasyncgenfunction, iscoroutinefunction
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.ids import derive_command_id
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import signature
+from domain.introspection.functions import check_function
 from domain.messages import CommandID, RunSchedule
 from worker.definition.cron import CronTimes, why_cron_misleads
 from worker.runtime.exceptions import SettingsError
@@ -61,7 +60,7 @@ class Schedule:
         time_zone = _load_zone(self.zone, subject)
         object.__setattr__(self, "_time_zone", time_zone)
         object.__setattr__(self, "_times", _parse_cron(self.cron, time_zone, subject))
-        _check_function(self.function, subject)
+        check_function(self.function, self._function_name, "the planned time")
 
     def next_time(self, after: datetime) -> datetime:
         """Compute the first planned time that is later than a given time.
@@ -112,7 +111,11 @@ class Schedule:
         """
         _require_time_zone(planned_at)
         result = self.function(planned_at.astimezone(self._time_zone))
-        return follow_ups_from_result(result, f"The function of the schedule {self.name!r}")
+        return follow_ups_from_result(result, self._function_name)
+
+    @property
+    def _function_name(self) -> str:
+        return f"The function of the schedule {self.name!r}"
 
 
 def _require_time_zone(time: datetime) -> None:
@@ -162,26 +165,6 @@ def _parse_cron(cron: object, zone: tzinfo, subject: str) -> CronTimes:
     if problem := why_cron_misleads(cron):
         raise DefinitionError(f"{subject} has the misleading cron expression {cron!r}: {problem}")
     return times
-
-
-def _check_function(function: object, subject: str) -> None:
-    if not callable(function):
-        raise DefinitionError(
-            f"{subject} needs a function, not a value of the type {type(function).__name__}. Pass"
-            " the function itself, without calling it."
-        )
-    for called in (function, type(function).__call__):
-        if iscoroutinefunction(called) or isasyncgenfunction(called):
-            raise DefinitionError(
-                f"{subject} has an `async def` function, which nothing would await. Use `def`, and"
-                " return a task for input and output."
-            )
-    try:
-        signature(function).bind("planned time")
-    except (TypeError, ValueError):
-        raise DefinitionError(
-            f"{subject} needs a function that takes one argument, the planned time."
-        ) from None
 
 
 def check_schedules(entries: Iterable[object]) -> None:

@@ -3,8 +3,6 @@
 import sys
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
-from functools import partial
-from inspect import isasyncgenfunction
 from types import ModuleType
 from typing import Any
 
@@ -15,9 +13,9 @@ from domain.introspection.attributes import (
     is_compatible_with_type,
     qualified_class_name,
 )
+from domain.introspection.functions import called_function
 from domain.introspection.reflection import (
     generic_type_argument_in_mro,
-    methods_decorated_with_handles,
 )
 from domain.introspection.shadowing import check_names_are_not_hidden
 from domain.messages import Task
@@ -106,12 +104,7 @@ def _check_handler_class(handler: Any) -> None:
         )
     name = qualified_class_name(handler)
     check_names_are_not_hidden(handler, TaskHandler, _TASK_HANDLER_PUBLIC_NAMES)
-    class_checks.check_command_handler_methods(handler)
-    for method_name, method in methods_decorated_with_handles(handler).items():
-        if isasyncgenfunction(method):
-            raise DefinitionError(
-                f"{name}.{method_name} is `async`, but handlers are synchronous. Use `def`."
-            )
+    class_checks.check_handler_methods(handler)
     if not handler.tasks():
         raise DefinitionError(f"{name} handles no task. Put `@handles(...)` before its methods.")
     for task in sorted_task_classes(handler):
@@ -189,8 +182,8 @@ def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[Modu
     modules = [entry.commands for entry in definition.aggregates]
     handlers: list[Any] = [entry.handler for entry in definition.aggregates]
     handlers += definition.task_handlers
-    handlers += [_without_bound_arguments(each.function) for each in definition.schedules]
-    handlers += [_without_bound_arguments(each.function) for each in definition.subscriptions]
+    handlers += [called_function(each.function) for each in definition.schedules]
+    handlers += [called_function(each.function) for each in definition.subscriptions]
     module_names = [getattr(each, "__module__", "") for each in handlers]
     modules += [sys.modules[name] for name in module_names if name in sys.modules]
     for module in modules:
@@ -199,11 +192,6 @@ def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[Modu
         for value in vars(module).values():
             if isinstance(value, ModuleType) and value.__name__.startswith(f"{package}."):
                 yield value
-
-
-def _without_bound_arguments(function: object) -> object:
-    """Return the function behind a `functools.partial`, or the function itself."""
-    return function.func if isinstance(function, partial) else function
 
 
 def _find_task_classes(modules: Iterable[ModuleType]) -> list[type[Task]]:

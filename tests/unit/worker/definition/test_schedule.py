@@ -74,8 +74,14 @@ VALID = Schedule("nightly", "0 3 * * *", repr)
         ],
         *[({"name": name}, "name of a schedule") for name in ("", " a", "a\n", "a" * 101, 7)],
         *[
-            ({"function": function}, "async def")
-            for function in (awaited, streamed, partial(awaited), AwaitedJob())
+            ({"function": function}, "schedule 'nightly' is `async`.*Use `def`")
+            for function in (
+                awaited,
+                streamed,
+                partial(awaited),
+                AwaitedJob(),
+                partial(AwaitedJob()),
+            )
         ],
         ({"function": with_tasks.Book(booking_id=1)}, "not a value of the type Book"),
         ({"function": lambda: None}, "one argument"),
