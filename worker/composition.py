@@ -17,6 +17,7 @@ from worker.definition.aggregate import Aggregate
 from worker.definition.aggregate_checks import (
     check_aggregate_definitions,
     check_handler_dependencies,
+    warn_of_hidden_methods,
 )
 from worker.definition.derivation import subclass_handler_with_other_events
 from worker.definition.parts import ComponentDefinition, as_definition, read_definition
@@ -88,6 +89,7 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     unit_of_work = component.unit_of_work()
     for entry in entries:
+        warn_of_hidden_methods(entry)
         dependencies = entry.dependencies(unit_of_work, settings) if entry.dependencies else {}
         check_handler_dependencies(entry, dependencies)
     # Creating the repositories and the views checks their mappings.

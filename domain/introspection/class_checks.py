@@ -3,6 +3,7 @@
 Each check raises `DefinitionError` for the first mistake that it finds.
 """
 
+from collections.abc import Collection
 from dataclasses import MISSING, Field, fields, is_dataclass
 from datetime import datetime
 from inspect import Parameter
@@ -56,6 +57,17 @@ def check_handler_methods(handler: type[Any]) -> None:
                 " replaces."
             )
         method_names[command] = name
+
+
+def check_names_are_not_hidden(handler: type[Any], base: type[Any], names: Collection[str]) -> None:
+    """Raise `DefinitionError` if a method under `@handles` has one of these names of its base."""
+    for name in methods_decorated_with_handles(handler):
+        if name in names:
+            raise DefinitionError(
+                f"{qualified_class_name(handler)}.{name} is under `@handles`, but hides"
+                f" `{base.__name__}.{name}`, which this handler needs. Rename the method, for"
+                f" example to `on_{name}`: its name is not part of any message."
+            )
 
 
 def check_command_class(command: type[Command]) -> None:

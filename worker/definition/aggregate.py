@@ -12,7 +12,6 @@ from domain.introspection import class_checks
 from domain.introspection.attributes import resolve_dataclass_field_types
 from domain.introspection.keys import find_aggregate_id_field
 from domain.introspection.reflection import aggregate_class_of
-from domain.introspection.shadowing import check_command_handler_names
 from domain.messages import Command, Event, Snapshot
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.repository import ORMRepository
@@ -29,6 +28,8 @@ from worker.settings import Settings
 
 AggregateKindAndId = tuple[str, AggregateId]  # the kind of an aggregate, and its id
 DERIVED: Any = None  # the default of a part that is derived from the classes
+
+_NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -100,7 +101,9 @@ class Aggregate:
     snapshot: bool = False
 
     def __post_init__(self) -> None:
-        check_command_handler_names(self.handler)
+        class_checks.check_names_are_not_hidden(
+            self.handler, CommandHandler, _NAMES_THAT_THE_WORKER_USES
+        )
         self._check_tuple_arguments()
         self._derive_commands_and_root_class()
         self._derive_table_mapping_and_view()

@@ -1,5 +1,6 @@
 """Startup checks that a project's aggregate definitions, handlers and schemas are consistent."""
 
+import logging
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import is_dataclass
@@ -18,7 +19,7 @@ from domain.introspection.attributes import (
 )
 from domain.introspection.class_checks import describe_field_type
 from domain.introspection.public_events import candidate_aggregate_id_fields, domain_event_of
-from domain.introspection.reflection import nested_classes
+from domain.introspection.reflection import methods_decorated_with_handles, nested_classes
 from domain.messages import Command
 from schemas import fields
 from schemas.base import MessageSchema
@@ -33,6 +34,8 @@ _SCHEMA_FIELD_BY_ID_TYPE: dict[type, type] = {
     int: fields.Integer,
     str: fields.Text,
 }
+# A method under `@handles` may have one of these names if the inherited one is never called.
+_NAMES_THAT_HANDLERS_CALL = frozenset({"register", "removed", "saved", "unchanged", "unregister"})
 
 
 def check_aggregate_definitions(entries: Sequence[Aggregate], catalogue: SchemaCatalogue) -> None:
@@ -72,6 +75,19 @@ def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]
             problem = f"needs {parameter!r}: name it in `dependencies`."
         handler = f"{qualified_class_name(entry.handler)}, the handler of {entry.name},"
         raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
+
+
+def warn_of_hidden_methods(entry: Aggregate) -> None:
+    """Log a warning for each method under `@handles` that hides one which handlers may call."""
+    for name in methods_decorated_with_handles(entry.handler):
+        if name in _NAMES_THAT_HANDLERS_CALL:
+            # Not `warnings`, which a project's tests may turn into errors, and not structlog, which
+            # writes to standard output in a program that has not configured it.
+            logging.getLogger(__name__).warning(
+                f"{qualified_class_name(entry.handler)}.{name} is under `@handles`, and hides"
+                f" `CommandHandler.{name}`: `self.{name}(...)` no longer calls that. Rename the"
+                f" method, for example to `on_{name}`: its name is not part of any message."
+            )
 
 
 def _describe_definition_mistakes(

@@ -17,7 +17,6 @@ from domain.introspection.functions import called_function
 from domain.introspection.reflection import (
     generic_type_argument_in_mro,
 )
-from domain.introspection.shadowing import check_names_are_not_hidden
 from domain.messages import Task
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
@@ -103,7 +102,7 @@ def _check_handler_class(handler: Any) -> None:
             " class itself, not an instance."
         )
     name = qualified_class_name(handler)
-    check_names_are_not_hidden(handler, TaskHandler, _TASK_HANDLER_PUBLIC_NAMES)
+    class_checks.check_names_are_not_hidden(handler, TaskHandler, _TASK_HANDLER_PUBLIC_NAMES)
     class_checks.check_handler_methods(handler)
     if not handler.tasks():
         raise DefinitionError(f"{name} handles no task. Put `@handles(...)` before its methods.")

@@ -34,12 +34,22 @@ class Base(CommandHandler[Delivery]):
     pass
 
 
+class Notifier(TaskHandler):
+    @handles(Notify)
+    def notify(self, task: Notify) -> None:
+        pass
+
+
+def start(entry: Aggregate) -> None:
+    compose(read_test_settings(), [entry], task_handlers=[Notifier]).database.dispose()
+
+
 def entry_with(name: str, base: type[Any] = Base, **options: Any) -> Aggregate:
     handler = type("Handler", (base,), {name: record, "__module__": __name__})
     return replace(DELIVERY, handler=handler, schemas=(), **options)
 
 
-@pytest.mark.parametrize("name", ["handle", "commands", "events", "saved"])
+@pytest.mark.parametrize("name", ["handle", "commands", "events"])
 def test_a_name_that_is_needed_is_refused(name: str) -> None:
     with pytest.raises(DefinitionError, match=rf"Handler\.{name} .* `CommandHandler\.{name}`"):
         entry_with(name)
@@ -55,27 +65,35 @@ def test_a_name_that_is_not_needed_works(name: str) -> None:
     assert len(heard) == 1
 
 
-def test_register_is_refused_if_the_constructor_calls_it() -> None:
+@pytest.mark.parametrize("name", ["register", "unregister", "removed", "saved", "unchanged"])
+def test_a_name_that_a_handler_may_call_starts_with_a_warning(
+    name: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    start(entry_with(name))
+    (warning,) = caplog.records
+    assert warning.levelname == "WARNING"
+    assert (
+        f"Handler.{name} is under `@handles`, and hides `CommandHandler.{name}`" in warning.message
+    )
+    assert f"`on_{name}`" in warning.message
+
+
+def test_another_name_starts_without_a_warning(caplog: pytest.LogCaptureFixture) -> None:
+    start(entry_with("record"))
+    assert caplog.records == []
+
+
+def test_the_warning_comes_before_a_constructor_fails_on_the_hidden_name(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
     class Listening(Base):
         def __init__(self, repository: Any) -> None:
             super().__init__(repository)
             self.register(print)
 
-    with pytest.raises(DefinitionError, match=r"CommandHandler\.register"):
-        entry_with("register", Listening)
-
-
-@pytest.mark.parametrize("name", ["removed", "unchanged"])
-def test_a_name_is_refused_if_an_inherited_method_calls_it(name: str) -> None:
-    class Removing(Base):
-        @handles(Rescan)
-        def rescan(self, command: Rescan) -> Change:
-            delivery = self.repository.find(command.delivery_id)
-            events = [Delivery.Moved(place="")]
-            return self.removed(delivery, *events) if delivery else self.unchanged()
-
-    with pytest.raises(DefinitionError, match=rf"CommandHandler\.{name}"):
-        entry_with(name, Removing)
+    with pytest.raises(AttributeError):
+        start(entry_with("register", Listening))
+    assert "hides `CommandHandler.register`" in caplog.text
 
 
 def test_a_method_may_pass_a_command_on_and_use_super() -> None:
