@@ -4,7 +4,8 @@ from dataclasses import dataclass, field
 from typing import NewType
 from uuid import UUID, uuid4
 
-from domain import AggregateRoot, Change, Command, CommandHandler, handles
+import domain
+from domain import AggregateRoot, Change, Command, handles
 
 EntityID = NewType("EntityID", UUID)
 
@@ -58,7 +59,7 @@ class Entity(AggregateRoot[EntityDTO]):
         return self.Updated(value=value)
 
 
-class EntityHandler(CommandHandler[Entity]):
+class EntityHandler(domain.CommandHandler[Entity]):
     """Handles each command: loads the aggregate, calls it, and returns the change to save."""
 
     @handles(Create)
@@ -74,16 +75,7 @@ class EntityHandler(CommandHandler[Entity]):
 
 
 # `new aggregate` does not copy the rest of this file.
-# Existing clones refer to the handler by this name in worker/aggregates.py.
-CommandHandler = EntityHandler  # type: ignore[misc, assignment]  # replaces the imported class
-# Python looks for old paths such as `domain.entity.commands` only in a module that has this.
+# Clones import the handler by this name, and modules such as `domain.entity.commands`, which Python
+# looks for only if there is a `__path__`. They are listed in domain/_old_paths.py.
+CommandHandler = EntityHandler
 __path__: list[str] = []
-__all__ = [
-    "CommandHandler",
-    "Create",
-    "Entity",
-    "EntityDTO",
-    "EntityHandler",
-    "EntityID",
-    "UpdateValue",
-]

@@ -114,6 +114,17 @@ def test_an_old_path_can_be_the_first_import_of_a_program(module, name, tmp_path
     subprocess.run([sys.executable, "-c", program], env=environment(), cwd=tmp_path, check=True)
 
 
+def test_the_hook_for_old_paths_is_asked_after_the_ordinary_finders(tmp_path):
+    program = """
+import sys
+ordinary = list(sys.meta_path)
+import domain, schemas, persistence
+assert sys.meta_path == [*ordinary, domain._old_paths.HOOK], sys.meta_path
+assert domain._old_paths.HOOK.find_spec("domain.messages", None) is None
+"""
+    subprocess.run([sys.executable, "-c", program], env=environment(), cwd=tmp_path, check=True)
+
+
 def test_an_aggregate_takes_what_the_docs_say():
     taken = import_module("worker.component").Aggregate.__dataclass_fields__
     said = "name commands schemas handler aggregate mapping view keys others removable listeners"

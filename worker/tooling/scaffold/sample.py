@@ -118,6 +118,9 @@ def read_aggregate_templates() -> dict[str, str]:
                 " Restore it from git, or use a complete clone."
             )
         text, _, _ = file.read_text().partition(END_OF_TEMPLATE_MARKER)
+        # Only the sample has to leave the name `CommandHandler` free, as an alias of its handler.
+        text = text.replace("\nimport domain\n", "\nfrom domain import CommandHandler\n")
+        text = text.replace("(domain.CommandHandler[", "(CommandHandler[")
         if path in PLACEHOLDER_TEST_FILE_BY_TEMPLATE:
             text += PLACEHOLDER_TEST_FILE_BY_TEMPLATE[path].read_text()
         templates[path] = text
