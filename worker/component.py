@@ -16,7 +16,7 @@ from schemas.errors import Undecodable
 from worker import dispatch
 from worker.amqp import permissions
 from worker.definition.aggregate import Aggregate
-from worker.definition.parts import ComponentDefinition, as_definition
+from worker.definition.component import ComponentDefinition, as_definition
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.project import wrong_component_hint
 from worker.runtime.tracing import Tracing

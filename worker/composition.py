@@ -1,12 +1,10 @@
 """The composition root: builds the `Component` from the project's aggregate definitions."""
 
-from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from collections.abc import Iterable
 from itertools import chain
 from uuid import UUID
 
 import schemas.builtin
-from domain.introspection.public_events import domain_event_of, is_generated_event
 from domain.messages import Command
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
@@ -19,20 +17,23 @@ from worker.definition.aggregate_checks import (
     check_handler_dependencies,
     warn_of_hidden_methods,
 )
-from worker.definition.derivation import subclass_handler_with_other_events
-from worker.definition.parts import ComponentDefinition, as_definition, read_definition
+from worker.definition.component import (
+    ComponentDefinition,
+    as_definition,
+    check_task_definitions,
+    read_definition,
+)
 from worker.definition.schedule import Schedule, check_schedules
 from worker.definition.subscription import (
     Subscription,
     check_subscription_queue_name,
     check_subscriptions,
 )
-from worker.definition.task_checks import (
-    check_task_definitions,
+from worker.definition.task_handler import (
+    TaskHandlerClass,
     check_task_handler_settings,
     derive_task_schemas,
 )
-from worker.definition.task_handler import TaskHandlerClass
 from worker.settings import Settings, import_aggregates_module
 
 
@@ -79,8 +80,7 @@ def compose(
 
 def compose_definition(settings: Settings, definition: ComponentDefinition) -> Component:
     """Build the component from all its parts, with the checks and the errors of `compose`."""
-    entries = _rekey_events_of_other_aggregates(definition.aggregates)
-    definition = replace(definition, aggregates=entries)
+    entries = definition.aggregates
     component = Component(settings, definition, build_message_codec(definition))
     for task_handler in definition.task_handlers:
         check_task_handler_settings(task_handler, settings)
@@ -121,8 +121,7 @@ def import_definition() -> ComponentDefinition:
     Raises:
         SettingsError: The module does not exist, or has no tuple `AGGREGATES`.
     """
-    definition = read_definition(import_aggregates_module())
-    return replace(definition, aggregates=_rekey_events_of_other_aggregates(definition.aggregates))
+    return read_definition(import_aggregates_module())
 
 
 def import_aggregate_definitions() -> tuple[Aggregate, ...]:
@@ -163,7 +162,7 @@ def build_message_catalogue(
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
     definition = as_definition(parts)
-    entries = _rekey_events_of_other_aggregates(definition.aggregates)
+    entries = definition.aggregates
     check_schedules(definition.schedules)
     check_subscriptions(definition.subscriptions)
     check_task_definitions(definition)
@@ -190,22 +189,3 @@ def _add_schema_of_runs(catalogue: SchemaCatalogue, definition: ComponentDefinit
             f"SCHEDULES needs the type {run_type} for its runs, but a command of the project has"
             " it. Give that command's schema another `type`."
         )
-
-
-def _rekey_events_of_other_aggregates(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
-    """Make handlers that publish another aggregate's events use that aggregate's id field name.
-
-    A handler copies those events from the other handler's class, before any entry has named a key.
-    """
-    published = [event for entry in entries for event in entry.events]
-    by_domain_event = {domain_event_of(event): event for event in published}
-    linked = []
-    for entry in entries:
-        replacements = {
-            event: by_domain_event.get(domain_event_of(event), event)
-            for event in entry.handler.events
-            if is_generated_event(event) and event not in published
-        }
-        handler = subclass_handler_with_other_events(entry.handler, replacements)
-        linked.append(entry if handler is entry.handler else replace(entry, handler=handler))
-    return tuple(linked)

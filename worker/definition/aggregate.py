@@ -1,32 +1,43 @@
-"""The class `Aggregate`, which registers an aggregate with its handler, table and schemas."""
+"""An entry of `AGGREGATES`, and how its table, key, events and schemas are derived."""
 
+import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cached_property
+from dataclasses import dataclass, field, make_dataclass, replace
+from functools import cache, cached_property
 from types import ModuleType
 from typing import Any
 
 from domain import CommandHandler, Listener
 from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
-from domain.introspection import class_checks
-from domain.introspection.attributes import resolve_dataclass_field_types
+from domain.introspection import DefinitionError, class_checks
+from domain.introspection.attributes import qualified_class_name, resolve_dataclass_field_types
 from domain.introspection.keys import find_aggregate_id_field
-from domain.introspection.reflection import aggregate_class_of
-from domain.messages import Command, Event, Snapshot
+from domain.introspection.public_events import (
+    BASE_EVENT_FIELD_NAMES,
+    domain_event_of,
+    event_class_with_id_field,
+    is_event_generated_for_aggregate,
+    is_generated_event,
+)
+from domain.introspection.reflection import aggregate_class_of, dto_class_of, nested_classes
+from domain.messages import Command, Event, Snapshot, Task
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.mapping import register_aggregate_mapping
+from persistence.table_derivation import plural, table
 from persistence.unit_of_work import UnitOfWork
 from schemas import CommandSchema, EventSchema
-from schemas.catalogue import limit_length_of_text_keys
-from worker.definition import derivation
+from schemas.catalogue import derive_missing_schemas_and_fields, limit_length_of_text_keys
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
 AggregateKindAndId = tuple[str, AggregateId]  # the kind of an aggregate, and its id
+CommandHandlerClass = type[CommandHandler[Any]]
+_EventReplacements = Mapping[type[Event], type[Event]]
+
 DERIVED: Any = None  # the default of a part that is derived from the classes
 
 _NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})
@@ -107,8 +118,11 @@ class Aggregate:
         self._check_tuple_arguments()
         self._derive_commands_and_root_class()
         self._derive_table_mapping_and_view()
-        self._derive_id_field_name()
-        self._derive_public_events_and_schemas()
+        self._derive_key()
+        rekeyed = self._events_with_key()
+        self._set_frozen_field("handler", _handler_with_events(self.handler, rekeyed))
+        self._check_events()
+        self._derive_schemas(rekeyed)
         register_aggregate_mapping(self.name, self.mapping)
 
     @cached_property
@@ -139,12 +153,13 @@ class Aggregate:
     def snapshot_class(self) -> type[Snapshot] | None:
         """The class of this aggregate's snapshot messages, or None if it offers none."""
         view: Any = self.view
-        return derivation.build_snapshot_message_class(view, self.name) if self.snapshot else None
+        return _snapshot_class_of(view, self.name) if self.snapshot else None
 
     @property
     def events(self) -> list[type[Event]]:
         """The public events of this aggregate. Its handler may also publish those of others."""
-        return derivation.public_event_classes_of_aggregate(self.handler, self.aggregate)
+        public = _public_events_by_domain_event(self.handler.events)
+        return [public[cls] for cls in nested_classes(self.aggregate) if cls in public]
 
     def repository(self, unit_of_work: UnitOfWork) -> ORMRepository[Any]:
         """Create the repository of this kind of aggregate.
@@ -227,10 +242,10 @@ class Aggregate:
 
     def _derive_commands_and_root_class(self) -> None:
         class_checks.check_handler_methods(self.handler)
-        for command in derivation.sorted_command_classes(self.handler):
+        for command in sorted_command_classes(self.handler):
             class_checks.check_command_class(command)
         if self.commands is DERIVED:
-            self._set_frozen_field("commands", derivation.command_module_of_handler(self.handler))
+            self._set_frozen_field("commands", _command_module_of(self.handler))
         if self.aggregate is DERIVED:
             self._set_frozen_field("aggregate", aggregate_class_of(self.handler))
         if self.aggregate is None:
@@ -241,9 +256,9 @@ class Aggregate:
 
     def _derive_table_mapping_and_view(self) -> None:
         if self.mapping is DERIVED:
-            self._set_frozen_field(
-                "mapping", derivation.derive_aggregate_table_mapping(self.name, self.aggregate)
-            )
+            dto = dto_class_of(self.aggregate)
+            class_checks.check_dto_has_id_and_version(dto)
+            self._set_frozen_field("mapping", TableMapping(dto, table(plural(self.name))))
         mappings = [self.mapping]
         while mappings:
             mapping = mappings.pop()
@@ -253,9 +268,9 @@ class Aggregate:
             class_checks.check_is_dataclass(self.mapping.dto)
             self._set_frozen_field("view", self.mapping.view())
 
-    def _derive_id_field_name(self) -> None:
+    def _derive_key(self) -> None:
         if not self.keys:
-            for command in derivation.sorted_command_classes(self.handler):
+            for command in sorted_command_classes(self.handler):
                 # Report an unresolvable type, which may be that of the key.
                 resolve_dataclass_field_types(command)
             names = [self.name, self.aggregate.__name__]
@@ -264,30 +279,133 @@ class Aggregate:
             )
             self._set_frozen_field("keys", (key,))
 
-    def _derive_public_events_and_schemas(self) -> None:
-        replacements = derivation.event_classes_with_aggregate_id(
-            self.handler, self.aggregate, self.keys[0], self.id_type
-        )
-        self._set_frozen_field(
-            "handler", derivation.subclass_handler_with_other_events(self.handler, replacements)
-        )
+    def _events_with_key(self) -> _EventReplacements:
+        """Map each generated event to one that carries the id under this entry's key.
+
+        A handler generates its events when its class is defined, so that a project can use them at
+        once. It infers the key. Unless the entry has another, each event is mapped to itself.
+        """
+        generated = [
+            event
+            for event in self.handler.events
+            if is_event_generated_for_aggregate(event, self.aggregate)
+        ]
+        key = self.keys[0]
+        if key == "command_id":
+            # Each command creates an aggregate with its own id. In events, `command_id` is taken.
+            key = "id"
+        if generated and key in BASE_EVENT_FIELD_NAMES:
+            raise DefinitionError(
+                f"The key of {qualified_class_name(self.aggregate)} is {key!r}, but in every event"
+                " that name belongs to the message itself. Rename the field in the aggregate's"
+                " commands."
+            )
+        return {event: event_class_with_id_field(event, key, self.id_type) for event in generated}
+
+    def _check_events(self) -> None:
         for event in self.handler.events:
             class_checks.check_public_event_class(event, self.handler)
         for event in self.events:
             class_checks.check_event_id_type(event, self.id_type)
 
+    def _derive_schemas(self, rekeyed: _EventReplacements) -> None:
         handled = self.handler.commands()
-        commands = [
-            cls for cls in derivation.command_classes_in_module(self.commands) if cls in handled
-        ]
+        commands = [cls for cls in command_classes_in_module(self.commands) if cls in handled]
         snapshots = [self.snapshot_class] if self.snapshot_class else []
         messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
-        schemas = derivation.derive_missing_message_schemas(
-            self.name, messages, self.schemas, self.handler, replacements
-        )
+        types = {message: f"{self.name}.{message.__name__}" for message in messages}
+        # A written schema may name a domain event, or the event that the handler has generated.
+        published = {**_public_events_by_domain_event(self.handler.events), **rekeyed}
+        schemas = derive_missing_schemas_and_fields(self.schemas, types, published)
         if self.id_type is str:
             schemas = tuple(limit_length_of_text_keys(schema, self.keys) for schema in schemas)
         self._set_frozen_field("schemas", schemas)
 
     def _set_frozen_field(self, name: str, value: object) -> None:
         object.__setattr__(self, name, value)
+
+
+def sorted_command_classes(handler: CommandHandlerClass) -> list[type[Command]]:
+    """Return the command classes that a command handler accepts, sorted by qualified name."""
+    return sorted(handler.commands(), key=qualified_class_name)
+
+
+def command_classes_in_module(module: ModuleType) -> list[type[Command]]:
+    """Return the command classes that a module defines, in source order, without its tasks."""
+    classes = (value for value in vars(module).values() if isinstance(value, type))
+    commands = (cls for cls in classes if issubclass(cls, Command) and not issubclass(cls, Task))
+    return [command for command in commands if command.__module__ == module.__name__]
+
+
+def rekey_events_of_other_aggregates(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
+    """Make handlers that publish another aggregate's events use that aggregate's id field name.
+
+    A handler copies those events from the other handler's class, before any entry has named a key.
+    """
+    published = [event for entry in entries for event in entry.events]
+    by_domain_event = {domain_event_of(event): event for event in published}
+    linked = []
+    for entry in entries:
+        replacements = {
+            event: by_domain_event.get(domain_event_of(event), event)
+            for event in entry.handler.events
+            if is_generated_event(event) and event not in published
+        }
+        handler = _handler_with_events(entry.handler, replacements)
+        linked.append(entry if handler is entry.handler else replace(entry, handler=handler))
+    return tuple(linked)
+
+
+def _handler_with_events(
+    handler: CommandHandlerClass, replacements: _EventReplacements
+) -> CommandHandlerClass:
+    """Return the handler as it is if no event is replaced, and otherwise a subclass.
+
+    The project's class is never changed: its tests use it without an entry, and two entries may
+    give it different keys.
+    """
+    events = tuple(replacements.get(event, event) for event in handler.events)
+    if events == tuple(handler.events):
+        return handler
+    namespace = {
+        "__module__": handler.__module__,
+        "__qualname__": handler.__qualname__,
+        "events": events,
+    }
+    return type(handler.__name__, (handler,), namespace)
+
+
+def _command_module_of(handler: CommandHandlerClass) -> ModuleType:
+    """Return the module that defines a handler's command classes, or else the handler's module."""
+    commands = sorted_command_classes(handler)
+    defining_class = commands[0] if commands else handler
+    return sys.modules[defining_class.__module__]
+
+
+def _public_events_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
+    public_events = {}
+    for event in events:
+        domain_event = domain_event_of(event)
+        if domain_event:
+            public_events[domain_event] = event
+    return public_events
+
+
+@cache
+def _snapshot_class_of(view: Any, name: str) -> type[Snapshot]:
+    """Build a `Snapshot` message class with the fields of an aggregate's view dataclass.
+
+    Raises:
+        SettingsError: The view has a field with a name that every event uses.
+    """
+    types = resolve_dataclass_field_types(view)
+    reserved = sorted(BASE_EVENT_FIELD_NAMES.intersection(types))
+    if reserved:
+        raise SettingsError(
+            f"AGGREGATES: {name} cannot be in snapshots: its view has a field {reserved[0]!r}, as"
+            " every event has. Rename the field, or name a `view` without it."
+        )
+    options: Any = {"frozen": True, "kw_only": True, "namespace": {"__doc__": Snapshot.__doc__}}
+    snapshot = make_dataclass("Snapshot", types.items(), bases=(Snapshot,), **options)
+    snapshot.__module__ = view.__module__
+    return snapshot

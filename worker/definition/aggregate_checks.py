@@ -25,8 +25,7 @@ from schemas import fields
 from schemas.base import MessageSchema
 from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
-from worker.definition.aggregate import Aggregate
-from worker.definition.derivation import command_classes_in_module, sorted_command_classes
+from worker.definition.aggregate import Aggregate, command_classes_in_module, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
 
 _SCHEMA_FIELD_BY_ID_TYPE: dict[type, type] = {

@@ -1,14 +1,27 @@
-"""The base class of task handlers, whose methods may call other systems."""
+"""A task handler: an entry of `TASK_HANDLERS`, its checks, and the schemas of its tasks."""
 
-from collections.abc import Callable, Sequence
-from datetime import timedelta
+from collections.abc import Callable, Iterable, Sequence
+from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
-from domain.introspection.reflection import methods_decorated_with_handles
+from domain.introspection import DefinitionError, class_checks
+from domain.introspection.annotations import signature
+from domain.introspection.attributes import (
+    field_type_or_any,
+    is_compatible_with_type,
+    qualified_class_name,
+)
+from domain.introspection.reflection import (
+    generic_type_argument_in_mro,
+    methods_decorated_with_handles,
+)
 from domain.messages import Task
 from domain.query_handler import QueryHandler
-from schemas.base import CommandSchema
+from schemas.base import CommandSchema, SchemaClass
+from schemas.catalogue import derive_missing_schemas_and_fields
+from worker.runtime.exceptions import SettingsError
+from worker.settings import Settings
 from worker.team import TeamSettings
 
 if TYPE_CHECKING:
@@ -18,6 +31,9 @@ if TYPE_CHECKING:
     SettingsT = typing_extensions.TypeVar("SettingsT", bound=TeamSettings, default=TeamSettings)
 else:
     SettingsT = TypeVar("SettingsT", bound=TeamSettings)
+
+MAX_CONCURRENCY = 1000
+MAX_TIMEOUT = timedelta(days=365)
 
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
@@ -137,3 +153,107 @@ class TaskHandler(Generic[SettingsT]):
 
 
 TaskHandlerClass = type[TaskHandler[Any]]
+
+_PUBLIC_NAMES = frozenset(name for name in vars(TaskHandler) if name[0] != "_")
+
+
+def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:
+    """Return the task classes that a task handler accepts, sorted by qualified name."""
+    return sorted(handler.tasks(), key=qualified_class_name)
+
+
+def derive_task_schemas(handler: TaskHandlerClass) -> tuple[SchemaClass, ...]:
+    """Complete a task handler's own schemas, and generate those that are missing.
+
+    Raises:
+        CatalogueError: A field has no form in JSON.
+    """
+    types = {task: f"task.{task.__name__}" for task in sorted_task_classes(handler)}
+    return derive_missing_schemas_and_fields(handler.schemas, types, published={})
+
+
+def check_task_handler_settings(handler: TaskHandlerClass, settings: Settings) -> None:
+    """Raise `SettingsError` unless the project's settings have the class that a handler names."""
+    expected = generic_type_argument_in_mro(handler)
+    if expected is None or isinstance(settings.team, expected):
+        return
+    if issubclass(expected, TeamSettings):
+        raise SettingsError(
+            f"TASK_HANDLERS: {qualified_class_name(handler)} needs settings of the class"
+            f" {expected.__qualname__}, but the project's are a {type(settings.team).__qualname__}."
+            f" Return an instance of {expected.__qualname__} from `read_team_settings`."
+        )
+
+
+def check_task_handler(handler: Any) -> None:
+    """Check one entry of `TASK_HANDLERS`, with its tasks.
+
+    Raises:
+        DefinitionError: The class or one of its tasks has a mistake.
+        SettingsError: The entry is not a task handler class.
+    """
+    if not (isinstance(handler, type) and issubclass(handler, TaskHandler)):
+        raise SettingsError(
+            f"TASK_HANDLERS lists {handler!r}, which is not a subclass of `TaskHandler`. List the"
+            " class itself, not an instance."
+        )
+    name = qualified_class_name(handler)
+    class_checks.check_names_are_not_hidden(handler, TaskHandler, _PUBLIC_NAMES)
+    class_checks.check_handler_methods(handler)
+    if not handler.tasks():
+        raise DefinitionError(f"{name} handles no task. Put `@handles(...)` before its methods.")
+    for task in sorted_task_classes(handler):
+        if not issubclass(task, Task):
+            raise DefinitionError(
+                f"{name} handles {qualified_class_name(task)}, which is not a task. Derive it from"
+                " `Task`, or move the method to the handler of its aggregate."
+            )
+        _check_task_class(task)
+    _check_handler_attributes(handler)
+    _check_handler_schemas(handler)
+    try:
+        signature(handler).bind("settings", "queries")
+    except TypeError as error:
+        raise DefinitionError(
+            f"{name}.__init__ must take `settings` and `queries`, and pass them to"
+            " `super().__init__`. Or create clients in a `functools.cached_property`."
+        ) from error
+
+
+def _check_task_class(task: type[Task]) -> None:
+    class_checks.check_command_class(task)
+    if not is_compatible_with_type(field_type_or_any(task, "timestamp"), datetime):
+        raise DefinitionError(
+            f"{class_checks.describe_field_type(task, 'timestamp')}, but in every task that name is"
+            " the datetime at which it was created. Rename the field."
+        )
+
+
+def _check_handler_attributes(handler: TaskHandlerClass) -> None:
+    name = qualified_class_name(handler)
+    if type(handler.concurrency) is not int or not 1 <= handler.concurrency <= MAX_CONCURRENCY:
+        raise DefinitionError(f"{name}.concurrency must be an integer from 1 to {MAX_CONCURRENCY}.")
+    timeout = handler.timeout
+    if not isinstance(timeout, timedelta) or not timedelta(0) < timeout <= MAX_TIMEOUT:
+        raise DefinitionError(
+            f"{name}.timeout must be a positive timedelta of at most a year, such as"
+            " `timedelta(seconds=30)`."
+        )
+    if not isinstance(handler.retry_for, timedelta) or handler.retry_for < timedelta(0):
+        raise DefinitionError(
+            f"{name}.retry_for must be a timedelta that is not negative, such as"
+            " `timedelta(hours=12)`."
+        )
+    if not isinstance(handler.schemas, tuple | list):
+        raise DefinitionError(f"{name}.schemas must be a tuple. Add a comma after its entry.")
+
+
+def _check_handler_schemas(handler: TaskHandlerClass) -> None:
+    schemas: Iterable[Any] = handler.schemas
+    for schema in schemas:
+        is_schema = isinstance(schema, type) and issubclass(schema, CommandSchema)
+        if not is_schema or getattr(schema, "message", None) not in handler.tasks():
+            raise DefinitionError(
+                f"{qualified_class_name(handler)}.schemas lists {schema!r}. List only subclasses of"
+                " `CommandSchema` whose `message` is a task of this handler."
+            )

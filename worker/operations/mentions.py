@@ -17,7 +17,7 @@ from schemas.fields.fast_schema import FastSchema
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.definition.task_checks import derive_task_schemas
+from worker.definition.task_handler import derive_task_schemas
 from worker.operations.aggregate_lookup import belongs_to, possible_aggregates, type_prefix
 from worker.operations.decoding import upcast_body
 from worker.operations.foreign_events import stored_foreign_event

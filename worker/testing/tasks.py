@@ -12,8 +12,7 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command, to_storable_text
 from worker.component import Component
-from worker.definition.task_checks import check_task_handler_settings
-from worker.definition.task_handler import QueryHandlerFactory
+from worker.definition.task_handler import QueryHandlerFactory, check_task_handler_settings
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.attempt import FailedForGood, FinishedAttempt, Succeeded, isolated_context
 from worker.tasks.recording import record_attempts

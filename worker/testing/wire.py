@@ -22,7 +22,7 @@ from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
-from worker.definition.parts import read_definition
+from worker.definition.component import read_definition
 from worker.definition.schedule import Schedule
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row

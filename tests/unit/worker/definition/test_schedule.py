@@ -16,7 +16,7 @@ from tests.sample import scripted, with_tasks
 from tests.support.component import settings
 from worker import Schedule, compose
 from worker.composition import build_message_catalogue
-from worker.definition.parts import ComponentDefinition
+from worker.definition.component import ComponentDefinition
 from worker.definition.schedule import run_command
 from worker.runtime.exceptions import SettingsError
 

@@ -1,0 +1,157 @@
+"""The parts that a project lists in its `component.py`, and the checks that span them."""
+
+import sys
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from types import ModuleType
+from typing import Any
+
+from domain.introspection import DefinitionError
+from domain.introspection.attributes import (
+    qualified_class_name,
+)
+from domain.introspection.functions import called_function
+from domain.messages import Task
+from schemas.errors import CatalogueError
+from worker.amqp.bindings import Binding
+from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
+from worker.definition.schedule import Schedule
+from worker.definition.subscription import Subscription
+from worker.definition.task_handler import (
+    TaskHandlerClass,
+    check_task_handler,
+    derive_task_schemas,
+    sorted_task_classes,
+)
+from worker.runtime.exceptions import SettingsError
+
+
+@dataclass(frozen=True)
+class ComponentDefinition:
+    """The parts of a component, as its project has listed them.
+
+    Attributes:
+        aggregates: The entries of `AGGREGATES`.
+        task_handlers: The classes in `TASK_HANDLERS`.
+        schedules: The entries of `SCHEDULES`.
+        subscriptions: The entries of `SUBSCRIPTIONS`.
+    """
+
+    aggregates: tuple[Aggregate, ...]
+    task_handlers: tuple[TaskHandlerClass, ...] = ()
+    schedules: tuple[Schedule, ...] = ()
+    subscriptions: tuple[Subscription, ...] = ()
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
+
+    @property
+    def bindings(self) -> list[Binding]:
+        """The bindings that the queue of subscriptions needs, sorted."""
+        return sorted({Binding(each.exchange, each.name) for each in self.subscriptions})
+
+
+def as_definition(parts: ComponentDefinition | Iterable[Aggregate]) -> ComponentDefinition:
+    """Return a definition as it is, or create that of a component which has only aggregates."""
+    return parts if isinstance(parts, ComponentDefinition) else ComponentDefinition(tuple(parts))
+
+
+def read_definition(module: ModuleType) -> ComponentDefinition:
+    """Read the parts that a module lists.
+
+    Raises:
+        SettingsError: The module has no `AGGREGATES`, or a list is not a tuple.
+    """
+    aggregates = getattr(module, "AGGREGATES", None)
+    if aggregates is None:
+        raise SettingsError(f"AGGREGATES: the module {module.__name__} has no AGGREGATES.")
+    return ComponentDefinition(
+        aggregates=_read_entries(module, "AGGREGATES"),
+        task_handlers=_read_entries(module, "TASK_HANDLERS"),
+        schedules=_read_entries(module, "SCHEDULES"),
+        subscriptions=_read_entries(module, "SUBSCRIPTIONS"),
+    )
+
+
+def _read_entries(module: ModuleType, name: str) -> tuple[Any, ...]:
+    entries = getattr(module, name, ())
+    if not hasattr(type(entries), "__iter__"):
+        raise SettingsError(
+            f"{name} of {module.__name__} must be a tuple. Add a comma after its entry."
+        )
+    return tuple(entries)
+
+
+def check_task_definitions(definition: ComponentDefinition) -> None:
+    """Check that the task handlers are valid, and that each task has exactly one.
+
+    Raises:
+        CatalogueError: A task has no handler, or two.
+        DefinitionError: A task or a handler class has a mistake.
+        SettingsError: An entry of `TASK_HANDLERS` is not a task handler class.
+    """
+    for entry in definition.aggregates:
+        for command in entry.handler.commands():
+            if issubclass(command, Task):
+                raise DefinitionError(
+                    f"{qualified_class_name(entry.handler)} handles the task"
+                    f" {qualified_class_name(command)}, but a command handler runs in a"
+                    " transaction. Move the method to a `TaskHandler`."
+                )
+    handled: set[type[Task]] = set()
+    for handler in definition.task_handlers:
+        check_task_handler(handler)
+        for task in sorted_task_classes(handler):
+            if task in handled:
+                raise CatalogueError(f"The task {qualified_class_name(task)} has two handlers.")
+            handled.add(task)
+    _check_task_types_are_unique(definition.task_handlers)
+
+    base_classes = {base for task in handled for base in task.__mro__}
+    for task in _find_task_classes(_modules_that_create_tasks(definition)):
+        if task not in base_classes:
+            raise CatalogueError(
+                f"The task {qualified_class_name(task)} has no handler. Add a method under"
+                f" `@handles({task.__name__})` to a `TaskHandler`, and list that class in"
+                " TASK_HANDLERS."
+            )
+
+
+def _check_task_types_are_unique(handlers: Iterable[TaskHandlerClass]) -> None:
+    task_by_type: dict[str, type[Any]] = {}
+    for handler in handlers:
+        for schema in derive_task_schemas(handler):
+            first_task = task_by_type.setdefault(schema.type, schema.message)
+            if first_task is not schema.message:
+                raise CatalogueError(
+                    f"The tasks {qualified_class_name(first_task)} and"
+                    f" {qualified_class_name(schema.message)} both have the type {schema.type}."
+                    " Rename one of them."
+                )
+
+
+def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[ModuleType]:
+    """Yield the modules whose code returns follow-ups, and their imports from the same package."""
+    modules = [entry.commands for entry in definition.aggregates]
+    handlers: list[Any] = [entry.handler for entry in definition.aggregates]
+    handlers += definition.task_handlers
+    handlers += [called_function(each.function) for each in definition.schedules]
+    handlers += [called_function(each.function) for each in definition.subscriptions]
+    module_names = [getattr(each, "__module__", "") for each in handlers]
+    modules += [sys.modules[name] for name in module_names if name in sys.modules]
+    for module in modules:
+        yield module
+        package = module.__name__.partition(".")[0]
+        for value in vars(module).values():
+            if isinstance(value, ModuleType) and value.__name__.startswith(f"{package}."):
+                yield value
+
+
+def _find_task_classes(modules: Iterable[ModuleType]) -> list[type[Task]]:
+    """Return the task classes that these modules define or import, sorted by name."""
+    classes = {value for module in modules for value in vars(module).values() if _is_task(value)}
+    return sorted(classes, key=qualified_class_name)
+
+
+def _is_task(value: object) -> bool:
+    return isinstance(value, type) and Task in value.__mro__[1:]
