@@ -7,7 +7,7 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.orm import registry
 
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     qualified_class_name,
     resolve_field_annotation,
 )

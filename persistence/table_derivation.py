@@ -11,7 +11,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     ParsedAnnotation,
     parse_annotation,
     qualified_class_name,

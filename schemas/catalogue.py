@@ -10,16 +10,22 @@ from marshmallow import ValidationError
 
 from domain.ids import MAX_TEXT_ID_LENGTH
 from domain.introspection import DefinitionError
-from domain.introspection.attributes import qualified_class_name
-from domain.introspection.public_events import candidate_aggregate_id_fields, is_generated_event
+from domain.introspection.annotations import qualified_class_name
+from domain.introspection.public_events import candidate_keys, is_generated_event
 from domain.messages import Command, InternalCommand
 from schemas.base import CommandSchema, EventSchema, MessageClass, SchemaClass
-from schemas.checks import check_schema_matches_message_class, walk_schema_fields
+from schemas.checks import (
+    check_schema_matches_message_class,
+    make_field_refuse_rounding,
+    walk_schema_fields,
+)
 from schemas.errors import CatalogueError, NotUpcast
 from schemas.fields import Text
-from schemas.fields.json_names import declared_json_names
-from schemas.fields.parts import add_schema_fields_from_dataclass, make_schema_class
-from schemas.fields.rounding import make_field_refuse_rounding
+from schemas.fields.parts import (
+    add_schema_fields_from_dataclass,
+    declared_json_names,
+    make_schema_class,
+)
 
 _get_schema_version = attrgetter("version")
 
@@ -196,7 +202,7 @@ def _json_name_of_event_key(message: type[Any], messages: Iterable[type[Any]]) -
     """
     if not is_generated_event(message):
         return {}
-    key = candidate_aggregate_id_fields(message)[0]
+    key = candidate_keys(message)[0]
     json_names = {
         declared_json_names(command).get(key, key)
         for command in messages

@@ -1,18 +1,22 @@
-"""Checks at startup that a schema matches the class of its message."""
+"""Checks that a schema matches the class of its message, and that its fields lose no value."""
 
 import dataclasses
 from collections.abc import Iterator
+from datetime import datetime
+from decimal import Decimal
 from typing import Any
 
 from marshmallow import Schema, fields, missing
 
-from domain.introspection.attributes import dataclass_field_has_default, qualified_class_name
+from domain.introspection.annotations import dataclass_field_has_default, qualified_class_name
 from schemas import fields as wire_fields
 from schemas.base import CommandSchema, EventSchema
 from schemas.errors import CatalogueError
 from schemas.fields.fast_schema import FastSchema
 
 _COMPUTED_FIELD_TYPES = (fields.Constant, fields.Function, fields.Method)  # they read no attribute
+# Subclasses are not checked: a project's own field may convert values on purpose.
+_FIELD_TYPES_THAT_MAY_ROUND = (fields.Integer, fields.Float, fields.Decimal, fields.Date)
 
 
 def check_schema_matches_message_class(schema: CommandSchema | EventSchema) -> None:
@@ -65,7 +69,6 @@ def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
 
 
 def _replacement_for_non_json_field(field: fields.Field[Any]) -> str | None:
-    """Suggest another field if this marshmallow field can produce values that are not JSON."""
     if isinstance(field, fields.Decimal) and not field.as_string:
         return "schemas.fields.Decimal, which is text"
     if isinstance(field, fields.Float) and field.allow_nan:
@@ -99,3 +102,30 @@ def walk_schema_fields(
             pending += filter(None, (field.key_field, field.value_field))
         elif isinstance(field, fields.Tuple):
             pending += field.tuple_fields
+
+
+def make_field_refuse_rounding(field: fields.Field[Any]) -> None:
+    """Patch a marshmallow field to raise `ValueError` instead of rounding a value that it dumps.
+
+    Its `Integer` writes 7.5 as 7, its `Decimal` rounds to its places, and its `Date` drops a time.
+    """
+    if type(field) not in _FIELD_TYPES_THAT_MAY_ROUND or "_serialize" in vars(field):
+        return
+    serialize = field._serialize
+
+    def serialize_exactly(value: Any, attr: str | None, obj: Any, **options: Any) -> Any:
+        written = serialize(value, attr, obj, **options)
+        if _lost_precision_in_serializing(value, written):
+            raise ValueError(
+                f"{field.name} cannot be written: marshmallow's {type(field).__name__} would round"
+                f" the {type(value).__name__}"
+            )
+        return written
+
+    vars(field)["_serialize"] = serialize_exactly
+
+
+def _lost_precision_in_serializing(value: object, written: object) -> bool:
+    if type(value) in (int, float, Decimal):
+        return Decimal(str(value)) != Decimal(str(written))
+    return isinstance(value, datetime)

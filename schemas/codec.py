@@ -122,7 +122,6 @@ class MessageCodec:
                 raise invalid_content_error(ValidationError({wire_name: [broken_rule]}))
 
     def _unknown_command_type_error(self, type: str, version: int) -> Undecodable:
-        """Build the error for an unknown command, listing its versions or similar names."""
         versions = [str(number) for name, number in self._catalogue.commands if name == type]
         if versions:
             hint = f"Its versions: {', '.join(versions)}."
@@ -219,7 +218,6 @@ class MessageCodec:
 
 
 def _wire_names_by_attribute(schema: CommandSchema) -> dict[str, str]:
-    """Return the JSON key of each attribute of a command that a schema fills."""
     return {
         declared.attribute or name: declared.data_key or name
         for name, declared in schema.fields.items()

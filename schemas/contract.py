@@ -115,7 +115,6 @@ def _scalar_example(schema: JsonObject) -> Any:
 
 
 def _distinct_examples(schema: JsonObject, example: Any, count: int) -> list[Any]:
-    """Return `count` distinct example values for a JSON Schema, or raise `LookupError`."""
     values: list[Any] = []
     if "enum" in schema:
         values = schema["enum"]
@@ -313,7 +312,6 @@ class JsonSchemaConverter(OpenAPIConverter):
 
 
 def _make_json_schema_nullable(schema: JsonObject) -> JsonObject:
-    """Return a JSON Schema that accepts null in addition to the values of `schema`."""
     if "$ref" in schema:
         return {"anyOf": [schema, {"type": "null"}]}
     if "anyOf" in schema or "type" not in schema:

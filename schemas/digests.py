@@ -116,7 +116,6 @@ def _fast_canonical_json(content: Mapping[str, Any]) -> str | None:
 
 
 def _drop_null_members(value: Any) -> Any:
-    """Copy a JSON value without the object members that are null, at any depth."""
     if isinstance(value, dict):
         return {
             name: _drop_null_members(inner) for name, inner in value.items() if inner is not None

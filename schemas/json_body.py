@@ -86,7 +86,6 @@ def _parse_json_object(body: bytes, decode: Callable[[str], Any]) -> dict[str, A
 
 
 def _malformed_body_error(body: bytes, problem: str) -> Undecodable:
-    """Build the error for a body that is not a JSON object, naming its format if it is known."""
     if not body:
         return Undecodable("malformed", "The body is not JSON: it is empty.")
     for prefixes, specific_problem in _PROBLEM_BY_BODY_PREFIX.items():
@@ -96,7 +95,6 @@ def _malformed_body_error(body: bytes, problem: str) -> Undecodable:
 
 
 def _serialize_uuid(value: object) -> str:
-    """Convert a UUID for the JSON encoder, and raise `TypeError` for any other unknown type."""
     if isinstance(value, UUID):
         return str(value)
     raise TypeError(f"a {type(value).__name__} is not JSON")
@@ -107,7 +105,6 @@ def _refuse_nan_and_infinity(name: str) -> NoReturn:
 
 
 def _dict_without_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    """Build the dictionary of a JSON object, and raise `Undecodable` if a key occurs twice."""
     result = dict(pairs)
     if len(result) != len(pairs):
         raise Undecodable("malformed", "The body has the same name twice in one object.")

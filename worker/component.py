@@ -74,7 +74,7 @@ class Component:
             for command_class in aggregate.handler.commands()
         }
         self.codec = codec
-        self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._sender_denial_reason)
+        self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._why_not_allowed)
         self.tracing = Tracing()
         self.database = settings.open_database()
 
@@ -94,8 +94,7 @@ class Component:
         """
         return frozenset(self.codec.command_types()) - {CancelCommand.__name__}
 
-    def _sender_denial_reason(self, command_type: str, user: str | None) -> str | None:
-        """Return the reason why a user may not send a type of command, or None if the user may."""
+    def _why_not_allowed(self, command_type: str, user: str | None) -> str | None:
         if command_type in self.codec.internal_command_types:
             return f"{command_type} is an internal command: senders can neither send nor cancel it."
         rules = self.settings.allowed_senders
@@ -283,7 +282,7 @@ class Component:
         """
         if isinstance(name, str):
             return self._aggregate_with_name(name)
-        return self._find_aggregate_by_view_class(name)
+        return self._aggregate_with_view(name)
 
     def _aggregate_with_name(self, name: str) -> Aggregate:
         aggregates_by_name = {aggregate.name: aggregate for aggregate in self.aggregates}
@@ -295,7 +294,7 @@ class Component:
             )
         return aggregates_by_name[name]
 
-    def _find_aggregate_by_view_class(self, view: type[Any]) -> Aggregate:
+    def _aggregate_with_view(self, view: type[Any]) -> Aggregate:
         matches = [aggregate for aggregate in self.aggregates if aggregate.view is view]
         view_name = getattr(view, "__qualname__", repr(view))
         if not matches:

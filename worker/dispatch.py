@@ -120,18 +120,18 @@ class _Listeners:
     """Passes each saved event once to the listeners of its handler and of its aggregate."""
 
     def __init__(self, aggregates: Iterable[Aggregate], unit_of_work: UnitOfWork) -> None:
-        self._by_kind = _create_listeners(aggregates, unit_of_work)
+        self._by_aggregate = _create_listeners(aggregates, unit_of_work)
         self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
         self._heard_count = 0
-        self._handler_kind = ""
+        self._handled_aggregate = ""
 
-    def begin_command(self, handler_kind: str) -> None:
-        self._handler_kind = handler_kind
+    def begin_command(self, aggregate_name: str) -> None:
+        self._handled_aggregate = aggregate_name
         self._heard_count = len(self._saved_events)
 
     def notify(self, _event: Event | None = None) -> None:
         """Pass on the events that the handler has saved so far, then those that listeners save."""
-        self._pass_on_new_events(self._handler_kind)
+        self._pass_on_new_events(self._handled_aggregate)
         for _ in range(MAX_LISTENER_ROUNDS):
             if self._heard_count == len(self._saved_events):
                 return
@@ -139,17 +139,17 @@ class _Listeners:
         name = type(self._saved_events[-1].event).__qualname__
         raise RuntimeError(f"Listeners keep saving events in answer to their own, such as {name}.")
 
-    def _pass_on_new_events(self, *further_kinds: str) -> None:
+    def _pass_on_new_events(self, *further_aggregates: str) -> None:
         new_events = self._saved_events[self._heard_count :]
         self._heard_count += len(new_events)
         for saved in new_events:
-            for listener in self._listeners_of(*further_kinds, saved.aggregate_type):
+            for listener in self._listeners_of(*further_aggregates, saved.aggregate_type):
                 listener(saved.event)
 
-    def _listeners_of(self, *kinds: str) -> list[Listener]:
+    def _listeners_of(self, *aggregate_names: str) -> list[Listener]:
         listeners: list[Listener] = []
-        for kind in kinds:
-            for listener in self._by_kind.get(kind, ()):
+        for name in aggregate_names:
+            for listener in self._by_aggregate.get(name, ()):
                 if listener not in listeners:
                     listeners.append(listener)
         return listeners
@@ -162,14 +162,14 @@ def _create_listeners(
     # Lists, because a factory need not be hashable, and each `object.method` has another identity.
     factories = []
     listeners = []
-    by_kind: dict[str, list[Listener]] = {}
+    by_aggregate: dict[str, list[Listener]] = {}
     for aggregate in aggregates:
         for factory in aggregate.listeners:
             if factory not in factories:
                 factories.append(factory)
                 listeners.append(factory(unit_of_work))
-            by_kind.setdefault(aggregate.name, []).append(listeners[factories.index(factory)])
-    return by_kind
+            by_aggregate.setdefault(aggregate.name, []).append(listeners[factories.index(factory)])
+    return by_aggregate
 
 
 class ProjectCodeGuard(AbstractContextManager[None]):
@@ -181,7 +181,7 @@ class ProjectCodeGuard(AbstractContextManager[None]):
     def __init__(self) -> None:
         self._process_id = os.getpid()
 
-    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+    def __exit__(self, error_class: object, error: BaseException | None, traceback: object) -> None:
         failure = None if error is None else as_failure(error)
         if os.getpid() != self._process_id:
             _exit_forked_child(failure)

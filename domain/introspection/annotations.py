@@ -1,10 +1,17 @@
-"""Evaluation of annotations: quoted names and `type` aliases become the types they stand for."""
+"""Reads annotations, above all those of fields, from which schemas and tables are derived.
+
+Quoted names and `type` aliases become the types that they stand for.
+"""
 
 import inspect
 import sys
-from collections.abc import Callable, Mapping
-from types import UnionType
-from typing import Any, Union, get_args, get_origin, get_type_hints
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import MISSING, Field, fields
+from types import NoneType, UnionType
+from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin, get_type_hints
+
+from domain.introspection import DefinitionError
+from domain.meta import Meta
 
 # From Python 3.14 on, an unquoted annotation may use a name that exists only for type checkers.
 # Reading it then fails, unless such names are kept as forward references.
@@ -16,6 +23,142 @@ if sys.version_info >= (3, 14):
 else:
     _ANNOTATION_OPTIONS: dict[str, Any] = {}
     _SIGNATURE_OPTIONS: dict[str, Any] = {}
+
+
+class ParsedAnnotation(NamedTuple):
+    """A type annotation, split into its plain type, its `Meta` values and its optionality.
+
+    Attributes:
+        type: The type without aliases, `NewType`, `Annotated` and `| None`.
+        meta: The values that `Meta` sets, by name. An outer `Meta` overrides an inner one.
+        is_optional: Whether `None` is allowed.
+    """
+
+    type: Any
+    meta: dict[str, Any]
+    is_optional: bool
+
+
+def parse_annotation(hint: Any) -> ParsedAnnotation:
+    """Split a type annotation into its plain type, its `Meta` values and its optionality.
+
+    Args:
+        hint: An annotation without quoted names, such as the resolved type of a field.
+
+    Returns:
+        The plain type, its `Meta` values, and whether it allows `None`.
+
+    Raises:
+        DefinitionError: An alias in the annotation cannot be resolved.
+    """
+    layers = list(_iter_annotation_layers(hint))
+    meta: dict[str, Any] = {}
+    for layer in reversed(layers):
+        extras = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
+        for extra in extras:
+            if isinstance(extra, Meta):
+                meta |= {name: value for name, value in vars(extra).items() if value is not None}
+    return ParsedAnnotation(layers[-1], meta, any(map(_is_optional_annotation, layers)))
+
+
+def newtype_wrappers_of(hint: Any) -> list[NewType]:
+    """Return the `NewType`s around the plain type of an annotation, the outermost first."""
+    return [layer for layer in _iter_annotation_layers(hint) if isinstance(layer, NewType)]
+
+
+def parse_field_annotations(cls: type[Any]) -> dict[str, ParsedAnnotation]:
+    """Return the parsed annotation of each field of a dataclass, by field name.
+
+    Raises:
+        DefinitionError: The annotation of a field cannot be resolved.
+    """
+    return {
+        name: parse_annotation(hint) for name, hint in resolve_dataclass_field_types(cls).items()
+    }
+
+
+def resolve_dataclass_field_types(cls: type[Any]) -> dict[str, Any]:
+    """Return the resolved annotation of each field of a dataclass, by field name.
+
+    Raises:
+        DefinitionError: The annotation of a field cannot be resolved.
+    """
+    return {field.name: resolve_field_annotation(cls, field.name) for field in fields(cls)}
+
+
+def resolve_field_annotation(cls: type[Any], name: str) -> Any:
+    """Resolve the annotation of one field, regardless of the other fields.
+
+    Args:
+        cls: The class that declares or inherits the field.
+        name: The name of the field.
+
+    Returns:
+        The annotation without quoted names and aliases. `Annotated` and `NewType` are kept.
+
+    Raises:
+        DefinitionError: The annotation cannot be resolved, for example because it uses a type that
+            is imported under `TYPE_CHECKING`.
+    """
+    place = f"{qualified_class_name(cls)}.{name}"
+    try:
+        owner = next(base for base in cls.__mro__ if name in get_annotations(base))
+        hint = resolve_forward_references(
+            get_annotations(owner)[name], owner.__module__, vars(owner)
+        )
+        hint = expand_type_aliases(hint)
+        parse_annotation(hint)  # resolves an alias inside a `NewType`, too
+    except DefinitionError as error:
+        raise unresolvable_type_error(place, error.__cause__ or error) from error
+    except Exception as error:  # an annotation is an expression, which may raise anything
+        raise unresolvable_type_error(place, error) from error
+    return hint
+
+
+def field_type_or_any(cls: type[Any], name: str) -> Any:
+    """Return the resolved annotation of a field, or `Any` if it is missing or unresolvable.
+
+    Use this where the annotation is optional, because the project defines the schema or the table.
+    """
+    try:
+        return resolve_field_annotation(cls, name)
+    except DefinitionError:
+        return Any
+
+
+def is_compatible_with_type(hint: Any, expected: type[Any]) -> bool:
+    """Tell whether an annotation is compatible with `expected`; `| None` is ignored.
+
+    Args:
+        hint: A resolved annotation.
+        expected: A class, such as `UUID`.
+
+    Returns:
+        True for the class, its subclasses, unions of these, `Any` and `object`.
+    """
+    plain = parse_annotation(hint).type
+    if get_origin(plain) in (Union, UnionType):
+        members = (member for member in get_args(plain) if member is not NoneType)
+        return all(is_compatible_with_type(member, expected) for member in members)
+    return plain in (Any, object) or (isinstance(plain, type) and issubclass(plain, expected))
+
+
+def unresolvable_type_error(place: str, error: BaseException) -> DefinitionError:
+    """Build the `DefinitionError` for a type annotation that cannot be evaluated, with a remedy."""
+    remedy = "Correct the annotation."
+    if isinstance(error, NameError):
+        remedy = "Import or define it at the top level of the module, not under `TYPE_CHECKING`."
+    return DefinitionError(f"The type of {place} cannot be resolved: {error}. {remedy}")
+
+
+def dataclass_field_has_default(field: Field[Any]) -> bool:
+    """Tell whether a dataclass field has a default value or a default factory."""
+    return field.default is not MISSING or field.default_factory is not MISSING
+
+
+def qualified_class_name(cls: type[Any]) -> str:
+    """Return the dotted name of a class, `module.ClassName`, for use in error messages."""
+    return f"{cls.__module__}.{cls.__qualname__}"
 
 
 def get_annotations(owner: Callable[..., Any]) -> dict[str, Any]:
@@ -77,6 +220,28 @@ def expand_type_aliases(hint: Any, enclosing: tuple[Any, ...] = ()) -> Any:
         return hint
     generic: Any = Union if origin is UnionType else origin
     return generic[expanded]
+
+
+def _iter_annotation_layers(hint: Any) -> Iterator[Any]:
+    """Yield a type annotation, then the type inside each `NewType`, `Annotated` and `| None`."""
+    try:
+        hint = expand_type_aliases(hint)
+    except Exception as error:  # the value of an alias is an expression, too
+        raise unresolvable_type_error(repr(hint), error) from error
+
+    yield hint
+    if isinstance(hint, NewType):
+        yield from _iter_annotation_layers(hint.__supertype__)
+    elif get_origin(hint) is Annotated:
+        yield from _iter_annotation_layers(get_args(hint)[0])
+    elif _is_optional_annotation(hint):
+        (inner,) = (argument for argument in get_args(hint) if argument is not NoneType)
+        yield from _iter_annotation_layers(inner)
+
+
+def _is_optional_annotation(hint: Any) -> bool:
+    arguments = get_args(hint)
+    return get_origin(hint) in (Union, UnionType) and len(arguments) == 2 and NoneType in arguments
 
 
 def _is_type_alias(hint: Any) -> bool:

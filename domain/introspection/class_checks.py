@@ -12,17 +12,18 @@ from uuid import UUID
 
 from domain.ids import AggregateIdType, describe_id_type
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import get_annotations, signature
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     field_type_or_any,
+    get_annotations,
     is_compatible_with_type,
     parse_annotation,
     qualified_class_name,
+    signature,
 )
 from domain.introspection.functions import check_is_synchronous
 from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
-    candidate_aggregate_id_fields,
+    candidate_keys,
     domain_event_of,
     is_public_event,
 )
@@ -97,7 +98,7 @@ def check_public_event_class(event: object, handler: type[Any]) -> None:
 
 def check_event_id_type(event: type[Event], id_type: AggregateIdType) -> None:
     """Check that the field in which a public event carries its aggregate's id can hold that id."""
-    id_fields = candidate_aggregate_id_fields(event)
+    id_fields = candidate_keys(event)
     domain_event = domain_event_of(event)
     if domain_event is None or len(id_fields) != 1:
         return  # The checks at startup report these mistakes.
@@ -163,7 +164,6 @@ def _inheritance_depth(cls: type[Any], attribute: str) -> int:
 
 
 def _check_has_dataclass_decorator(cls: type[Any]) -> None:
-    """Raise `DefinitionError` if a dataclass's subclass declares fields but lacks `@dataclass`."""
     for name, annotation in get_annotations(cls).items():
         if name in cls.__dataclass_fields__ or "ClassVar" in str(annotation):
             continue
@@ -202,8 +202,7 @@ def _check_reserved_event_fields(domain_event: type[Any]) -> None:
 
 
 def _check_event_id_fields_not_shadowed(event: type[Event], domain_event: type[Any]) -> None:
-    """Check that a domain event does not shadow the id fields that its public event adds."""
-    id_fields = candidate_aggregate_id_fields(event)
+    id_fields = candidate_keys(event)
     for name in sorted(BASE_EVENT_FIELD_NAMES.union(id_fields)):
         if isinstance(getattr(event, name, None), property):
             raise DefinitionError(
@@ -216,7 +215,7 @@ def _check_event_constructor_arguments(event: type[Event], domain_event: type[An
     """Check that there is a value for each required parameter of a public event."""
     available = {
         "command_id",
-        *candidate_aggregate_id_fields(event),
+        *candidate_keys(event),
         *(f.name for f in fields(domain_event)),
     }
     for name, parameter in signature(event).parameters.items():

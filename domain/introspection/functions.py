@@ -9,8 +9,12 @@ from functools import partial
 from typing import Any
 
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import resolve_forward_references, signature
-from domain.introspection.attributes import parse_annotation, unresolvable_type_error
+from domain.introspection.annotations import (
+    parse_annotation,
+    resolve_forward_references,
+    signature,
+    unresolvable_type_error,
+)
 
 
 def check_function(function: object, subject: str, argument: str) -> None:

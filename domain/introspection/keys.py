@@ -8,7 +8,7 @@ from uuid import UUID
 
 from domain.ids import AggregateIdType
 from domain.introspection import DefinitionError
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     field_type_or_any,
     newtype_wrappers_of,
     parse_annotation,
@@ -23,7 +23,7 @@ class KeyNotFound(DefinitionError):
     """The field with the aggregate's id cannot be inferred, and must be named in `keys`."""
 
 
-def default_id_field_name(aggregate_name: str) -> str:
+def default_key(aggregate_name: str) -> str:
     """Derive the id field's name from an aggregate's name: `BankAccount` -> `bank_account_id`."""
     words = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|\W+", "_", aggregate_name)
     return f"{words.lower()}_id"
@@ -36,11 +36,11 @@ def declared_id_type(dto: type[Any] | None) -> AggregateIdType:
     return id_type
 
 
-def find_aggregate_id_field(
+def find_key(
     commands: Collection[type[Command]],
     dto: type[Any] | None,
     aggregate_names: Sequence[str],
-    other_kinds: Collection[str] = (),
+    ids_of_others: Collection[str] = (),
     id_type: AggregateIdType = UUID,
 ) -> str:
     """Find the field that holds the aggregate's id in every command.
@@ -55,7 +55,7 @@ def find_aggregate_id_field(
         commands: The commands of the aggregate. Without any, the key is `<aggregate>_id`.
         dto: The class of the aggregate's DTO, if it is known.
         aggregate_names: The names of the aggregate, such as those of its entry and its class.
-        other_kinds: The fields that are known to hold ids of other kinds of aggregates.
+        ids_of_others: The fields that are known to hold ids of other kinds of aggregates.
         id_type: The type of the aggregate's id, without its `NewType`.
 
     Returns:
@@ -64,35 +64,33 @@ def find_aggregate_id_field(
     Raises:
         KeyNotFound: No field fits, or several do.
     """
-    names = [default_id_field_name(name) for name in aggregate_names]
+    names = [default_key(name) for name in aggregate_names]
     if not commands:
         return next((name for name in names if name.isidentifier()), "id")
 
-    evidence = _AggregateIdFieldFinder(
+    finder = _KeyFinder(
         commands=[_command_payload_field_types(command) for command in commands],
         conventional_names=names,
         id_type=_newtype_of_dto_id(dto),
         plain_id_type=id_type,
         dto_fields=set(getattr(dto, "__dataclass_fields__", ())) - {"id"},
-        other_kinds=other_kinds,
+        ids_of_others=ids_of_others,
     )
-    marked = evidence.best_marked_fields()
+    marked = finder.best_marked_fields()
     if len(marked) == 1:
         return marked[0]
     if id_type is not UUID:
         raise KeyNotFound(_unmarked_key_message(commands, aggregate_names[0], id_type, marked))
-    first = evidence.first_shared_uuid()
+    first = finder.first_shared_uuid()
     if first is not None and (
-        first in marked or not (marked or evidence.points_to_another_key(first))
+        first in marked or not (marked or finder.points_to_another_key(first))
     ):
         return first
-    raise KeyNotFound(
-        _id_field_not_found_message(commands, aggregate_names[0], evidence.candidates())
-    )
+    raise KeyNotFound(_key_not_found_message(commands, aggregate_names[0], finder.candidates()))
 
 
 @dataclass(frozen=True)
-class _AggregateIdFieldFinder:
+class _KeyFinder:
     """Infers from field names and types which field of the commands holds the aggregate's id."""
 
     commands: list[TypesByFieldName]
@@ -100,7 +98,7 @@ class _AggregateIdFieldFinder:
     id_type: NewType | None
     plain_id_type: AggregateIdType
     dto_fields: set[str]
-    other_kinds: Collection[str]
+    ids_of_others: Collection[str]
 
     def best_marked_fields(self) -> list[str]:
         """Return shared command fields with the aggregate id's type and name, or else either."""
@@ -133,7 +131,7 @@ class _AggregateIdFieldFinder:
         is_another_id = (
             self._has_other_id_type(unmarked)
             or unmarked in self.dto_fields
-            or unmarked in self.other_kinds
+            or unmarked in self.ids_of_others
         )
         return is_another_id and len(self.candidates()) > 1
 
@@ -186,7 +184,6 @@ def _command_payload_field_types(command: type[Command]) -> TypesByFieldName:
 
 
 def _newtype_of_dto_id(dto: type[Any] | None) -> NewType | None:
-    """Return the `NewType` of a DTO's `id`, such as `AccountID`, or None if it has none."""
     return next(iter(newtype_wrappers_of(field_type_or_any(dto, "id"))), None) if dto else None
 
 
@@ -197,19 +194,18 @@ def _is_uuid_type(hint: Any) -> bool:
 def _unmarked_key_message(
     commands: Collection[type[Command]], aggregate: str, id_type: AggregateIdType, marked: list[str]
 ) -> str:
-    """Explain that no field, or more than one, is marked as the `int` or `str` key."""
     if marked:
-        return _id_field_not_found_message(commands, aggregate, marked)
+        return _key_not_found_message(commands, aggregate, marked)
     classes = ", ".join(sorted(map(qualified_class_name, commands)))
     return (
         f"Cannot tell which field of {classes} holds the id of the {aggregate}. Give every command"
-        f" a field `{default_id_field_name(aggregate)}: {id_type.__name__}`, or give one field the"
+        f" a field `{default_key(aggregate)}: {id_type.__name__}`, or give one field the"
         " same `NewType` as the DTO's `id`, or name the field in the aggregate's entry, as"
         ' `keys=("<field>",)`.'
     )
 
 
-def _id_field_not_found_message(
+def _key_not_found_message(
     commands: Collection[type[Command]], aggregate: str, candidates: list[str]
 ) -> str:
     classes = ", ".join(sorted(map(qualified_class_name, commands)))
@@ -219,7 +215,7 @@ def _id_field_not_found_message(
             f"{problem}: {' or '.join(map(repr, candidates))}. Name it in the aggregate's entry,"
             ' as `keys=("<field>",)`; every command must have that field.'
         )
-    key = next(iter(candidates), default_id_field_name(aggregate))
+    key = next(iter(candidates), default_key(aggregate))
     return (
         f"{problem}: they have no UUID field in common. Give every command a field"
         f" `{key}: UUID`, or name another one in `keys` of the aggregate's entry."

@@ -1,4 +1,4 @@
-"""Generates the classes of public events, and turns a command's domain events into them.
+"""Generates and reads the classes of public events.
 
 A *domain event*, such as `Account.Deposited`, is what an aggregate returns. Its *public event*
 extends it and `Event`, and adds the aggregate's id. A project may write that class; otherwise it
@@ -13,20 +13,17 @@ from typing import Any, NamedTuple, TypeGuard
 
 from domain.ids import AggregateIdType
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import get_annotations
-from domain.introspection.attributes import qualified_class_name
+from domain.introspection.annotations import get_annotations, qualified_class_name
 from domain.introspection.keys import (
     KeyNotFound,
     declared_id_type,
-    default_id_field_name,
-    find_aggregate_id_field,
+    default_key,
+    find_key,
 )
 from domain.introspection.reflection import dto_class_of, nested_classes
-from domain.messages import Command, CommandID, Event
+from domain.messages import Command, Event
 
 BASE_EVENT_FIELD_NAMES = frozenset(field.name for field in fields(Event))
-
-
 """The fields that every public event has."""
 
 # Holds the `_GeneratedEventOrigin` of a generated class.
@@ -77,19 +74,17 @@ def generate_missing_public_events(
     with suppress(DefinitionError):  # The aggregate's entry may name the DTO, or reports this.
         dto = dto_class_of(aggregate)
     origin = _GeneratedEventOrigin(aggregate, declared_id_type(dto), has_commands=bool(commands))
-    key = _infer_aggregate_id_field(aggregate, dto, commands)
+    key = _infer_key(aggregate, dto, commands)
     return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
-def event_class_with_id_field(
-    event: type[Event], key: str, id_type: AggregateIdType
-) -> type[Event]:
+def event_with_key(event: type[Event], key: str, id_type: AggregateIdType) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
     origin = vars(event)[_GENERATED_FROM_ATTRIBUTE_NAME]
-    if candidate_aggregate_id_fields(event) == [key] and origin.id_type is id_type:
+    if candidate_keys(event) == [key] and origin.id_type is id_type:
         return event
-    return _regenerate_event_with_id_field(generated, key, origin._replace(id_type=id_type))
+    return _regenerate_event_with_key(generated, key, origin._replace(id_type=id_type))
 
 
 def is_public_event(value: object) -> TypeGuard[type[Event]]:
@@ -116,7 +111,17 @@ def domain_event_of(event: object) -> type[Any] | None:
     return next((b for b in bases if is_dataclass(b) and not issubclass(b, Event)), None)
 
 
-def candidate_aggregate_id_fields(event: type[Event]) -> list[str]:
+def public_events_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
+    """Map each domain event to the public event that extends it."""
+    public_events = {}
+    for event in events:
+        domain_event = domain_event_of(event)
+        if domain_event:
+            public_events[domain_event] = event
+    return public_events
+
+
+def candidate_keys(event: type[Event]) -> list[str]:
     """Return the fields of a public event that may be the aggregate's id. A valid event has one.
 
     These are the fields that it adds to its domain event. If it adds none, they are the fields of
@@ -165,7 +170,7 @@ def _is_handwritten_public_event(event: type[Event], nested: list[type[Any]]) ->
     return domain_event in nested or not is_inside_a_class
 
 
-def _infer_aggregate_id_field(
+def _infer_key(
     aggregate: type[Any], dto: type[Any] | None, commands: Collection[type[Command]]
 ) -> str:
     """Infer the name of the aggregate's id field from a handler's commands, or use a default.
@@ -174,19 +179,19 @@ def _infer_aggregate_id_field(
     and reports it if it does not.
     """
     try:
-        key = find_aggregate_id_field(
+        key = find_key(
             list(filter(is_dataclass, commands)),
             dto,
             [aggregate.__name__],
             id_type=declared_id_type(dto),
         )
     except KeyNotFound:
-        key = default_id_field_name(aggregate.__name__)
+        key = default_key(aggregate.__name__)
     return "id" if key in BASE_EVENT_FIELD_NAMES else key
 
 
 @cache
-def _regenerate_event_with_id_field(
+def _regenerate_event_with_key(
     generated: Any, key: str, origin: _GeneratedEventOrigin
 ) -> type[Event]:
     # Cached, so that a copy of an entry gets the classes that its schemas refer to.
@@ -219,72 +224,3 @@ def _generate_public_event(
         ) from error
     event.__module__ = domain_event.__module__  # from Python 3.12 on, `make_dataclass` resets it
     return event
-
-
-class PublicEventFactory:
-    """A factory that builds public events of one class from domain events, adding the ids.
-
-    Args:
-        public_event: The class of the events to create.
-        domain_event: The class that `public_event` extends, and whose values it copies.
-    """
-
-    def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
-        self._public_event = public_event
-        # An event without an id field is refused later, when the component starts.
-        self._id_field = next(iter(candidate_aggregate_id_fields(public_event)), "")
-        names = [field.name for field in fields(domain_event)]
-        self._domain_event_has_id = self._id_field in names
-
-        parameters = {field.name for field in fields(public_event) if field.init}
-        self._constructor_fields = tuple(name for name in names if name in parameters)
-        self._fields_set_afterwards = tuple(name for name in names if name not in parameters)
-        post_init = getattr(domain_event, "__post_init__", None)
-        if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
-            # `__post_init__` runs again for the public event, and may change any value.
-            self._fields_set_afterwards = tuple(names)
-
-    def create(self, source: object, aggregate_id: Any, command_id: CommandID) -> Event:
-        """Create the public event for a domain event.
-
-        Args:
-            source: The domain event.
-            aggregate_id: The id of the aggregate that it happened to.
-            command_id: The id of the command that caused it.
-
-        Returns:
-            An event with the values of `source`, and both ids.
-
-        Raises:
-            ValueError: The domain event has a field of the key's name, with another value.
-        """
-        if self._domain_event_has_id:
-            self._check_aggregate_id(source, aggregate_id)
-        values = {"command_id": command_id, self._id_field: aggregate_id}
-        for name in self._constructor_fields:
-            values[name] = getattr(source, name)
-        event = self._public_event(**values)
-        for name in self._fields_set_afterwards:
-            object.__setattr__(event, name, getattr(source, name))
-        return event
-
-    def _check_aggregate_id(self, source: object, aggregate_id: Any) -> None:
-        value = getattr(source, self._id_field)
-        if value != aggregate_id:
-            raise ValueError(
-                f"{qualified_class_name(type(source))}.{self._id_field} is {value}, but the id of"
-                f" its aggregate is {aggregate_id}. Subscribers read that field as the"
-                " aggregate's id: set it to the id, or rename the field."
-            )
-
-
-def event_factories_by_domain_event(
-    public_events: Iterable[type[Event]],
-) -> dict[type[Any], PublicEventFactory]:
-    """Return a factory for each public event, by the class of its domain event."""
-    factories = {}
-    for public_event in public_events:
-        domain_event = domain_event_of(public_event)
-        if domain_event:
-            factories[domain_event] = PublicEventFactory(public_event, domain_event)
-    return factories

@@ -7,9 +7,10 @@ from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
     expand_type_aliases,
     get_annotations,
+    qualified_class_name,
     resolve_forward_references,
+    unresolvable_type_error,
 )
-from domain.introspection.attributes import qualified_class_name, unresolvable_type_error
 
 
 def methods_decorated_with_handles(handler: type[Any]) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
 from sqlalchemy.orm.exc import UnmappedClassError
 
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     parse_annotation,
     qualified_class_name,
     resolve_field_annotation,

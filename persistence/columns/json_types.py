@@ -10,12 +10,12 @@ from decimal import Decimal, InvalidOperation
 from typing import Any, Literal, get_args, get_origin
 from uuid import UUID
 
-from domain.introspection.annotations import signature
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     ParsedAnnotation,
     parse_annotation,
     parse_field_annotations,
     qualified_class_name,
+    signature,
 )
 from persistence.columns.decimals import ExactDecimal
 from persistence.columns.json_forms import (

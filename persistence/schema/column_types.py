@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from alembic.runtime.migration import MigrationContext
 from sqlalchemy.types import TypeEngine
 
-from domain.introspection.attributes import parse_annotation
+from domain.introspection.annotations import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ScaledIntegerDecimalType

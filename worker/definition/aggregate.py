@@ -10,14 +10,15 @@ from typing import Any
 from domain import CommandHandler, Listener
 from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
 from domain.introspection import DefinitionError, class_checks
-from domain.introspection.attributes import qualified_class_name, resolve_dataclass_field_types
-from domain.introspection.keys import find_aggregate_id_field
+from domain.introspection.annotations import qualified_class_name, resolve_dataclass_field_types
+from domain.introspection.keys import find_key
 from domain.introspection.public_events import (
     BASE_EVENT_FIELD_NAMES,
     domain_event_of,
-    event_class_with_id_field,
+    event_with_key,
     is_event_generated_for_aggregate,
     is_generated_event,
+    public_events_by_domain_event,
 )
 from domain.introspection.reflection import aggregate_class_of, dto_class_of, nested_classes
 from domain.messages import Command, Event, Snapshot, Task
@@ -158,7 +159,7 @@ class Aggregate:
     @property
     def events(self) -> list[type[Event]]:
         """The public events of this aggregate. Its handler may also publish those of others."""
-        public = _public_events_by_domain_event(self.handler.events)
+        public = public_events_by_domain_event(self.handler.events)
         return [public[cls] for cls in nested_classes(self.aggregate) if cls in public]
 
     def repository(self, unit_of_work: UnitOfWork) -> ORMRepository[Any]:
@@ -274,7 +275,7 @@ class Aggregate:
                 # Report an unresolvable type, which may be that of the key.
                 resolve_dataclass_field_types(command)
             names = [self.name, self.aggregate.__name__]
-            key = find_aggregate_id_field(
+            key = find_key(
                 self.handler.commands(), self.mapping.dto, names, self.others, self.id_type
             )
             self._set_frozen_field("keys", (key,))
@@ -300,7 +301,7 @@ class Aggregate:
                 " that name belongs to the message itself. Rename the field in the aggregate's"
                 " commands."
             )
-        return {event: event_class_with_id_field(event, key, self.id_type) for event in generated}
+        return {event: event_with_key(event, key, self.id_type) for event in generated}
 
     def _check_events(self) -> None:
         for event in self.handler.events:
@@ -315,7 +316,7 @@ class Aggregate:
         messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
         types = {message: f"{self.name}.{message.__name__}" for message in messages}
         # A written schema may name a domain event, or the event that the handler has generated.
-        published = {**_public_events_by_domain_event(self.handler.events), **rekeyed}
+        published = {**public_events_by_domain_event(self.handler.events), **rekeyed}
         schemas = derive_missing_schemas_and_fields(self.schemas, types, published)
         if self.id_type is str:
             schemas = tuple(limit_length_of_text_keys(schema, self.keys) for schema in schemas)
@@ -380,15 +381,6 @@ def _command_module_of(handler: CommandHandlerClass) -> ModuleType:
     commands = sorted_command_classes(handler)
     defining_class = commands[0] if commands else handler
     return sys.modules[defining_class.__module__]
-
-
-def _public_events_by_domain_event(events: Iterable[type[Event]]) -> dict[type[Any], type[Event]]:
-    public_events = {}
-    for event in events:
-        domain_event = domain_event_of(event)
-        if domain_event:
-            public_events[domain_event] = event
-    return public_events
 
 
 @cache

@@ -10,15 +10,15 @@ from uuid import UUID
 
 from domain.ids import AggregateIdType, describe_id_type
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import signature
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     field_type_or_any,
     is_compatible_with_type,
     parse_annotation,
     qualified_class_name,
+    signature,
 )
 from domain.introspection.class_checks import describe_field_type
-from domain.introspection.public_events import candidate_aggregate_id_fields, domain_event_of
+from domain.introspection.public_events import candidate_keys, domain_event_of
 from domain.introspection.reflection import methods_decorated_with_handles, nested_classes
 from domain.messages import Command
 from schemas import fields
@@ -113,7 +113,7 @@ def _describe_definition_mistakes(
             if kind not in name_counts:
                 yield f"{entry.name} names the unknown aggregate {kind} in `others`"
         yield from _describe_non_dataclass_events(entry)
-        yield from _describe_missing_command_id_fields(entry)
+        yield from _describe_missing_keys(entry)
         yield from _describe_invalid_public_events(entry)
     for command, count in handler_counts.items():
         if count > 1:
@@ -121,7 +121,6 @@ def _describe_definition_mistakes(
 
 
 def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
-    """Yield an error message for each domain event class that lacks the `dataclass` decorator."""
     event_base = getattr(entry.aggregate, "Event", None)
     events = [cls for cls in nested_classes(entry.aggregate) if event_base in cls.__mro__[1:]]
     common_bases = {base for event in events for base in event.__mro__[1:]}
@@ -131,8 +130,7 @@ def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
             yield f"{name} needs `@dataclass(frozen=True, kw_only=True)` before it"
 
 
-def _describe_missing_command_id_fields(entry: Aggregate) -> Iterator[str]:
-    """Yield an error message for each declared aggregate id field that command classes lack."""
+def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:
     commands = sorted_command_classes(entry.handler)
     key = entry.keys[0]
     further_keys = [*entry.keys[1:], *entry.others]
@@ -148,7 +146,7 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
     """Yield an error message for each public event that is not a domain event plus one id field."""
     for event in entry.handler.events:
         domain_event = domain_event_of(event)
-        id_fields = candidate_aggregate_id_fields(event)
+        id_fields = candidate_keys(event)
         if domain_event is None:
             aggregate_name = entry.aggregate.__qualname__
             yield f"{qualified_class_name(event)} extends none of the events of {aggregate_name}"
@@ -166,7 +164,6 @@ def _describe_invalid_public_events(entry: Aggregate) -> Iterator[str]:
 
 
 def _require_supported_id_type(entry: Aggregate) -> None:
-    """Raise `DefinitionError` unless the `id` of an aggregate's DTO is a UUID, an int or a str."""
     dto = entry.mapping.dto
     if is_compatible_with_type(field_type_or_any(dto, "id"), entry.id_type):
         return
@@ -181,7 +178,6 @@ def _require_supported_id_type(entry: Aggregate) -> None:
 def _require_key_of_id_type(
     command: type[Command], key: str, schema: MessageSchema, target: Aggregate
 ) -> None:
-    """Raise `DefinitionError` unless a command's key has the type of the ids of `target`."""
     expected_field = _SCHEMA_FIELD_BY_ID_TYPE[target.id_type]
     wire_field = _schema_field_for_attribute(schema, key)
     if target.id_type is UUID and isinstance(wire_field, fields.Uuid):
@@ -210,7 +206,6 @@ def _can_hold_id(hint: Any, id_type: AggregateIdType) -> bool:
 
 
 def _require_datetime_timestamp_field(command: type[Command], schema: MessageSchema) -> None:
-    """Raise `DefinitionError` if a command's reserved field `timestamp` is not typed `datetime`."""
     is_read_as_datetime = isinstance(
         _schema_field_for_attribute(schema, "timestamp"), fields.Timestamp
     )
@@ -224,6 +219,5 @@ def _require_datetime_timestamp_field(command: type[Command], schema: MessageSch
 
 
 def _schema_field_for_attribute(schema: MessageSchema, attribute: str) -> object:
-    """Return the field of a schema that fills an attribute of the message, or None."""
     by_attribute = {field.attribute or name: field for name, field in schema.fields.items()}
     return by_attribute.get(attribute)

@@ -12,8 +12,7 @@ from domain.introspection.functions import (
     resolve_parameter_type,
 )
 from domain.messages import Command
-from schemas.fields.foreign_objects import ForeignObjectSchema
-from schemas.foreign_events import ForeignEventReader
+from schemas.foreign_events import ForeignEventReader, ForeignObjectSchema
 from worker.amqp.declarations import (
     MAX_AMQP_NAME_BYTES,
     exceeds_amqp_name_limit,

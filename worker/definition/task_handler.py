@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.introspection import DefinitionError, class_checks
-from domain.introspection.annotations import signature
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     field_type_or_any,
     is_compatible_with_type,
     qualified_class_name,
+    signature,
 )
 from domain.introspection.reflection import (
     generic_type_argument_in_mro,

@@ -11,7 +11,7 @@ from uuid import UUID, uuid4
 
 from persistence.stored_messages import StoredCommand
 from schemas.errors import Undecodable
-from schemas.fields.json_names import declared_json_names
+from schemas.fields.parts import declared_json_names
 from worker.amqp.intake import as_foreign_event
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_from_stored_command
 from worker.component import Component

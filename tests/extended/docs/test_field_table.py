@@ -16,7 +16,7 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 
 import persistence.columns
 import schemas.fields
-from domain.introspection.attributes import parse_annotation
+from domain.introspection.annotations import parse_annotation
 from domain.meta import Meta
 from persistence.columns.json_types import json_converter_for_type
 from persistence.mapping import Mapping

@@ -10,7 +10,7 @@ import pytest
 from typing_extensions import TypeAliasType
 
 from domain.introspection import DefinitionError
-from domain.introspection.attributes import (
+from domain.introspection.annotations import (
     ParsedAnnotation,
     parse_annotation,
     parse_field_annotations,
