@@ -37,7 +37,7 @@ from worker.consumer import consumer, database_outage
 from worker.consumer.batcher import Batcher
 from worker.consumer.takeover import Takeover
 from worker.definition.task_handler import TaskHandler
-from worker.processing import handler_runner
+from worker.processing import recorder, settlement
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
 from worker.runtime.pause import Pause
@@ -211,13 +211,13 @@ def follow_ups_after_commit() -> None:
                 store_follow_up(second_unit, component, follow_up)
             commit(second_unit)
 
-    mutate(handler_runner, "store_follow_up", keep_in_memory)
+    mutate(settlement, "store_follow_up", keep_in_memory)
     mutate(UnitOfWork, "commit", commit_and_then_store)
 
 
 def publish_internal_outcomes() -> None:
     """Publish `CommandAccepted` for an internal command, too, such as an obsolete deadline."""
-    mutate(handler_runner, "InternalCommand", type("NoCommand", (), {}))
+    mutate(recorder, "InternalCommand", type("NoCommand", (), {}))
 
 
 def new_id_for_each_attempt() -> None:

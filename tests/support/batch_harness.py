@@ -42,7 +42,7 @@ class BatchHarness:
         self.processor = Processor(component(self.database, sabotage, **settings))
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
-        return self.processor.apply(batch)
+        return self.processor.apply(batch).counts
 
     def thing(self) -> UUID:
         """Create a thing and forget about the messages of its creation."""

@@ -1,7 +1,6 @@
 """A component with customers and firms, whose stored values a test can rewrite."""
 
 import json
-from collections import Counter
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -59,7 +58,7 @@ class Customers:
     def apply(self, *messages: ReceivedMessage) -> dict[str, int]:
         """Apply one batch, and count its commands by their results."""
         batch = [self._reader.decode(each) for each in messages]
-        return dict(Counter(Processor(self._component).apply(batch)))
+        return dict(Processor(self._component).apply(batch).counts)
 
     def create(self, kind: str = "customer", count: int = 1) -> list[UUID]:
         ids = [uuid4() for _ in range(count)]

@@ -98,7 +98,7 @@ class FailingBatchLoop:
         self.objection = objection
         for _ in range(steps):
             if not self.loop.seconds_until_work:
-                self.results += self.loop.step()
+                self.results += self.loop.step().counts
         return self.results
 
     def make_all_due(self, starts: int = 0) -> None:

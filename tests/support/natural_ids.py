@@ -52,7 +52,7 @@ class Warehouse:
         return decoder.decode(message(type, body, headers=headers))
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
-        return Processor(self.component).apply(batch)
+        return Processor(self.component).apply(batch).counts
 
     def create(self, kind: str, ids: Sequence[AggregateId]) -> None:
         self.apply_to_each(kind, CREATE[kind], ids)

@@ -112,7 +112,7 @@ class Notes:
         return self.waiting()[-1]["command_id"]
 
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
-        return self.processor.apply(batch)
+        return self.processor.apply(batch).counts
 
     def deliver(self, *items: DecodedMessage, maybe_poison: bool = False) -> None:
         """Put messages into the queue."""
@@ -129,7 +129,7 @@ class Notes:
             if not (self.parts.loop.unsettled or self.database.read(due)[0][0]):
                 return results
             self.parts.scheduler.wake_up()
-            results += self.parts.loop.step()
+            results += self.parts.loop.step().counts
         raise AssertionError(f"The consumer still has work after {MAX_STEPS} batches.")
 
     def run_later(self) -> Counter[str]:

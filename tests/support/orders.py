@@ -80,7 +80,7 @@ class OrdersHarness:
         batches = parts.loop
         endings: Counter[str] = Counter()
         while batches.unsettled:
-            endings += batches.step()
+            endings += batches.step().counts
         assert sorted(intake.settled) == list(range(1, len(messages) + 1))
         return endings
 

@@ -1,4 +1,4 @@
-"""Runs one batch after the other, from the queue and from the table of waiting commands.
+"""Forms each batch from the queue or the table of waiting commands, and acknowledges it.
 
 A batch has either new commands or waiting ones. While both sources have work, each gets half of the
 time. `recovery.py` decides what follows a failed batch, and this module carries that out.
@@ -32,7 +32,7 @@ EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
 
 class Batcher:
-    """Runs batches of commands, alternating between the queue and the stored waiting commands.
+    """Chooses the commands of each batch, has the processor apply them, and acknowledges them.
 
     Args:
         component: The component whose commands these are.
@@ -105,7 +105,9 @@ class Batcher:
         self._from_waiting.clear()
 
     def step(self) -> BatchResult:
-        """Run the next batch of commands. The result is empty if none ran or it must be repeated.
+        """Apply the next batch, and acknowledge it.
+
+        The result lists only what was committed. Other commands stay pending for a later step.
 
         Raises:
             PersistenceError: There is an outage. All commands are kept for the next step.
@@ -127,7 +129,7 @@ class Batcher:
         try:
             batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
             if batch:
-                result = self._apply_batch(source, batch, policy)
+                result = self._apply(source, batch, policy)
         finally:  # A failure counts too, or a source that keeps failing would keep its turn.
             seconds = monotonic() - started_at
             if not result:  # But a timeout must not give the other source a long turn.
@@ -189,28 +191,26 @@ class Batcher:
 
     # Running it
 
-    def _apply_batch(
+    def _apply(
         self, source: PendingCommands, batch: MessageBatch, policy: LockPolicy
     ) -> BatchResult:
         started_at = monotonic()
         try:
             if batch[0].is_suspected_poison:
-                result = self._defer_suspected_poison_messages(batch)
+                result = self._defer_suspects(batch)
             else:
                 result = self._processor.apply(batch, policy)
         except PersistenceError as error:
-            return self._recover_from_failed_batch(
-                source, batch, policy, error, monotonic() - started_at
-            )
+            return self._recover(source, batch, policy, error, monotonic() - started_at)
         if result:
-            source.sizer.note_duration(result.total(), monotonic() - started_at)
-        self._acknowledge_committed_batch(source, result)
+            source.sizer.note_duration(len(result.settled), monotonic() - started_at)
+        self._acknowledge(source, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _defer_suspected_poison_messages(self, batch: MessageBatch) -> BatchResult:
+    def _defer_suspects(self, batch: MessageBatch) -> BatchResult:
         """Store messages that have returned to the queue twice, before any is applied again.
 
         So none reaches the queue's delivery limit, and crash counts can find the one at fault.
@@ -221,8 +221,8 @@ class Batcher:
         wait = decisions.wait_as_suspected_poison(self._component.database.now())
         return self._processor.defer(batch, wait)
 
-    def _acknowledge_committed_batch(self, source: PendingCommands, result: BatchResult) -> None:
-        """Acknowledge a committed batch's messages; update the scheduler and the lock tracker."""
+    def _acknowledge(self, source: PendingCommands, result: BatchResult) -> None:
+        """Acknowledge a committed batch's messages; update the scheduler and the known locks."""
         if source is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
             self._blocked_duplicates.add(result.blocked_duplicates)
@@ -235,7 +235,7 @@ class Batcher:
 
     # When it fails
 
-    def _recover_from_failed_batch(
+    def _recover(
         self,
         source: PendingCommands,
         batch: MessageBatch,
@@ -257,12 +257,12 @@ class Batcher:
             self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
-                return self._defer_batch_after_error(source, batch, decision.error)
+                return self._defer(source, batch, decision.error)
             case recovery.FailCommand():
-                return self._record_failed_attempt(source, batch, decision.error)
+                return self._fail_attempt(source, batch, decision.error)
             case recovery.Outage():
                 source.put_back(batch)
-                self._raise_database_outage(decision.error, batch if decision.needs_dry_run else ())
+                self._raise_outage(decision.error, batch if decision.needs_dry_run else ())
             case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
                 source.put_back(batch)
                 self._skip_locked_table(kind, error)
@@ -281,9 +281,9 @@ class Batcher:
         # The lock may last, and the other source may not need the table.
         self._failed_source = None
         if self.is_blocked_by_locked_tables:
-            self._raise_database_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
+            self._raise_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
-    def _defer_batch_after_error(
+    def _defer(
         self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         database = self._component.database
@@ -297,14 +297,14 @@ class Batcher:
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
             source.put_back(batch)
-            self._raise_database_outage(DatabaseUnavailable(str(second_error)), batch)
-        self._acknowledge_committed_batch(source, result)
+            self._raise_outage(DatabaseUnavailable(str(second_error)), batch)
+        self._acknowledge(source, result)
         self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _record_failed_attempt(
+    def _fail_attempt(
         self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         if isinstance(error, StatementTimeout):
@@ -314,16 +314,14 @@ class Batcher:
         except PersistenceError as second_error:
             source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
-            self._raise_database_outage(DatabaseUnavailable(reason), batch)
-        self._acknowledge_committed_batch(source, result)
+            self._raise_outage(DatabaseUnavailable(reason), batch)
+        self._acknowledge(source, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
-    def _raise_database_outage(
-        self, error: PersistenceError, batch_for_dry_run: MessageBatch
-    ) -> NoReturn:
+    def _raise_outage(self, error: PersistenceError, batch_for_dry_run: MessageBatch) -> NoReturn:
         self.batch_for_dry_run = batch_for_dry_run
         self._tried = recovery.after_outage(self._tried)
         raise error

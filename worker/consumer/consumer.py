@@ -229,7 +229,7 @@ class Consumer:
         self._health.activity.note_batch(seconds, cpu_seconds)
         self._metrics.count_settled(result, seconds)
         self._senders.count(command for command, _ in result.settled)
-        log.debug("batch", commands=result.total(), seconds=round(seconds, 4), **result)
+        log.debug("batch", commands=len(result.settled), seconds=round(seconds, 4), **result.counts)
 
     def _wait_for_work(self, broker: Broker, intake: Intake, commands: Batcher) -> None:
         """Wait for a message or a due command, then read all messages that have arrived.

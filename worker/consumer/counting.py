@@ -53,7 +53,7 @@ class ConsumerMetrics:
     def count_settled(self, result: BatchResult, seconds: float) -> None:
         """Record a committed batch in the metrics: its duration, size, results and command ages."""
         self._metrics.batch_seconds.observe(seconds)
-        self._metrics.batch_commands.observe(result.total())
+        self._metrics.batch_commands.observe(len(result.settled))
         settled = [(item.message, command_result) for item, command_result in result.settled]
         types = Counter([(message.type, command_result) for message, command_result in settled])
         for (type_, command_result), count in types.items():
@@ -68,7 +68,7 @@ class ConsumerMetrics:
         for published, count in times.items():
             if (age := self._message_age_seconds(published)) is not None:
                 self._metrics.command_ages.observe(age, count)
-        self._metrics.summary.add(result, seconds)
+        self._metrics.summary.add(result.counts, seconds)
         retries = sum(_is_retry(item) for item, _ in result.settled if item.row)
         self._metrics.published.labels(MESSAGE_KIND_RETRY).inc(retries)
 

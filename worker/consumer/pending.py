@@ -6,7 +6,7 @@ from math import inf
 from time import monotonic
 from uuid import UUID
 
-from worker.amqp.intake import Intake
+from worker.amqp.intake import Delivery, Intake
 from worker.dispatch import Heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import DecodedMessage, MessageBatch, MessageDecoder
@@ -194,9 +194,7 @@ class Deliveries:
         """
         deliveries = self._intake.take(limit)
         suspects = [delivery for delivery in deliveries if delivery.maybe_poison]
-        messages = [delivery.message for delivery in suspects]
-        crashing = find_crashing_messages(messages, self._decoder.decode, self._heartbeat)
-        crashing_tags = {suspects[index].tag for index in crashing}
+        crashing_tags = self._find_crashing_tags(suspects) if suspects else set()
         items = [
             self._decoder.describe_crashing_message(delivery.message, delivery.tag)
             if delivery.tag in crashing_tags
@@ -211,6 +209,11 @@ class Deliveries:
         """Acknowledge messages whose transaction has been committed."""
         if items:
             self._intake.acknowledge([item.delivery_tag for item in items])
+
+    def _find_crashing_tags(self, suspects: list[Delivery]) -> set[int]:
+        messages = [delivery.message for delivery in suspects]
+        indexes = find_crashing_messages(messages, self._decoder.decode, self._heartbeat)
+        return {suspects[index].tag for index in indexes}
 
     def _mark_suspect_if_hung_before(self, item: DecodedMessage) -> DecodedMessage:
         has_hung = item.command_id in self._activity.previously_hung_commands

@@ -63,7 +63,7 @@ class BuiltinHandlers:
             raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, refusal)
         self._fail_as_cancelled(target)
         event = CommandCancelled(command_id=command.command_id, cancelled=command.cancels)
-        return self._recorder.outcomes.encode_outcome(event, message)
+        return self._recorder.encode_outcome(event, message)
 
     def _find_waiting(self, command_id: UUID) -> DecodedMessage:
         """Return a waiting command, and lock its row. The project's code does not see it.
@@ -128,11 +128,10 @@ class BuiltinHandlers:
     ) -> OutgoingMessage:
         """Store a snapshot request for the relay to carry out; return the `SnapshotBegun` reply."""
         kinds = self._component.resolve_snapshot_aggregates(command.aggregates)
-        outcomes = self._recorder.outcomes
-        if not message.reply_to or outcomes.is_own_queue(message.reply_to):
+        if not message.reply_to or self._recorder.is_own_queue(message.reply_to):
             raise Undecodable("invalid", "reply_to: Name your queue, which gets the snapshot.")
         event = SnapshotBegun(command_id=command.command_id, aggregates=kinds)
-        outcome = outcomes.encode_outcome(event, message)
+        outcome = self._recorder.encode_outcome(event, message)
         request = replays.SnapshotRequest(message.reply_to, outcome.correlation_id, outcome.headers)
         component_name = self._component.settings.component_name
         row = request.to_operation_row(

@@ -7,8 +7,9 @@ import gc
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
 from datetime import datetime
-from functools import partial
+from functools import cached_property, partial
 from logging import DEBUG
 from time import monotonic
 from uuid import UUID
@@ -50,8 +51,9 @@ BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
-class BatchResult(Counter[str]):
-    """The result of one batch: a counter of its commands by result, and those left unsettled.
+@dataclass(frozen=True)
+class BatchResult:
+    """What one transaction has done with a batch. It is true if any command was settled.
 
     Attributes:
         settled: The commands that were settled, each with its result.
@@ -64,15 +66,21 @@ class BatchResult(Counter[str]):
         met_long_lock: A command has been waiting for the same lock for long.
     """
 
-    def __init__(self, settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()) -> None:
-        super().__init__([command_result for _, command_result in settled])
-        self.settled = settled
-        self.unfinished: MessageBatch = ()
-        self.locked_rows: MessageBatch = ()
-        self.blocked_duplicates: MessageBatch = ()
-        self.joined_ready_lists = Counter[UUID]()
-        self.next_due_at: datetime | None = None
-        self.met_long_lock = False
+    settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
+    unfinished: MessageBatch = ()
+    locked_rows: MessageBatch = ()
+    blocked_duplicates: MessageBatch = ()
+    joined_ready_lists: Counter[UUID] = field(default_factory=Counter)
+    next_due_at: datetime | None = None
+    met_long_lock: bool = False
+
+    def __bool__(self) -> bool:
+        return bool(self.settled)
+
+    @cached_property
+    def counts(self) -> Counter[str]:
+        """The number of settled commands for each result."""
+        return Counter([result for _, result in self.settled])
 
 
 class Processor:
@@ -193,10 +201,10 @@ class Processor:
     ) -> BatchResult:
         """Settle a batch in a unit of work. If no handler will run, there is no `lock_policy`."""
         # 1. Lock and load the aggregates, then lock the rows of the waiting commands.
-        handlers = self._component.handlers(unit, self._heartbeat)
+        dispatcher = self._component.handlers(unit, self._heartbeat)
         locked_by_others: Set[AggregateKindAndId] = frozenset()
         if lock_policy:
-            locked_by_others = self._lock_aggregates(unit, handlers, batch, lock_policy)
+            locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
         started_at = monotonic()
         batch, locked_rows = self._lock_waiting_rows(unit, batch)
 
@@ -206,7 +214,7 @@ class Processor:
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
 
         # 3. Decide about each command and carry that out, as far as the batch's time allows.
-        settlement = Settlement(unit, self._component, handlers, wait_lists, now, self._activity)
+        settlement = Settlement(unit, self._component, dispatcher, wait_lists, now, self._activity)
         context = self._context(now)
 
         def settle(item: DecodedMessage) -> CommandResult:
@@ -215,7 +223,7 @@ class Processor:
             return settlement.carry_out(item, entry, decision)
 
         settled = self._settle_until_deadline(batch, settle)
-        settlement.handler_runner.check_follow_up_ids()
+        settlement.check_follow_up_ids()
 
         # 4. Write the aggregates, the inbox, the outbox, waiting commands and dead letters.
         unit.write()
@@ -227,21 +235,22 @@ class Processor:
             unit.commit()
             self._after_commit(unit, settlement, settled)
 
-        result = BatchResult(settled)
-        result.unfinished = batch[len(settled) :]
-        result.locked_rows = locked_rows
-        result.blocked_duplicates = blocked_duplicates
-        result.joined_ready_lists = wait_lists.joined_ready_lists
-        result.next_due_at = unit.waiting.next_due_at
-        result.met_long_lock = settlement.met_long_lock
-        return result
+        return BatchResult(
+            settled,
+            unfinished=batch[len(settled) :],
+            locked_rows=locked_rows,
+            blocked_duplicates=blocked_duplicates,
+            joined_ready_lists=wait_lists.joined_ready_lists,
+            next_due_at=unit.waiting.next_due_at,
+            met_long_lock=settlement.met_long_lock,
+        )
 
     # Steps
 
     def _lock_aggregates(
         self,
         unit: UnitOfWork,
-        handlers: Dispatcher,
+        dispatcher: Dispatcher,
         batch: MessageBatch,
         policy: LockPolicy,
     ) -> set[AggregateKindAndId]:
@@ -255,7 +264,7 @@ class Processor:
             # Loading its aggregate may be what has crashed the processes.
             if item.command and not decisions.has_crashed_too_often(item, max_attempts)
         ]
-        return handlers.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
+        return dispatcher.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
 
     def _lock_waiting_rows(
         self, unit: UnitOfWork, batch: MessageBatch
@@ -305,7 +314,7 @@ class Processor:
         )
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
-        return WaitLists(self._component, heads, locked_by_others, now)
+        return WaitLists(self._component, unit.waiting, heads, locked_by_others, now)
 
     def _context(self, now: datetime) -> BatchContext:
         return BatchContext(
@@ -324,11 +333,10 @@ class Processor:
         deadline = monotonic() + self._max_seconds
         tracing = self._component.tracing
         is_logged = log.is_enabled_for(DEBUG)
-        self._activity.describe_command = partial(self._describe_running_command, batch)
-        try:
+        with self._activity.running_commands(partial(self._describe_running_command, batch)):
             for item in batch:
                 self._heartbeat()
-                self._activity.command = item.command_id
+                self._activity.begin_command(item.command_id)
                 if tracing.is_enabled:
                     queue = self._settings.command_queue
                     with tracing.command_span(queue, item.message.headers, item.message.message_id):
@@ -344,9 +352,6 @@ class Processor:
                     )
                 if monotonic() > deadline:
                     break
-        finally:
-            self._activity.command = None
-            self._activity.describe_command = CommandDetails
         return settled
 
     def _describe_running_command(self, batch: MessageBatch) -> CommandDetails:
@@ -402,13 +407,9 @@ class Processor:
             return item
         self._heartbeat()
         # The watchdog names the command if its class hangs.
-        self._activity.describe_command = partial(self._describe_running_command, [item])
-        self._activity.command = item.command_id
-        try:
+        with self._activity.running_commands(partial(self._describe_running_command, [item])):
+            self._activity.begin_command(item.command_id)
             return self._decoder.finish_decoding(item)
-        finally:
-            self._activity.command = None
-            self._activity.describe_command = CommandDetails
 
     def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
         """Begin a unit of work, after running the garbage collector if many bytes have passed.

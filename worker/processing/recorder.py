@@ -1,12 +1,24 @@
-"""Records the result of a command in a unit of work: inbox entry, outcome, row or dead letter."""
+"""Records what became of a command: its inbox entry, its events and replies, its dead letter."""
 
+from collections.abc import Sequence
 from dataclasses import replace
+from functools import cache
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.exceptions import DomainError
 from domain.ids import AggregateId, aggregate_uuid
-from domain.messages import CommandFailed, CommandRejected, RunSchedule
+from domain.messages import (
+    Command,
+    CommandAccepted,
+    CommandFailed,
+    CommandRejected,
+    Event,
+    InternalCommand,
+    RunSchedule,
+)
 from domain.plain_errors import rejection_code
+from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
 from persistence.dead_letters.store import DeadLetter
 from persistence.inbox import results
@@ -22,13 +34,25 @@ from persistence.waiting.kinds import (
     NewWaitingCommand,
     ReplyAddress,
 )
+from schemas.codec import EncodedEvent
+from worker.amqp import wire
+from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_declaration
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
-from worker.amqp.wire import to_storable_text
+from worker.amqp.wire import ReceivedMessage, select_correlation_headers, to_storable_text
 from worker.component import Aggregate, Component
 from worker.processing import inspection, older_releases
 from worker.processing.decisions import is_awaited_attempt
 from worker.processing.decoding import DecodedMessage
-from worker.processing.outcomes import OutcomeOutboxWriter
+from worker.processing.headers import valid_trace_headers
+from worker.runtime.logger import log
+
+
+class EncodedEvents(NamedTuple):
+    """The events of one command, the messages of each in all its versions, and the outcome."""
+
+    events: Sequence[SavedEvent]
+    versions: Sequence[Sequence[OutgoingMessage]]
+    outcome: OutgoingMessage
 
 
 class Recorder:
@@ -37,7 +61,9 @@ class Recorder:
     def __init__(self, unit: UnitOfWork, component: Component) -> None:
         self._unit = unit
         self._component = component
-        self.outcomes = OutcomeOutboxWriter(component, unit)
+        self._settings = component.settings
+
+    # Results
 
     def is_internal(self, item: DecodedMessage) -> bool:
         """Tell whether a command is internal, so that its outcome is not published."""
@@ -46,7 +72,7 @@ class Recorder:
 
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
-        self.outcomes.reply(item, outcome)
+        self._reply(item, outcome)
         return self._write_inbox_entry(item, results.APPLIED, outcome)
 
     def record_rejected(
@@ -59,7 +85,7 @@ class Recorder:
             code=to_storable_text(rejection_code(rejection)),
             reason=to_storable_text(rejection),
         )
-        outcome = self.outcomes.encode_outcome(event, item.message, version)
+        outcome = self.encode_outcome(event, item.message, version)
         return self._publish_outcome_and_write_inbox(item, results.REJECTED, outcome)
 
     def record_failed(
@@ -79,7 +105,7 @@ class Recorder:
             code=dead_letter.kind,
             reason=public_reason or dead_letter.reason,
         )
-        outcome = self.outcomes.encode_outcome(event, item.message)
+        outcome = self.encode_outcome(event, item.message)
         entry = self._unit.inbox.get(item.command_id)
         owns_id = (
             is_awaited_attempt(item, entry)
@@ -88,7 +114,7 @@ class Recorder:
         )
         if item.command_id and owns_id:
             return self._publish_outcome_and_write_inbox(item, results.FAILED, outcome)
-        self.outcomes.reply(item, outcome)
+        self._reply(item, outcome)
         return results.DEAD
 
     def record_waiting(
@@ -111,8 +137,10 @@ class Recorder:
                 address = ReplyAddress(reply_to, message.correlation_id)
                 self._unit.waiting.add_reply_address(entry.command_id, entry.attempt, address)
         elif reply_to and (outcome := self._unit.inbox.outcome(entry)):
-            self.outcomes.reply(item, outcome)
+            self._reply(item, outcome)
         return results.DUPLICATE
+
+    # The inbox and dead letters
 
     def _aggregate_of(self, item: DecodedMessage) -> tuple[Aggregate | None, AggregateId | None]:
         """Return a command's kind of aggregate and its id. A stored one need not be decoded."""
@@ -148,7 +176,7 @@ class Recorder:
     ) -> CommandResult:
         if not self.is_internal(item):
             self._unit.outbox.add(outcome)
-        self.outcomes.reply(item, outcome)
+        self._reply(item, outcome)
         return self._write_inbox_entry(item, status, outcome)
 
     def _write_inbox_entry(
@@ -185,3 +213,133 @@ class Recorder:
                 new_entry = new_entry._replace(schedule=run.schedule, planned_at=run.planned_at)
         self._unit.inbox.record(new_entry)
         return status
+
+    # Events, outcomes and replies
+
+    def encode_events(
+        self,
+        events: Sequence[SavedEvent],
+        outcome_event: Event,
+        cause: ReceivedMessage,
+        new_version: int | None,
+    ) -> EncodedEvents:
+        """Encode the events that a handler has saved, one of which is its command's outcome."""
+        encoded = [self.encode_aggregate_event(saved, cause) for saved in events]
+        outcome_versions = encoded[[saved.event for saved in events].index(outcome_event)]
+        for outgoing in outcome_versions:
+            outgoing.headers[wire.NEW_AGGREGATE_VERSION_HEADER] = new_version
+        # A reply has the oldest version, which all subscribers can read.
+        return EncodedEvents(events, encoded, outcome_versions[0])
+
+    def publish_events(self, encoded: EncodedEvents) -> OutgoingMessage:
+        """Add encoded events to the outbox, and return the outcome among them."""
+        for saved, versions in zip(encoded.events, encoded.versions, strict=True):
+            ordering_key = aggregate_uuid(saved.aggregate_type, saved.aggregate_id)
+            for outgoing in versions:
+                self._unit.outbox.add(outgoing, aggregate_id=ordering_key)
+        return encoded.outcome
+
+    def publish_acceptance(
+        self, command: Command, message: ReceivedMessage, version: int | None
+    ) -> OutgoingMessage:
+        """Return the outcome `CommandAccepted`, and publish it unless the command is internal."""
+        event = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
+        outcome = self.encode_outcome(event, message, version)
+        if not isinstance(command, InternalCommand):
+            # With the aggregate's id, it is published after the events of that version.
+            self._unit.outbox.add(outcome, aggregate_id=self._component.aggregate_uuid(command))
+        return outcome
+
+    def encode_aggregate_event(
+        self, saved: SavedEvent, cause: ReceivedMessage
+    ) -> list[OutgoingMessage]:
+        """Return the messages of an aggregate's event, one for each version, the oldest first.
+
+        An old subscriber reads the first message. It ignores the others as repeats, because they
+        have the same event id and aggregate version.
+        """
+        aggregate_headers = {
+            "aggregate-type": saved.aggregate_type,
+            "aggregate-id": str(saved.aggregate_id),
+            "aggregate-version": saved.aggregate_version,
+        }
+        versions = self._component.codec.encode_versions(saved.event)
+        return [
+            self._build_message(encoded, saved.event, cause, aggregate_headers)
+            for encoded in versions
+        ]
+
+    def encode_outcome(
+        self, event: Event, cause: ReceivedMessage, version: int | None = None
+    ) -> OutgoingMessage:
+        """Return the message of an outcome that no aggregate produced, such as a rejection.
+
+        Args:
+            event: The outcome.
+            cause: The message of the command.
+            version: The version of the command's aggregate, if it is known.
+        """
+        headers = {} if version is None else {wire.NEW_AGGREGATE_VERSION_HEADER: version}
+        return self._build_message(self._component.codec.encode(event), event, cause, headers)
+
+    def _build_message(
+        self,
+        encoded: EncodedEvent,
+        event: Event,
+        cause: ReceivedMessage,
+        own_headers: dict[str, Any],
+    ) -> OutgoingMessage:
+        """Build the outgoing message of an encoded event, with its ids, timestamp and headers.
+
+        A new header must also be named in the catalogue (worker/tooling/contract), among the
+        reserved headers (worker/amqp), in docs/reference/wire-format.md, and in the console if
+        everybody may see it.
+        """
+        type_, schema_version, body = encoded
+        # The AMQP property cannot hold a time before 1970. The body has the exact one.
+        timestamp = max(0, int(event.timestamp.timestamp()))
+        event_id = str(event.event_id)
+        command_id = str(event.command_id) if event.command_id else None
+        correlation_id = cause.correlation_id or command_id or cause.message_id or event_id
+        headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
+        if command_id:
+            headers[wire.CAUSATION_HEADER] = command_id
+        headers |= {
+            wire.SCHEMA_VERSION_HEADER: schema_version,
+            **own_headers,
+            **valid_trace_headers(cause.headers),
+        }
+        tracing = self._component.tracing
+        if tracing.is_enabled:
+            headers |= tracing.trace_outgoing_message(
+                self._settings.event_exchange, type_, event_id
+            )
+        return OutgoingMessage(type_, body, event_id, correlation_id, timestamp, headers)
+
+    def is_own_queue(self, queue: str) -> bool:
+        """Tell whether this component consumes the queue, so that no reply may go there."""
+        settings = self._settings
+        if queue in (settings.command_queue, dead_letter_queue_name(settings)):
+            return True
+        if not self._component.definition.subscriptions:
+            return False
+        return queue == subscription_queue_declaration(settings.component_name).name
+
+    def _reply(self, item: DecodedMessage, outcome: OutgoingMessage) -> None:
+        """Send the outcome to each reply address of a command, each with its own correlation id."""
+        if not (item.message.reply_to or item.row):
+            return
+        addresses = [ReplyAddress(item.message.reply_to, item.message.correlation_id)]
+        if item.row:
+            addresses += self._unit.waiting.reply_addresses(item.row)
+        for reply_to, correlation_id in addresses:
+            if reply_to and self.is_own_queue(reply_to):
+                _warn_of_reply_to_own_queue(reply_to)
+            elif reply_to:
+                reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)
+                self._unit.outbox.add(reply, reply_to=reply_to)
+
+
+@cache
+def _warn_of_reply_to_own_queue(queue: str) -> None:
+    log.warning("a sender's reply_to is our own queue; no replies go there", queue=queue)

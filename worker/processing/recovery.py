@@ -1,4 +1,4 @@
-"""Decides what happens when a batch fails. These functions read nothing and change nothing.
+"""Decides what happens when a batch fails. `batcher.py` carries that out.
 
 A batch is one transaction, and none of the messages of a failed one is acknowledged. Repeating it
 is safe even if only the answer to its commit was lost: the inbox then knows its commands.

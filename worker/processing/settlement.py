@@ -1,31 +1,34 @@
 """Carries out the decision about each command of a batch; `decisions.py` makes them."""
 
+from collections.abc import Sequence
 from datetime import datetime
 from uuid import UUID
 
-from domain.exceptions import DomainError
-from domain.messages import RunSchedule
+from domain.exceptions import DomainError, VersionConflict
+from domain.follow_ups import FollowUp
+from domain.messages import Command, CommandAccepted, RunSchedule
 from domain.plain_errors import rejection_code
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import PersistenceError, SavepointsRequired
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
+from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,
     InList,
-    NewWaitingCommand,
     Reason,
     WaitingCommand,
     place_at,
 )
 from schemas.errors import Undecodable
-from worker.amqp.wire import to_storable_text
+from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.component import Component
-from worker.dispatch import Dispatcher
+from worker.definition.schedule import find_schedule_of_run
+from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import attempts, dead_letters, error_texts, log_lines, older_releases
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
 from worker.processing.decisions import (
@@ -41,23 +44,33 @@ from worker.processing.decisions import (
     is_awaited_attempt,
 )
 from worker.processing.decoding import FAILURE_KIND_CRASH, DecodedMessage
-from worker.processing.handler_runner import HandlerRunner
+from worker.processing.follow_ups import (
+    EncodedFollowUp,
+    FollowUpEncoder,
+    InvalidFollowUp,
+    store_follow_up,
+)
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.recorder import Recorder
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
+from worker.runtime.logger import log
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000
+
+
+class _NothingChanged(Exception):
+    """Undoes the side effects of a handler that has returned `unchanged()`, as a rejection does."""
 
 
 class Settlement:
     """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
     Attributes:
-        handler_runner: Runs the command handlers.
         failures: The log lines to write once the batch is committed.
         kept_row_ids: The rows of this batch that stay in the table.
+        met_lock: A command has to wait for a lock.
         met_long_lock: A command has been waiting for the same lock for long.
     """
 
@@ -65,7 +78,7 @@ class Settlement:
         self,
         unit: UnitOfWork,
         component: Component,
-        handlers: Dispatcher,
+        dispatcher: Dispatcher,
         wait_lists: WaitLists,
         now: datetime,
         activity: Activity,
@@ -73,14 +86,14 @@ class Settlement:
         self._unit = unit
         self._component = component
         self._settings = component.settings
-        self._handlers = handlers
+        self._dispatcher = dispatcher
         self._wait_lists = wait_lists
         self._now = now
         self._hung_command_ids = activity.previously_hung_commands
         self._handler_timeouts = activity.handler_timeouts
         self._recorder = Recorder(unit, component)
-        self._builtin = BuiltinHandlers(unit, component, self._recorder)
-        self.handler_runner = HandlerRunner(unit, component, handlers, self._recorder.outcomes, now)
+        self._guard = ProjectCodeGuard()
+        self._unchecked_follow_up_ids: list[UUID] = []
         self.failures = log_lines.FailureLog(component)
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
@@ -99,45 +112,131 @@ class Settlement:
             item = item._replace(row=None)
         match decision:
             case Run():
-                return self._run_command_and_record_result(item, decision.expected_version)
+                return self._run(item, decision.expected_version)
             case Wait():
-                return self._store_as_waiting_command(item, entry, decision)
+                return self._wait(item, entry, decision)
             case Duplicate():
                 assert entry is not None
-                return self._answer_duplicate_command(item, entry)
+                return self._answer_duplicate(item, entry)
             case Reject():
-                return self._reject_command(item, decision.rejection)
+                return self._reject(item, decision.rejection)
             case Fail():
-                return self._dead_letter_command(item, entry, decision)
+                return self._fail(item, entry, decision)
             case FailAttempt():
-                return self._schedule_retry_or_dead_letter(item, decision.error)
+                return self._fail_attempt(item, decision.error)
             case Ignore():
                 return results.IGNORED
 
-    def _run_command_and_record_result(
-        self, item: DecodedMessage, expected_version: int | None
-    ) -> CommandResult:
+    def check_follow_up_ids(self) -> None:
+        """Check with one query that the inbox does not have the id of any follow-up of the batch.
+
+        Raises:
+            SavepointsRequired: It has one. In a batch with savepoints, each command checks its own
+                follow-ups, so that only their cause fails.
+        """
+        ids = self._unchecked_follow_up_ids
+        if ids and self._unit.inbox.stored_ids_among(ids):
+            raise SavepointsRequired("The inbox knows the id of a follow-up.")
+
+    # Running a command
+
+    def _run(self, item: DecodedMessage, expected_version: int | None) -> CommandResult:
         """Call a command's handler, and record it as applied, rejected or as a failed attempt."""
         command = item.command
         assert command is not None
         try:
             if isinstance(command, BuiltinCommand):
-                outcome = self._builtin.handle(command, item.message)
+                builtin = BuiltinHandlers(self._unit, self._component, self._recorder)
+                outcome = builtin.handle(command, item.message)
             elif isinstance(command, RunSchedule):
-                outcome = self.handler_runner.run_schedule(command, item.message)
+                outcome = self._run_schedule(command, item.message)
             else:
-                outcome = self.handler_runner.run(command, item.message, expected_version)
+                outcome = self._run_handler(command, item.message, expected_version)
         except Undecodable as fault:  # from a built-in handler
-            return self._dead_letter_command(item, None, fail_as_invalid(fault))
+            return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
-            return self._reject_command(item, rejection)
+            return self._reject(item, rejection)
         except PersistenceError:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
-            return self._schedule_retry_or_dead_letter(item, error)
+            return self._fail_attempt(item, error)
         return self._recorder.record_applied(item, outcome)
 
-    def _answer_duplicate_command(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
+    def _run_handler(
+        self, command: Command, message: ReceivedMessage, expected_version: int | None
+    ) -> OutgoingMessage:
+        """Apply a command, add its events and follow-ups to the batch, and return its outcome.
+
+        A command that raises leaves nothing behind.
+        """
+        if expected_version is not None:
+            version = self._dispatcher.version(command)
+            if version != expected_version:
+                raise VersionConflict(f"The version is {version}, not {expected_version}.")
+        unit = self._unit
+        follow_ups: Sequence[EncodedFollowUp] = ()
+        try:
+            with unit.command(), self._guard:  # undone if anything in the block raises
+                outcome_event = self._dispatcher.handle(command)[0]
+                version = self._dispatcher.version(command)
+                if unit.follow_ups:
+                    follow_ups = self._encode_follow_ups(unit.follow_ups, command, message)
+                events = unit.saved_events()
+                if type(outcome_event) is CommandAccepted:
+                    if events:
+                        raise TypeError(
+                            "The handler has saved an aggregate, but returned `unchanged()`."
+                        )
+                    raise _NothingChanged
+                encoded = self._recorder.encode_events(events, outcome_event, message, version)
+        except _NothingChanged:
+            version = self._dispatcher.version(command)
+            outcome = self._recorder.publish_acceptance(command, message, version)
+        else:
+            outcome = self._recorder.publish_events(encoded)
+        for follow_up in follow_ups:
+            store_follow_up(unit, self._component, follow_up)
+        return outcome
+
+    def _run_schedule(self, run: RunSchedule, message: ReceivedMessage) -> OutgoingMessage:
+        """Call a schedule's function, add its follow-ups to the batch, and return the outcome."""
+        schedule = find_schedule_of_run(self._component.definition.schedules, run)
+        if schedule is None:
+            log.info(
+                "skipped a run that no schedule plans any more",
+                schedule=run.schedule,
+                planned_at=run.planned_at.isoformat(),
+            )
+        else:
+            with self._guard:
+                returned = schedule.follow_ups(run.planned_at)
+                follow_ups = self._encode_follow_ups(returned, run, message)
+            for follow_up in follow_ups:
+                store_follow_up(self._unit, self._component, follow_up)
+        return self._recorder.publish_acceptance(run, message, version=None)
+
+    def _encode_follow_ups(
+        self, returned: Sequence[FollowUp], command: Command, message: ReceivedMessage
+    ) -> list[EncodedFollowUp]:
+        """Encode the follow-ups of the current command; fail it if one has a known id."""
+        unit = self._unit
+        follow_ups = FollowUpEncoder(self._component).encode(returned, command, message, self._now)
+        ids = [follow_up.command_id for follow_up in follow_ups]
+        known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
+        if unit.uses_savepoints:
+            known_ids |= unit.inbox.stored_ids_among(ids)
+        else:
+            self._unchecked_follow_up_ids += ids
+        if known_ids:
+            raise InvalidFollowUp(
+                f"The inbox already has the follow-up {min(known_ids)}. This command was applied"
+                " before, and INBOX_RETENTION_DAYS has removed its own entry since."
+            )
+        return follow_ups
+
+    # Duplicates, rejections and failures
+
+    def _answer_duplicate(self, item: DecodedMessage, entry: InboxEntry) -> CommandResult:
         """Reply to a duplicate command, and restore the waiting original's row if it is gone."""
         if entry.status == results.RETRYING:
             key = self._wait_lists.key_of(item)
@@ -151,18 +250,16 @@ class Settlement:
                 self._wait_lists.block(key)
         return self._recorder.record_duplicate(item, entry)
 
-    def _reject_command(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
+    def _reject(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
         if self._recorder.is_internal(item):
-            return self._dead_letter_rejected_internal_command(item, rejection)
+            return self._fail_rejected(item, rejection)
         try:
-            version = self._handlers.version(item.command)
+            version = self._dispatcher.version(item.command)
         except AggregateLoadError as error:  # The handler has rejected without loading it.
-            return self._schedule_retry_or_dead_letter(item, error)
+            return self._fail_attempt(item, error)
         return self._recorder.record_rejected(item, rejection, version)
 
-    def _dead_letter_rejected_internal_command(
-        self, item: DecodedMessage, rejection: DomainError
-    ) -> CommandResult:
+    def _fail_rejected(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
         """Make a dead letter of a rejected internal command, since no sender would hear of it."""
         code = rejection_code(rejection)
         reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
@@ -173,7 +270,7 @@ class Settlement:
         )
         return self._recorder.record_failed(item, dead_letter)
 
-    def _dead_letter_command(
+    def _fail(
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail
     ) -> CommandResult:
         if decision.decoding_error:
@@ -199,14 +296,12 @@ class Settlement:
         dead_letter = dead_letters.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
 
-    def _schedule_retry_or_dead_letter(
-        self, item: DecodedMessage, error: Exception
-    ) -> CommandResult:
+    def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
         attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
         self.failures.add_traceback(item, error)
         if attempt.counted_attempts >= self._settings.max_attempts:
-            return self._dead_letter_after_last_attempt(item, attempt, error)
+            return self._fail_last_attempt(item, attempt, error)
         due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
@@ -219,12 +314,12 @@ class Settlement:
         description = error_texts.describe_failed_attempt(reason, frames)
         new = self._recorder.record_waiting(item, attempt.next_attempt(), description)
         if self._settings.ordered_retries:
-            self._put_first(item, new, due_at, Reason.ATTEMPT)
+            self._wait_lists.put_first(item, new, due_at, Reason.ATTEMPT)
         else:
             self._unit.waiting.append_at(new, self._wait_lists.key_of(item), due_at, Reason.ATTEMPT)
         return results.RETRYING
 
-    def _dead_letter_after_last_attempt(
+    def _fail_last_attempt(
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
         summary = error_texts.error_summary_without_message(error)
@@ -241,9 +336,9 @@ class Settlement:
         public_reason = f"It could not be applied; attempts: {attempt.counted_attempts}."
         return self._recorder.record_failed(item, dead_letter, public_reason)
 
-    def _store_as_waiting_command(
-        self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait
-    ) -> CommandResult:
+    # Waiting
+
+    def _wait(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> CommandResult:
         """Store a command that cannot run yet as a waiting command, or keep its existing row."""
         self.met_lock |= wait.reason == Reason.LOCK
         match item.row:
@@ -264,13 +359,13 @@ class Settlement:
         if item.is_suspected_poison and item.command_id in self._hung_command_ids:
             new = new._replace(crash_count=1)
         if wait.due_at is None:
-            self._append(item, new)
+            self._wait_lists.append(item, new)
         elif wait.reason == Reason.DATE:
             self._unit.waiting.schedule(new, self._wait_lists.key_of(item), wait.due_at)
         elif wait.reason == Reason.TASK:
             self._unit.waiting.schedule_task(new, wait.due_at)
         else:
-            self._put_first(item, new, wait.due_at, wait.reason)
+            self._wait_lists.put_first(item, new, wait.due_at, wait.reason)
         if wait.reason == Reason.LOCK:  # One log line is enough for the whole list.
             why = wait.error or "another transaction has locked its aggregate"
             self.failures.add("a command waits for a lock", item, attempt.number, why)
@@ -288,26 +383,3 @@ class Settlement:
             self._wait_lists.block(in_list.key)
         if wait.reason == row.reason == Reason.LOCK:
             self.met_long_lock |= place_at(self._now) - in_list.place > LONG_LOCK_MICROSECONDS
-
-    def _put_first(
-        self, item: DecodedMessage, new: NewWaitingCommand, due_at: datetime, reason: Reason
-    ) -> None:
-        """Store a command so that the later ones of its aggregate, if it has one, wait too."""
-        key = self._wait_lists.key_of(item)
-        if key is None:
-            self._unit.waiting.append_at(new, None, due_at, reason)
-            return
-        self._wait_lists.block(key)
-        place = item.row.wait.place if item.row and isinstance(item.row.wait, InList) else None
-        self._unit.waiting.put_first(new, key, due_at, reason, place)
-
-    def _append(self, item: DecodedMessage, new: NewWaitingCommand) -> None:
-        """Store a command as the last one of its aggregate's wait list."""
-        key = self._wait_lists.key_of(item)
-        assert key is not None
-        self._wait_lists.note_join(item, key)
-        if self._wait_lists.ends_with_dated_rows(key):
-            due_at = self._wait_lists.date_for_last_row(key)
-            self._unit.waiting.append_at(new, key, due_at, Reason.TURN)
-        else:
-            self._unit.waiting.append(new, key)

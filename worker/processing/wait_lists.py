@@ -1,4 +1,4 @@
-"""Tracks, during one batch, which aggregates have earlier waiting commands or are locked."""
+"""The wait lists that one batch meets: which commands they block, and how commands join them."""
 
 from collections import Counter
 from collections.abc import Mapping, Set
@@ -6,6 +6,8 @@ from datetime import datetime
 from uuid import UUID
 
 from domain.ids import aggregate_uuid
+from persistence.waiting.kinds import InList, NewWaitingCommand, Reason
+from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.wait_lists import WaitListHead
 from schemas.errors import Undecodable
 from worker.component import Component
@@ -37,7 +39,7 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
 
 
 class WaitLists:
-    """Tells for each command of a batch whether earlier commands or locks block it.
+    """Tells for each command of a batch whether it is blocked, and stores it in its list.
 
     Attributes:
         joined_ready_lists: How many new commands have joined each list that was ready.
@@ -46,12 +48,14 @@ class WaitLists:
     def __init__(
         self,
         component: Component,
+        store: WaitingCommandStore,
         heads: Mapping[UUID, WaitListHead],
         locked_by_others: Set[AggregateKindAndId],
         now: datetime,
     ) -> None:
         """Take the first row of each wait list as `heads`, not counting the batch's own rows."""
         self._component = component
+        self._store = store
         self._heads = heads
         self._locked_by_others = locked_by_others
         self._now = now
@@ -86,18 +90,33 @@ class WaitLists:
         """Record that a wait list ends with a delayed command that is due but not yet placed."""
         self._with_dated_rows.add(key)
 
-    def note_join(self, item: DecodedMessage, key: UUID) -> None:
-        """Count a command that is appended to a wait list, if that list is ready to run."""
+    def append(self, item: DecodedMessage, new: NewWaitingCommand) -> None:
+        """Store a command as the last one of its aggregate's wait list."""
+        key = self.key_of(item)
+        assert key is not None
+        self._count_join(item, key)
+        if key in self._with_dated_rows:
+            head = self._heads.get(key)
+            behind_dated_rows = head.last_date if head else self._now
+            self._store.append_at(new, key, behind_dated_rows, Reason.TURN)
+        else:
+            self._store.append(new, key)
+
+    def put_first(
+        self, item: DecodedMessage, new: NewWaitingCommand, due_at: datetime, reason: Reason
+    ) -> None:
+        """Store a command so that the later ones of its aggregate, if it has one, wait too."""
+        key = self.key_of(item)
+        if key is None:
+            self._store.append_at(new, None, due_at, reason)
+            return
+        self.block(key)
+        place = item.row.wait.place if item.row and isinstance(item.row.wait, InList) else None
+        self._store.put_first(new, key, due_at, reason, place)
+
+    def _count_join(self, item: DecodedMessage, key: UUID) -> None:
         if self.state_of(item).is_ready:
             self.joined_ready_lists[key] += 1
-
-    def ends_with_dated_rows(self, key: UUID) -> bool:
-        return key in self._with_dated_rows
-
-    def date_for_last_row(self, key: UUID) -> datetime:
-        """Return the date that puts a new row behind all dated rows of a wait list."""
-        head = self._heads.get(key)
-        return head.last_date if head else self._now
 
     def _is_any_named_aggregate_locked(self, item: DecodedMessage) -> bool:
         owner = self._component.aggregate_for(item.command) if self._locked_by_others else None

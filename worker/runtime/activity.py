@@ -79,6 +79,19 @@ class Activity:
         self.busy_seconds += seconds
         self.cpu_seconds += cpu_seconds
 
+    @contextmanager
+    def running_commands(self, describe: Callable[[], CommandDetails]) -> Iterator[None]:
+        """Let other threads see the command that was begun last in the block, and describe it."""
+        self.describe_command = describe
+        try:
+            yield
+        finally:
+            self.command = None
+            self.describe_command = CommandDetails
+
+    def begin_command(self, command_id: UUID | None) -> None:
+        self.command = command_id
+
     def note_lock_wait(self, started_at: float) -> None:
         """Record that a batch, which began at this monotonic time, left commands at a lock."""
         periods = self.lock_wait_periods

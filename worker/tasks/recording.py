@@ -132,7 +132,7 @@ class _AttemptRecorder:
             due_at = max(follow_up.due_at, now)
             store_follow_up(self._unit, self._component, follow_up._replace(due_at=due_at))
         event = CommandAccepted(command_id=item.command_id, command_type=item.message.type or "")
-        outcome = self._commands.outcomes.encode_outcome(event, item.message)
+        outcome = self._commands.encode_outcome(event, item.message)
         self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_applied(item, outcome)
 

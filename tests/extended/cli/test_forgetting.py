@@ -132,7 +132,7 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     waited = commands[2].command_id
     assert before[waited][1] == "retrying"
     assert after == before | {waited: (before[waited][0], "failed")}
-    endings = Processor(component(database)).apply(commands)
+    endings = Processor(component(database)).apply(commands).counts
     assert endings == {"duplicate": len(commands)}
 
     assert tables_that_say(database, OTHER) == ours | OF_AGGREGATES | {"retries"}

@@ -26,7 +26,7 @@ def thing(sqlite: Database) -> UUID:
         value = "x" * (LARGE if number < COUNT else 1)
         headers = {"x-delay": 10**6 + number * 1000}
         received = reader.decode(message(UPDATE, update(thing, value), headers=headers))
-        assert processor.apply([received]) == {"retrying": 1}
+        assert processor.apply([received]).counts == {"retrying": 1}
     return thing
 
 

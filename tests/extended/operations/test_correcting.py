@@ -40,7 +40,7 @@ def test_it_is_applied_under_a_new_command_id_and_the_letter_goes(wrong):
     made, body = wrong
     command_id = correct(made, {**body, "value": "seven"})
     assert rows(made.database, dead_letters) == []
-    assert Processor(made).apply(read_due(made.database)) == {"applied": 1}
+    assert Processor(made).apply(read_due(made.database)).counts == {"applied": 1}
     assert [row["value"] for row in rows(made.database, things)] == ["seven"]
     statuses = {row["command_id"]: row["status"] for row in rows(made.database, inbox)}
     assert statuses[UUID(body["command_id"])] == "failed"
@@ -88,7 +88,7 @@ def test_what_was_said_of_the_old_body_does_not_hold_for_the_new_one(database, l
     made, body = component(database), create()
     Processor(made).apply([read(CREATE, b"<create/>", **label)])
     correct(made, body)
-    assert Processor(made).apply(read_due(made.database)) == {"applied": 1}
+    assert Processor(made).apply(read_due(made.database)).counts == {"applied": 1}
 
 
 def test_what_was_an_event_is_not_corrected(wrong):

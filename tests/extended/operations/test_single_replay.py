@@ -41,7 +41,7 @@ class SingleReplayScenario:
         """Let a command fail until it is given up."""
         received = read(CREATE, create())
         self.processor.apply([received])
-        assert self.processor.apply(self.due()) == {"failed": 1}
+        assert self.processor.apply(self.due()).counts == {"failed": 1}
         return received
 
     def due(self) -> list[DecodedMessage]:
@@ -82,15 +82,15 @@ def test_a_replayed_command_is_applied_when_the_bug_is_mended(scenario):
     scenario.failed()
     scenario.replay()
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
     assert (scenario.status(), rows(scenario.database, retries)) == (("applied", 3), [])
 
 
 def test_a_replayed_command_may_fail_as_often_as_any(scenario):
     scenario.failed()
     scenario.replay()
-    assert scenario.processor.apply(scenario.due()) == {"retrying": 1}
-    assert scenario.processor.apply(scenario.due()) == {"failed": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"retrying": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"failed": 1}
     (letter,) = rows(scenario.database, dead_letters)
     assert (scenario.status(), len(letter["attempts"])) == (("failed", 4), 2)
 
@@ -100,14 +100,14 @@ def test_no_copy_of_before_passes_for_the_new_attempt(scenario, settle):
     received = read(CREATE, create())
     scenario.processor.apply([received])
     (second,) = scenario.due()
-    assert scenario.processor.apply([second]) == {"failed": 1}
+    assert scenario.processor.apply([second]).counts == {"failed": 1}
     second = second._replace(row=None)  # as a relay of an older release has sent it
     scenario.replay()
-    assert settle(scenario.processor, [second, received]) == {"duplicate": 2}
-    assert scenario.processor.apply(scenario.due()) == {"retrying": 1}
-    assert settle(scenario.processor, [second, received]) == {"duplicate": 2}
+    assert settle(scenario.processor, [second, received]).counts == {"duplicate": 2}
+    assert scenario.processor.apply(scenario.due()).counts == {"retrying": 1}
+    assert settle(scenario.processor, [second, received]).counts == {"duplicate": 2}
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def expire(processor: Processor, batch: list[DecodedMessage]) -> None:
@@ -130,16 +130,16 @@ def test_a_replay_whose_row_is_gone_may_fail_as_often_as_any(scenario, settle):
     with scenario.database.engine.begin() as connection:
         connection.execute(retries.delete())  # as older releases do with what they have sent
     settle(scenario.processor, copies)
-    assert scenario.processor.apply(scenario.due()) == {"retrying": 1}
-    assert scenario.processor.apply(scenario.due()) == {"failed": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"retrying": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"failed": 1}
 
 
 def test_a_command_that_crashed_is_replayed(scenario):
     received = read(CREATE, create())
-    assert scenario.processor.fail([received]) == {"failed": 1}
+    assert scenario.processor.fail([received]).counts == {"failed": 1}
     scenario.replay()
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def test_a_command_that_the_inbox_has_forgotten_is_replayed(scenario):
@@ -149,7 +149,7 @@ def test_a_command_that_the_inbox_has_forgotten_is_replayed(scenario):
     scenario.replay()
     scenario.bug = False
     assert scenario.status() == ("retrying", 1)
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def refused(scenario: SingleReplayScenario, words: str, index: int = 0) -> None:
@@ -170,7 +170,7 @@ def test_a_command_that_has_not_failed_is_left_alone(scenario, status):
 def test_content_that_came_second_is_not_replayed(scenario):
     content = update(uuid4(), 7)
     scenario.processor.apply([read(UPDATE, content)])
-    assert scenario.processor.apply([read(UPDATE, {**content, "value": "7"})]) == {"dead": 1}
+    assert scenario.processor.apply([read(UPDATE, {**content, "value": "7"})]).counts == {"dead": 1}
     refused(scenario, "Another content came first", index=1)
 
 
@@ -178,7 +178,7 @@ def test_content_that_came_second_is_not_replayed(scenario):
 def test_content_of_another_type_that_came_second_is_not_replayed(scenario, type):
     failed = scenario.failed()
     other = read(type, failed.message.body)
-    assert scenario.processor.apply([other]) == {"dead": 1}
+    assert scenario.processor.apply([other]).counts == {"dead": 1}
     with pytest.raises(NotReplayable):
         scenario.replay(1)
     assert scenario.status() == ("failed", 2)
@@ -215,7 +215,7 @@ def test_what_can_be_read_by_now_is_replayed(scenario):
     scenario.set(inbox, digest=read(CREATE, letter["body"]).digest)
     scenario.replay()
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def test_a_letter_whose_body_was_cut_is_not_replayed(scenario):
@@ -235,7 +235,7 @@ def test_a_command_that_failed_is_replayed_however_large_it_is(scenario, monkeyp
     scenario.processor.apply(scenario.due())
     scenario.replay()
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def test_a_letter_that_is_not_there_is_not_replayed(scenario):

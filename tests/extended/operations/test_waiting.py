@@ -51,7 +51,7 @@ class WaitingScenario:
     def failed(self, type: str = CREATE, body: Any = None, **properties: Any) -> DecodedMessage:
         """Let the first attempt at a command fail."""
         received = read(type, body or create(), **properties)
-        assert self.processor.apply([received]) == {"retrying": 1}
+        assert self.processor.apply([received]).counts == {"retrying": 1}
         return received
 
     def due(self) -> list[DecodedMessage]:
@@ -149,7 +149,7 @@ def test_a_hurried_command_is_applied_as_its_next_attempt(scenario):
     received = scenario.failed()
     reschedule(scenario.database, "tests", [received.command_id])
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 @pytest.fixture
@@ -271,7 +271,7 @@ def test_a_sender_that_asks_again_gets_the_outcome(scenario):
     received = scenario.failed()
     scenario.cancel(received)
     again = received._replace(message=received.message._replace(reply_to="sender"))
-    assert scenario.processor.apply([again]) == {"duplicate": 1}
+    assert scenario.processor.apply([again]).counts == {"duplicate": 1}
     assert rows(scenario.database, outbox)[-1]["reply_to"] == "sender"
 
 
@@ -281,10 +281,10 @@ def test_a_cancelled_command_that_a_consumer_has_read_is_not_applied(scenario):
     (in_queue,) = scenario.due()
     scenario.cancel(received)
     scenario.bug = False
-    assert scenario.processor.apply([in_queue]) == {}  # Its row is gone.
+    assert scenario.processor.apply([in_queue]).counts == {}  # Its row is gone.
     for copy in (received, in_queue._replace(row=None)):
-        assert scenario.processor.apply([copy]) == {"duplicate": 1}
-        assert scenario.processor.fail([copy]) == {"duplicate": 1}
+        assert scenario.processor.apply([copy]).counts == {"duplicate": 1}
+        assert scenario.processor.fail([copy]).counts == {"duplicate": 1}
 
 
 def test_a_cancelled_command_can_be_replayed(scenario):
@@ -292,7 +292,7 @@ def test_a_cancelled_command_can_be_replayed(scenario):
     (letter,) = rows(scenario.database, dead_letters)
     replay_dead_letter(scenario.component, letter["id"], "ann")
     scenario.bug = False
-    assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+    assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
 
 
 def test_what_today_s_schemas_cannot_read_can_be_cancelled(scenario):
@@ -395,7 +395,7 @@ def test_a_consumer_that_has_it_first_wins(postgresql):
         write(unit)
 
     with patch.object(UnitOfWork, "write", while_a_person_cancels):
-        assert scenario.processor.apply(scenario.due()) == {"applied": 1}
+        assert scenario.processor.apply(scenario.due()).counts == {"applied": 1}
     person.join()
     elsewhere.database.dispose()
     assert cancelled == [False]

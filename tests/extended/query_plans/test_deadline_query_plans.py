@@ -80,7 +80,7 @@ def apply_commands_while_nothing_is_due(notes: Notes) -> None:
     notes.restart()
     assert notes.parts.scheduler.take_due(50) == []
     notes.deliver(notes.sent("one"), notes.sent("two"))
-    assert notes.parts.loop.step() == {"applied": 2}
+    assert notes.parts.loop.step().counts == {"applied": 2}
 
 
 def apply_follow_ups_that_are_due(notes: Notes) -> None:

@@ -57,7 +57,7 @@ def driver_of(connection: Connection) -> Any:
 
 def created_thing(processor: Processor) -> UUID:
     thing_id = uuid4()
-    assert processor.apply([read(CREATE, create(thing_id))]) == {"applied": 1}
+    assert processor.apply([read(CREATE, create(thing_id))]).counts == {"applied": 1}
     return thing_id
 
 
@@ -101,5 +101,5 @@ def test_a_table_with_a_rule_is_written_separately_when_the_batch_is_repeated(po
     with pytest.raises(TransactionConflict):
         processor.apply(batch)
 
-    assert processor.apply(batch) == {"applied": 1}
+    assert processor.apply(batch).counts == {"applied": 1}
     assert postgresql.read(text("SELECT value FROM history")) == [("blue",)]

@@ -182,7 +182,7 @@ def test_an_expired_command_whose_dead_letter_is_refused_is_never_applied(
         for tag in range(1, 6):
             harness.live(2)
             commands.intake.waiting.append(Delivery(tag, False, message(CREATE, create())))
-            assert commands.loop.step() + commands.loop.step() == {"applied": 1}
+            assert commands.loop.step().counts + commands.loop.step().counts == {"applied": 1}
     assert rows(postgresql, retries) == [], "it would be applied from there"
     assert (len(rows(postgresql, things)), harness.intake.settled) == (5, [])
     logged = [log["event"] for log in logs if log["log_level"] != "debug"]

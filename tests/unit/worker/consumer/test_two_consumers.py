@@ -45,12 +45,12 @@ class ConsumerPair:
 
         def after_the_other(unit: UnitOfWork) -> None:
             with patch.object(UnitOfWork, "write", write):
-                self.endings = [self.two.apply([received])]
+                self.endings = [self.two.apply([received]).counts]
             write(unit)
 
         with patch.object(UnitOfWork, "write", after_the_other), pytest.raises(ConcurrentWrite):
             self.one.apply([received])
-        self.endings.append(self.one.apply([received]))  # as the consumer does then
+        self.endings.append(self.one.apply([received]).counts)  # as the consumer does then
 
 
 @pytest.fixture
@@ -105,6 +105,6 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
         write(unit)
 
     with patch.object(UnitOfWork, "write", after_the_other):
-        assert consumers.one.apply(due) == {"applied": 1}
-    assert consumers.two.apply(due) == {}, "its row is gone"
+        assert consumers.one.apply(due).counts == {"applied": 1}
+    assert consumers.two.apply(due).counts == {}, "its row is gone"
     assert len(rows(consumers.database, things)) == len(rows(consumers.database, outbox)) == 1

@@ -57,13 +57,15 @@ def harness(database: Database) -> RestrictedComponent:
 
 
 def test_a_command_of_who_may_send_it_is_applied(harness):
-    assert harness.processor.apply([read(CREATE, create(), user_id="shop")]) == {"applied": 1}
+    assert harness.processor.apply([read(CREATE, create(), user_id="shop")]).counts == {
+        "applied": 1
+    }
 
 
 @pytest.mark.parametrize("user", ["stranger", None])
 def test_a_command_of_anybody_else_is_a_dead_letter_with_the_reason(harness, user):
     command = read(CREATE, create(), user_id=user, reply_to="r")
-    assert harness.processor.apply([command]) == {"dead": 1}
+    assert harness.processor.apply([command]).counts == {"dead": 1}
     (letter,) = harness.letters()
     assert (letter["kind"], letter["command_id"]) == ("not-allowed", command.command_id)
     assert letter["properties"].get("user_id") == user
@@ -88,21 +90,21 @@ def test_whatever_a_stranger_sends_leaves_its_id_to_who_may_send_a_command(harne
     wanted = create()
     taken = {**body, "command_id": wanted["command_id"]}
     for way in (harness.processor.apply, harness.processor.fail):
-        assert way([read(type, taken, user_id="stranger")]) == {"dead": 1}
+        assert way([read(type, taken, user_id="stranger")]).counts == {"dead": 1}
     assert rows(harness.database, inbox) == []
-    assert harness.processor.apply([read(CREATE, wanted, user_id="shop")]) == {"applied": 1}
+    assert harness.processor.apply([read(CREATE, wanted, user_id="shop")]).counts == {"applied": 1}
 
 
 @pytest.mark.parametrize("rules", ["thing.Create=shop; thing.UpdateValue=shop", "*=shop"])
 def test_who_may_send_no_command_may_not_send_what_is_none(database, rules):
     some = Processor(component(database, allowed_senders=parse_allowed_senders(rules)))
     odd = [read("thing.Odd", update(uuid4()), user_id=user) for user in ("stranger", "shop")]
-    assert some.apply(odd) == {"dead": 1, "failed": 1}
+    assert some.apply(odd).counts == {"dead": 1, "failed": 1}
 
 
 def test_its_neighbours_are_applied(harness):
     good, bad = read(CREATE, create(), user_id="shop"), read(CREATE, create(), user_id="stranger")
-    assert harness.processor.apply([bad, good, bad]) == {"applied": 1, "dead": 2}
+    assert harness.processor.apply([bad, good, bad]).counts == {"applied": 1, "dead": 2}
 
 
 def test_what_cannot_even_be_read_is_first_of_all_not_allowed(harness):
@@ -112,19 +114,19 @@ def test_what_cannot_even_be_read_is_first_of_all_not_allowed(harness):
 
 def test_a_header_does_not_say_who_sent_it(harness):
     command = read(CREATE, create(), headers={"user_id": "shop", "user-id": "shop"})
-    assert harness.processor.apply([command]) == {"dead": 1}
+    assert harness.processor.apply([command]).counts == {"dead": 1}
 
 
 def test_a_retry_is_allowed_as_its_command_was(harness):
     harness.bug = True
     harness.processor.apply([read(CREATE, create(), user_id="shop")])
     harness.bug = False
-    assert harness.processor.apply([harness.next_attempt()]) == {"applied": 1}
+    assert harness.processor.apply([harness.next_attempt()]).counts == {"applied": 1}
 
 
 def test_to_look_like_a_retry_does_not_help(harness):
     command = read(CREATE, create(), headers={"retry-attempt": 1, "retry-first": 1})
-    assert harness.processor.apply([command]) == {"dead": 1}
+    assert harness.processor.apply([command]).counts == {"dead": 1}
 
 
 def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(harness):
@@ -136,8 +138,8 @@ def test_an_attempt_that_was_read_twice_is_settled_and_answered_once(harness):
     processor = Processor(
         component(harness.database, allowed_senders=parse_allowed_senders("*=new"))
     )
-    assert processor.apply([attempt]) == {"applied": 1}
-    assert processor.apply([attempt]) == {}  # Its row is gone.
+    assert processor.apply([attempt]).counts == {"applied": 1}
+    assert processor.apply([attempt]).counts == {}  # Its row is gone.
     assert [row["reply_to"] for row in rows(harness.database, outbox)] == [None, "r"]
 
 
@@ -165,7 +167,7 @@ def test_who_may_not_send_a_command_does_not_hear_what_became_of_it(
 
 def test_a_sender_who_sets_a_header_of_ours_is_answered_all_the_same(harness):
     command = read(CREATE, create(), user_id="shop", reply_to="r", headers={"retry-attempt": 1})
-    assert harness.processor.apply([command, command]) == {"applied": 1, "duplicate": 1}
+    assert harness.processor.apply([command, command]).counts == {"applied": 1, "duplicate": 1}
     assert [row["reply_to"] for row in rows(harness.database, outbox)] == [None, "r", "r"]
 
 
@@ -204,9 +206,9 @@ def test_who_may_not_send_a_command_may_not_cancel_it(database):
     wanted = create()
     wish = cancel(waiting, command_id=wanted["command_id"])
     some.apply([waiting])
-    assert some.apply([read(CANCEL, wish, user_id="office")]) == {"dead": 1}
-    assert some.apply([read(CREATE, wanted, user_id="shop")]) == {"applied": 1}
-    assert some.apply([read(CANCEL, cancel(waiting), user_id="shop")]) == {"applied": 1}
+    assert some.apply([read(CANCEL, wish, user_id="office")]).counts == {"dead": 1}
+    assert some.apply([read(CREATE, wanted, user_id="shop")]).counts == {"applied": 1}
+    assert some.apply([read(CANCEL, cancel(waiting), user_id="shop")]).counts == {"applied": 1}
 
 
 @pytest.mark.parametrize("depth", [1, 2, 3])
@@ -219,20 +221,20 @@ def test_a_cancellation_is_cancelled_by_who_may_send_what_it_cancels(database, w
         some.apply([last])
     for _ in range(depth):
         last = later(CANCEL, cancel(last), "shop")
-        assert some.apply([last]) == {"retrying": 1}
-    assert some.apply([read(CANCEL, cancel(last), user_id="office")]) == {"dead": 1}
+        assert some.apply([last]).counts == {"retrying": 1}
+    assert some.apply([read(CANCEL, cancel(last), user_id="office")]).counts == {"dead": 1}
     for user in ("shop", "boss"):
         again = {**json.loads(last.message.body), "command_id": str(uuid4())}
         last = later(CANCEL, again, "shop")
         some.apply([last])
-        assert some.apply([read(CANCEL, cancel(last), user_id=user)]) == {"applied": 1}
+        assert some.apply([read(CANCEL, cancel(last), user_id=user)]).counts == {"applied": 1}
 
 
 def test_without_rules_everybody_cancels_a_cancellation(database):
     some = Processor(component(database))
     wish = later(CANCEL, cancel(read(CREATE, create())), None)
     some.apply([wish])
-    assert some.apply([read(CANCEL, cancel(wish))]) == {"applied": 1}
+    assert some.apply([read(CANCEL, cancel(wish))]).counts == {"applied": 1}
 
 
 @pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
@@ -240,14 +242,14 @@ def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
     command = read(CREATE, create(), user_id="stranger")
     wait = wait_after_database_error("no", harness.database.now())
     arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
-    assert getattr(harness.processor, way)([command], *arguments) == {"dead": 1}
+    assert getattr(harness.processor, way)([command], *arguments).counts == {"dead": 1}
     assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]
     assert rows(harness.database, retries) == []
 
 
 def test_a_type_without_a_rule_is_everybody_s(database):
     some = component(database, allowed_senders=parse_allowed_senders("thing.Create=shop"))
-    assert Processor(some).apply([read(UPDATE, update(uuid4()))]) == {"rejected": 1}
+    assert Processor(some).apply([read(UPDATE, update(uuid4()))]).counts == {"rejected": 1}
 
 
 # Replays
@@ -314,7 +316,7 @@ def test_it_can_be_replayed_once_its_sender_may_send_it(harness):
     harness.processor.apply([read(CREATE, create(), user_id="new")])
     changed = component(harness.database, allowed_senders=parse_allowed_senders("thing.Create=new"))
     replay_dead_letter(changed, harness.letters()[0]["id"], "ann")
-    assert Processor(changed).apply([harness.next_attempt()]) == {"applied": 1}
+    assert Processor(changed).apply([harness.next_attempt()]).counts == {"applied": 1}
 
 
 def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_user(harness):
@@ -324,4 +326,4 @@ def test_what_was_allowed_and_failed_can_be_replayed_although_a_retry_names_no_u
         harness.processor.apply([harness.next_attempt()])
     replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
     harness.bug = False
-    assert harness.processor.apply([harness.next_attempt()]) == {"applied": 1}
+    assert harness.processor.apply([harness.next_attempt()]).counts == {"applied": 1}

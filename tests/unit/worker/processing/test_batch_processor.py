@@ -53,18 +53,18 @@ def commands(count: int) -> Sequence[DecodedMessage]:
 def test_a_batch_ends_when_its_time_is_used_up(processor, clock, database):
     clock.each = 0.5  # of nearly two seconds
     batch = commands(10)
-    assert processor.apply(batch) == {"applied": 4}
+    assert processor.apply(batch).counts == {"applied": 4}
     done = {row["command_id"] for row in rows(database, inbox)}
     assert done == {received.command_id for received in batch[:4]}
 
 
 def test_one_command_is_done_however_long_it_takes(processor, clock):
     clock.each = 60
-    assert processor.apply(commands(3)) == {"applied": 1}
+    assert processor.apply(commands(3)).counts == {"applied": 1}
 
 
 def test_a_batch_with_time_is_done_whole(processor):
-    assert processor.apply(commands(10), LockPolicy(waits=False)) == {"applied": 10}
+    assert processor.apply(commands(10), LockPolicy(waits=False)).counts == {"applied": 10}
 
 
 def test_a_slow_database_is_no_silence(database, clock):
@@ -98,9 +98,9 @@ def test_a_dry_run_leaves_nothing(processor, database):
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
     wait = wait_after_database_error("LockTimeout: lock timeout", database.now())
-    assert processor.defer([postponed], wait) == {"retrying": 1}
+    assert processor.defer([postponed], wait).counts == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
-    assert processor.apply([postponed]) == {"duplicate": 1}
+    assert processor.apply([postponed]).counts == {"duplicate": 1}
     make_due(database)
-    assert processor.apply(read_due(database)) == {"applied": 1}
+    assert processor.apply(read_due(database)).counts == {"applied": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("applied", 1)]

@@ -31,7 +31,7 @@ def test_a_copy_brings_back_a_row_that_an_older_release_has_deleted(harness, set
     received = waiting(harness, reply_to="sender")
     harness.forget(retries)
     copies = [copy(received, reply_to="sender", headers=headers)] * 2
-    assert getattr(harness.processor, settle)(copies) == {"duplicate": 2}
+    assert getattr(harness.processor, settle)(copies).counts == {"duplicate": 2}
     assert harness.apply(harness.next_attempt()) == {"applied": 1}
     assert harness.sent() == [(None, "thing.Updated"), ("sender", "thing.Updated")]
     assert rows(harness.database, retries) == []

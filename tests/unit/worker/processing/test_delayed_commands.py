@@ -20,7 +20,9 @@ TOO_FAR = "More than ten years away."
 def comes(database: Database, **headers: Any) -> dict[str, int]:
     """Let a command with these headers come; return how it ended."""
     named = {name.replace("_", "-"): value for name, value in headers.items()}
-    return dict(Processor(component(database)).apply([read(CREATE, create(), headers=named)]))
+    return dict(
+        Processor(component(database)).apply([read(CREATE, create(), headers=named)]).counts
+    )
 
 
 @pytest.mark.parametrize(

@@ -14,9 +14,9 @@ from tests.support.component import settings
 from tests.support.messages import UPDATE, message
 from worker.amqp.wire import amqp_properties_for_outbox_message
 from worker.composition import compose
-from worker.processing.outcomes import OutcomeOutboxWriter
+from worker.processing.recorder import Recorder
 
-OUTCOMES = OutcomeOutboxWriter(compose(settings(), (THING,)), unit=None)
+RECORDER = Recorder(None, compose(settings(), (THING,)))
 COMMAND_ID, EVENT_ID, THING_ID = UUID(int=1), UUID(int=2), UUID(int=3)
 TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 TIME = datetime(2026, 1, 2, 3, 4, 5, 999_999, UTC)
@@ -31,7 +31,7 @@ def of_change(*, at: datetime | None = None, **properties: object) -> OutgoingMe
         value="blue",
     )
     saved = SavedEvent(event, "thing", THING_ID, 7)
-    (only,) = OUTCOMES.encode_aggregate_event(saved, message(UPDATE, {}, **properties))
+    (only,) = RECORDER.encode_aggregate_event(saved, message(UPDATE, {}, **properties))
     return only
 
 
@@ -39,7 +39,7 @@ def of_ending(**properties: object) -> OutgoingMessage:
     event = CommandRejected(
         command_id=CommandID(COMMAND_ID), command_type=UPDATE, code="not-found", reason="None."
     )
-    return OUTCOMES.encode_outcome(event, message(UPDATE, {}, **properties))
+    return RECORDER.encode_outcome(event, message(UPDATE, {}, **properties))
 
 
 def test_the_type_is_the_public_name():

@@ -137,7 +137,7 @@ def test_a_batch_that_is_not_committed_leaves_no_follow_up(notes, monkeypatch):
 
 def test_a_dry_run_leaves_no_follow_up(notes):
     cause = notes.cause(notes.remind())
-    assert notes.processor.dry_run([cause]) == {"applied": 1}
+    assert notes.processor.dry_run([cause]).counts == {"applied": 1}
     assert (notes.waiting(), notes.inbox()) == ([], {})
     assert notes.apply(cause) == {"applied": 1}
     assert len(notes.waiting()) == 1
@@ -246,14 +246,14 @@ def test_a_follow_up_that_causes_itself_for_ever_does_not_starve_the_queue(notes
 def test_commands_that_join_an_endless_chain_do_not_each_make_the_queue_wait_for_a_link(notes):
     notes.scripts["again"] = lambda handler, _: handler.unchanged().then(notes.remind("again"))
     notes.schedule(notes.remind("again"))
-    joining = notes.apply(*(notes.sent(str(number)) for number in range(20)))
-    assert joining == {"retrying": 20}
+    joining = notes.processor.apply([notes.sent(str(number)) for number in range(20)])
+    assert joining.counts == {"retrying": 20}
     notes.parts.scheduler.note_result(joining)
 
     applied = 0
     for _ in range(50):
         if notes.parts.scheduler.owes_rows:
-            applied += notes.parts.loop.step().total()
+            applied += notes.parts.loop.step().counts.total()
     assert not notes.parts.scheduler.owes_rows
     assert notes.state()[1] == 21
     assert applied <= 22  # the commands, the link before them, and perhaps the one behind them

@@ -37,7 +37,7 @@ def arrive(notes, way, type, body):
         properties["headers"] = FORGED_HEADERS
     item = notes.read(type, body, **properties)
     if way == "dead-letter queue":
-        return notes.processor.fail([item])
+        return notes.processor.fail([item]).counts
     notes.deliver(item, maybe_poison=way == "suspected poison")
     return notes.run()
 

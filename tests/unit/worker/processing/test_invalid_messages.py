@@ -129,7 +129,7 @@ def test_an_outcome_that_comes_to_a_command_queue_ends_quietly(harness, type, bo
     outcome = outcome_of(harness, read(type, body, reply_to="another.commands"))
     harness.forget(dead_letters)
     before = rows(harness.database, inbox)
-    assert getattr(harness.processor, settle)([outcome]) == {"ignored": 1}
+    assert getattr(harness.processor, settle)([outcome]).counts == {"ignored": 1}
     assert (harness.sent(), rows(harness.database, dead_letters)) == ([], [])
     assert rows(harness.database, inbox) == before
 

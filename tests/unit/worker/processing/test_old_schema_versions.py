@@ -42,7 +42,7 @@ class Deploy:
         return CommandDecoder(self.today.codec, 10_000).decode(message(type, body, **properties))
 
     def apply(self, *received: DecodedMessage) -> dict[str, int]:
-        return dict(Processor(self.today).apply(received))
+        return dict(Processor(self.today).apply(received).counts)
 
     def next_attempt(self) -> DecodedMessage:
         """Let the time of the one waiting command have come, and read it as today's release."""
@@ -67,7 +67,7 @@ def test_a_command_of_version_1_in_the_queue_is_applied(deploy):
 
 
 def test_a_command_of_version_1_among_the_retries_is_applied(deploy):
-    assert deploy.before.apply([read(UPDATE, update(THING_ID, "retry"))]) == {"retrying": 1}
+    assert deploy.before.apply([read(UPDATE, update(THING_ID, "retry"))]).counts == {"retrying": 1}
     assert deploy.apply(deploy.next_attempt()) == {"applied": 1}
     assert deploy.value() == "retry"
     assert rows(deploy.database, retries) == []
@@ -76,7 +76,7 @@ def test_a_command_of_version_1_among_the_retries_is_applied(deploy):
 def test_a_command_of_version_1_among_the_dead_letters_is_applied(deploy):
     deploy.before.apply([read(UPDATE, update(THING_ID, "dead"))])
     make_due(deploy.database)
-    assert deploy.before.apply(read_due(deploy.database)) == {"failed": 1}
+    assert deploy.before.apply(read_due(deploy.database)).counts == {"failed": 1}
     (letter,) = rows(deploy.database, dead_letters)
     replay_dead_letter(deploy.today, letter["id"], "ann")
     assert deploy.apply(deploy.next_attempt()) == {"applied": 1}

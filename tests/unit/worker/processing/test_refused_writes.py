@@ -31,7 +31,7 @@ def test_the_letter_says_what_the_database_said_and_the_log_does_not(harness):
 
 def test_a_command_that_the_database_refuses_is_tried_again(harness):
     received = read(UPDATE, update(harness.thing(), "blue"))
-    assert harness.processor.fail_attempt([received], StatementRefused("too long")) == {
+    assert harness.processor.fail_attempt([received], StatementRefused("too long")).counts == {
         "retrying": 1
     }
     assert len(rows(harness.database, retries)) == 1
@@ -40,19 +40,21 @@ def test_a_command_that_the_database_refuses_is_tried_again(harness):
 def test_a_command_that_the_database_refuses_at_last_is_a_dead_letter(harness):
     received = read(UPDATE, update(harness.thing(), "blue"))
     harness.sabotage(failing(), max_attempts=1)
-    assert harness.processor.fail_attempt([received], StatementRefused("too long")) == {"failed": 1}
+    assert harness.processor.fail_attempt([received], StatementRefused("too long")).counts == {
+        "failed": 1
+    }
     assert harness.letter().reason == "StatementRefused: too long"
 
 
 def test_a_duplicate_that_the_database_refused_stays_a_duplicate(harness):
     received = read(UPDATE, update(harness.thing(), "blue"))
     harness.apply(received)
-    assert harness.processor.fail_attempt([received], StatementRefused("too long")) == {
+    assert harness.processor.fail_attempt([received], StatementRefused("too long")).counts == {
         "duplicate": 1
     }
 
 
 def test_an_unreadable_message_that_the_database_refused_is_a_dead_letter(harness):
-    assert harness.processor.fail_attempt([read(CREATE, b"{")], StatementRefused("too long")) == {
-        "dead": 1
-    }
+    assert harness.processor.fail_attempt(
+        [read(CREATE, b"{")], StatementRefused("too long")
+    ).counts == {"dead": 1}

@@ -70,7 +70,7 @@ class Scheduled(Notes):
     def work_at(self, time):
         self.now = time
         self.parts.scheduler.wake_up()
-        return self.parts.loop.step() + self.run()
+        return self.parts.loop.step().counts + self.run()
 
     def stored_times(self):
         bodies = [json.loads(row["body"]) for row in self.waiting()]

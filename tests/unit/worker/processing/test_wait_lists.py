@@ -36,7 +36,7 @@ from worker.processing import scheduler
 from worker.processing.builtin import BuiltinHandlers, NotWaiting
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import DecodedMessage
-from worker.processing.handler_runner import HandlerRunner
+from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists
 
 THINGS = [UUID(int=2**100 + i) for i in range(3)]
@@ -314,13 +314,13 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
     harness.take()
     harness.locked.clear()
 
-    def run(runner: HandlerRunner, command: Command, *more: Any) -> Any:
+    def run(settlement: Settlement, command: Command, *more: Any) -> Any:
         if str(command.command_id) == bad:
             harness.end_process()
-        return applied(runner, command, *more)
+        return applied(settlement, command, *more)
 
-    applied, deaths = HandlerRunner.run, 0
-    with patch.object(HandlerRunner, "run", run):
+    applied, deaths = Settlement._run_handler, 0
+    with patch.object(Settlement, "_run_handler", run):
         while harness.waiting():
             with suppress(Crash):
                 harness.take_due()
@@ -488,7 +488,7 @@ def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     harness = WaitListHarness(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
     wait = wait_after_database_error("LockTimeout: lock timeout", harness.database.now())
-    assert harness.consumers[0].processor.defer([wish], wait) == {"retrying": 1}
+    assert harness.consumers[0].processor.defer([wish], wait).counts == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
 
@@ -535,7 +535,7 @@ def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
             test_a_line_goes_on_whose_first_command_others_have_ended,
         ),
         (
-            patch.object(WaitLists, "note_join"),
+            patch.object(WaitLists, "_count_join"),
             test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving,
         ),
         (

@@ -32,7 +32,7 @@ def test_a_copy_of_a_waiting_command_changes_nothing(harness, settle, headers):
     received = waiting(harness)
     before = rows(harness.database, retries)
     copies = [copy(received, headers=headers)]
-    assert getattr(harness.processor, settle)(copies) == {"duplicate": 1}
+    assert getattr(harness.processor, settle)(copies).counts == {"duplicate": 1}
     assert rows(harness.database, retries) == before
     assert (harness.value(received.command.thing_id), harness.status(received)) == (
         (None, 1),

@@ -45,7 +45,7 @@ class Shop:
         decoder = CommandDecoder(self.component.codec, 10_000)
         bodies = [{"command_id": str(uuid4()), "order_id": str(UUID(int=n))} for n in numbers]
         batch = [decoder.decode(message(f"order.{name}", body)) for body in bodies]
-        assert Processor(self.component).apply(batch) == {"applied": len(numbers)}
+        assert Processor(self.component).apply(batch).counts == {"applied": len(numbers)}
 
     def begin_snapshot(self, *kinds: str) -> int:
         row = SnapshotRequest("late", "c", {}).to_operation_row("tests", "ann", uuid4(), kinds)
