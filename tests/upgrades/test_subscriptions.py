@@ -1,4 +1,4 @@
-"""What 9cf2ed87, which has no subscriptions, does with events and with their commands."""
+"""What release 0.4, which has no subscriptions, does with events and with their commands."""
 
 import json
 from collections.abc import Callable, Iterator

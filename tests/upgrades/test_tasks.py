@@ -1,4 +1,4 @@
-"""What 9cf2ed87, which has no tasks, does with tasks, their results and the runs of schedules."""
+"""What release 0.4, which has no tasks, does with tasks, their results and runs of schedules."""
 
 import json
 import shutil

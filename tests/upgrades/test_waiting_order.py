@@ -115,7 +115,7 @@ def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
 
     let_four_hours_pass(system)
     followed = [writer.blocked, writer.dated]
-    # The replays of 9cf2ed87 name no wait list.
+    # The replays of release 0.4 name no wait list.
     if written_by == "this release" or release.commit != "9cf2ed87":
         followed.append(writer.replayed)
     for entity in followed:
