@@ -83,7 +83,6 @@ nav:
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md
-          - Work in a clone: how-to/work-in-a-clone.md
       - Operate:
           - Deploy: how-to/deploy.md
           - Size a deployment: how-to/sizing.md
@@ -93,6 +92,7 @@ nav:
           - Scale beyond one consumer: how-to/shards.md
           - Respond to an alert: how-to/runbooks.md
           - Repair dead letters: how-to/dead-letters.md
+          - Older installations: how-to/older-installations.md
   - Reference:
       - Code:
           - Glossary: reference/glossary.md
