@@ -106,7 +106,6 @@ nav:
               - persistence: reference/api/persistence.md
           - Aggregates: reference/aggregates.md
           - Fields and columns: reference/fields.md
-          - Ids: reference/ids.md
           - Follow-ups: reference/follow-ups.md
           - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
@@ -127,7 +126,7 @@ nav:
           - Tables: reference/tables.md
           - Security: reference/security.md
           - Retention: reference/retention.md
-          - Server versions: reference/server-versions.md
+          - Supported systems: reference/server-versions.md
       - Monitoring:
           - Console: reference/console.md
           - Access to the console: reference/console-access.md

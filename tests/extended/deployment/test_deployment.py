@@ -422,7 +422,9 @@ def test_no_documented_dump_has_a_password_among_its_arguments() -> None:
 
 def test_every_documented_backup_is_for_its_owner_alone() -> None:
     examples = [
-        block.text for page in (BACKUP_PAGE, "how-to/older-installations.md") for block in pages.blocks(page)
+        block.text
+        for page in (BACKUP_PAGE, "how-to/older-installations.md")
+        for block in pages.blocks(page)
     ]
     backups = [re.split(r"pg_dump|\.backup", example) for example in examples]
     made = [before for before, *rest in backups if rest]

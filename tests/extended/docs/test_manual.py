@@ -38,6 +38,13 @@ def test_every_link_to_the_manual_resolves():
     assert sorted(link for link in links if not resolves(*link[1:])) == []
 
 
+def test_the_index_lists_every_page():
+    listed = set(re.findall(r"\]\(([\w/-]+\.md)\)", (DOCS / "index.md").read_text()))
+    # The pages of the Python API and the decisions have overviews of their own.
+    pages = {*DOCS.glob("*/*.md")} - {*DOCS.glob("decisions/0*.md")}
+    assert listed == {str(page.relative_to(DOCS)) for page in pages}
+
+
 def test_the_page_of_tables_has_every_table_and_column():
     _, *sections = (DOCS / "reference" / "tables.md").read_text().split("\n## ")
     described = {}
