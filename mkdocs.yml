@@ -83,7 +83,6 @@ nav:
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md
-          - Work in a clone: how-to/work-in-a-clone.md
       - Operate:
           - Deploy: how-to/deploy.md
           - Size a deployment: how-to/sizing.md
@@ -93,6 +92,7 @@ nav:
           - Scale beyond one consumer: how-to/shards.md
           - Respond to an alert: how-to/runbooks.md
           - Repair dead letters: how-to/dead-letters.md
+          - Older installations: how-to/older-installations.md
   - Reference:
       - Code:
           - Glossary: reference/glossary.md
@@ -106,7 +106,6 @@ nav:
               - persistence: reference/api/persistence.md
           - Aggregates: reference/aggregates.md
           - Fields and columns: reference/fields.md
-          - Ids: reference/ids.md
           - Follow-ups: reference/follow-ups.md
           - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
@@ -127,7 +126,7 @@ nav:
           - Tables: reference/tables.md
           - Security: reference/security.md
           - Retention: reference/retention.md
-          - Server versions: reference/server-versions.md
+          - Supported systems: reference/server-versions.md
       - Monitoring:
           - Console: reference/console.md
           - Access to the console: reference/console-access.md
