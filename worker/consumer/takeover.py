@@ -1,4 +1,4 @@
-"""Decides when the consumer that has won the lock may subscribe to the command queue.
+"""Decides when the consumer that has won the lock may subscribe to a queue.
 
 It must wait until RabbitMQ has requeued the deliveries of the previous consumer. Otherwise later
 commands overtake them. The queue's count of consumers alone does not tell when that is:
@@ -7,7 +7,8 @@ commands overtake them. The queue's count of consumers alone does not tell when 
 - While the queue has no leader that answers, the broker reports no consumers and no messages.
 
 So the active consumer also holds a token: an exclusive queue, which RabbitMQ deletes when the
-connection ends. `judge_occupancy` is the rule, and `Takeover` applies it.
+connection ends. `judge_occupancy` is the rule, and `QueueWait` applies it over time, to the command
+queue and to the queue of subscriptions. `Takeover` is the blocking wait for the command queue.
 
 RabbitMQ 4.3 keeps the token of a node that is down, and requeues that node's deliveries after a
 minute. The next consumer waits that out, takes a spare token, and records its name in the database.
@@ -16,7 +17,6 @@ Its successors wait only for the recorded token.
 
 from dataclasses import dataclass
 from enum import Enum, auto
-from math import inf
 from time import monotonic
 
 from persistence.engine.database import Database
@@ -44,7 +44,7 @@ LOST_BROKER_NODE_TIMEOUT_SECONDS = 90.0
 
 
 class Predecessors(Enum):
-    """Whether other consumers ran recently, and whether all held an exclusive queue as a lock."""
+    """Whether other consumers ran recently, and whether all of them held a token."""
 
     NONE = auto()
     ALL_USE_TOKENS = auto()
@@ -62,7 +62,7 @@ class Occupancy(Enum):
 
 @dataclass(frozen=True, kw_only=True)
 class QueueState:
-    """The command queue's consumer and message counts, as seen while waiting to take it over.
+    """A queue's consumer and message counts, as seen while waiting to take it over.
 
     `consumers` is None if the broker does not show the queue.
     """
@@ -74,7 +74,7 @@ class QueueState:
 
 
 def judge_occupancy(seen: QueueState) -> Occupancy:
-    """Judge whether the previous consumer has left the command queue.
+    """Judge whether the previous consumer has left the queue.
 
     `PROBABLY_FREE` must last until requeuing is over.
     """
@@ -90,6 +90,65 @@ def judge_occupancy(seen: QueueState) -> Occupancy:
     if seen.token is Token.OURS and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN:
         return Occupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
     return Occupancy.HAS_CONSUMER
+
+
+class QueueWait:
+    """One wait for the previous consumer to leave a queue. The caller polls, and does the pausing.
+
+    Args:
+        broker: The connection that will subscribe. It keeps the token.
+        queue: The queue that is taken over.
+        token_name: The name of the exclusive queue that serves as its token.
+        heartbeat: The AMQP heartbeat in seconds.
+    """
+
+    def __init__(self, broker: Broker, queue: Declaration, token_name: str, heartbeat: int) -> None:
+        self._broker = broker
+        self._queue = queue
+        self._token_name = token_name
+        self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * heartbeat
+        self._started_at = monotonic()
+        self._probably_free_since: float | None = None
+        self._token = Token.TAKEN
+
+    @property
+    def seconds(self) -> float:
+        """How long the wait has lasted."""
+        return monotonic() - self._started_at
+
+    def observe(self, predecessors: Predecessors) -> QueueState:
+        """Claim the token if it was taken so far, and ask the broker about the queue."""
+        if self._token is Token.TAKEN:
+            self._token = claim_token(self._broker, self._token_name)
+        status = inspect_declaration(self._broker, self._queue)
+        return QueueState(
+            token=self._token,
+            consumers=None if status.exists is None else status.consumers,
+            ready_messages=status.messages,
+            predecessors=predecessors,
+        )
+
+    def is_over(self, verdict: Occupancy) -> bool:
+        """Note the latest verdict, and tell whether the consumer may subscribe now."""
+        if verdict is Occupancy.FREE:
+            return True
+        if verdict is Occupancy.PROBABLY_FREE:
+            if self._probably_free_since is None:
+                self._probably_free_since = monotonic()
+            return monotonic() - self._probably_free_since >= BROKER_REQUEUE_WAIT_SECONDS
+        self._probably_free_since = None
+        if self.seconds <= self._max_seconds(verdict):
+            return False
+        log.warning(
+            "another consumer stays on the queue: the order is not certain", queue=self._queue.name
+        )
+        return True
+
+    def _max_seconds(self, verdict: Occupancy) -> float:
+        # A foreign program, or the token of a lost node, may stay for ever.
+        if verdict is Occupancy.TOKEN_IS_TAKEN:
+            return max(self._drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
+        return self._drop_seconds
 
 
 class Takeover:
@@ -118,7 +177,6 @@ class Takeover:
         self._pause = pause
         self._queue = Declaration("queue", settings.command_queue, {})
         self._token_names = consumer_lock_queue_names(settings)
-        self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * settings.heartbeat
         self._has_subscribed = False
         self._logged = LoggedErrors()
         health.activity.uses_token = settings.keeps_order  # until the broker refuses it
@@ -138,11 +196,11 @@ class Takeover:
         if after_outage:  # A broker that has just started shows its queues before it requeues.
             self._pause(BROKER_REQUEUE_WAIT_SECONDS)
         try:
-            token_name = self._last_recorded_token_queue_name()
-            token = self._wait_until_old_consumer_left(broker, token_name)
+            token_name = self._read_token_name()
+            token = self._wait_for_predecessor(broker, token_name)
             if token is Token.TAKEN:
-                token_name, token = self._claim_any_exclusive_token_queue(broker)
-            self._health.activity.uses_token = token is Token.OURS and self._store_token_queue_name(
+                token_name, token = self._claim_any_token(broker)
+            self._health.activity.uses_token = token is Token.OURS and self._record_token(
                 token_name
             )
         finally:
@@ -150,66 +208,30 @@ class Takeover:
             self._logged.clear()
         self._has_subscribed = True
 
-    def _wait_until_old_consumer_left(self, broker: Broker, token_name: str) -> Token:
-        """Poll until the previous consumer has left the command queue, or a time limit has passed.
-
-        Return whether this consumer has claimed the exclusive queue that serves as its token.
-        """
-        started_at = occupied_at = monotonic()
-        token = Token.TAKEN
+    def _wait_for_predecessor(self, broker: Broker, token_name: str) -> Token:
+        """Poll until the wait is over, and return the result of claiming the token."""
+        wait = QueueWait(broker, self._queue, token_name, self._settings.heartbeat)
         while True:
-            if token is Token.TAKEN:
-                token = claim_token(broker, token_name)
-                occupied_at = monotonic()
-            verdict = judge_occupancy(self._observe_queue_state(broker, token))
-            if verdict is Occupancy.FREE:
-                return token
-            if verdict is not Occupancy.PROBABLY_FREE:
-                occupied_at = monotonic()
-            if monotonic() - occupied_at >= BROKER_REQUEUE_WAIT_SECONDS:
-                return token
-            waited_seconds = monotonic() - started_at
-            if waited_seconds > self._max_takeover_wait_seconds(verdict):
-                log.warning("another consumer stays on the queue: the order is not certain")
-                return token
-            if waited_seconds > REPORT_LONG_WAIT_AFTER_SECONDS:
+            seen = wait.observe(self._read_predecessors())
+            verdict = judge_occupancy(seen)
+            if wait.is_over(verdict):
+                return seen.token
+            if wait.seconds > REPORT_LONG_WAIT_AFTER_SECONDS:
                 self._report_wait_reason(verdict)
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
-    def _max_takeover_wait_seconds(self, verdict: Occupancy) -> float:
-        """Return the maximum seconds to wait for another consumer to leave the command queue.
-
-        A foreign program, or the token of a lost node, may stay for ever.
-        """
-        match verdict:
-            case Occupancy.HAS_CONSUMER:
-                return self._drop_seconds
-            case Occupancy.TOKEN_IS_TAKEN:
-                return max(self._drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
-            case _:
-                return inf
-
-    def _claim_any_exclusive_token_queue(self, broker: Broker) -> tuple[str, Token]:
+    def _claim_any_token(self, broker: Broker) -> tuple[str, Token]:
         for name in self._token_names:
             token = claim_token(broker, name)
             if token is not Token.TAKEN:
                 break
         return name, token
 
-    def _observe_queue_state(self, broker: Broker, token: Token) -> QueueState:
-        predecessors = self._classify_previous_consumers()
-        queue = inspect_declaration(broker, self._queue)
-        return QueueState(
-            token=token,
-            consumers=None if queue.exists is None else queue.consumers,
-            ready_messages=queue.messages,
-            predecessors=predecessors,
-        )
-
-    def _classify_previous_consumers(self) -> Predecessors:
+    def _read_predecessors(self) -> Predecessors:
         activity = self._health.activity
-        recent_seconds = self._drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
+        drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * self._settings.heartbeat
+        recent_seconds = drop_seconds + LOST_BROKER_NODE_TIMEOUT_SECONDS
         try:
             known = reports.list_processes(
                 self._database, self._settings.component_name, recent_seconds
@@ -225,7 +247,7 @@ class Takeover:
             return Predecessors.ALL_USE_TOKENS
         return Predecessors.SOME_WITHOUT_TOKEN
 
-    def _last_recorded_token_queue_name(self) -> str:
+    def _read_token_name(self) -> str:
         names = self._token_names
         try:
             recorded = reports.read_last_taken_queue_token(
@@ -237,8 +259,8 @@ class Takeover:
             recorded = None
         return recorded or names[0]
 
-    def _store_token_queue_name(self, token_name: str) -> bool:
-        """Store the name of this consumer's exclusive lock queue; tell if successors can see it."""
+    def _record_token(self, token_name: str) -> bool:
+        """Record the name of this consumer's token, and tell whether successors can see it."""
         process_id = self._health.activity.process_id
         try:
             reports.record_taken_queue_token(
@@ -248,10 +270,9 @@ class Takeover:
             self._log_database_error(error)
             return False
         # This process may have no row yet.
-        return self._last_recorded_token_queue_name() == token_name
+        return self._read_token_name() == token_name
 
     def _log_database_error(self, error: PersistenceError) -> None:
-        """Log a warning that the table of processes cannot be used, once per distinct error."""
         if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 
