@@ -30,14 +30,14 @@ from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.notifications import DueListener
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.consumer.subscription_monitor import SubscriptionMonitor
-from worker.consumer.subscriptions.consumer import SubscriptionConsumer
-from worker.consumer.subscriptions.factory import SubscriptionConsumerFactory
+from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
-from worker.processing.scheduler import Scheduler
+from worker.processing.scheduler import Scheduler, SchedulerObserver
+from worker.processing.translation import EventTranslator
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
@@ -51,7 +51,7 @@ DRAIN_POLL_SECONDS = 0.05
 # A random time in this range, so that consumers do not act in step.
 RECONNECT_DELAY_RANGE_SECONDS = (0.1, 0.5)
 
-BatchSource = Batcher | DeadLetterQueue | SubscriptionConsumer
+BatchSource = Batcher | DeadLetterQueue | Subscriptions
 
 
 class Consumer:
@@ -85,18 +85,16 @@ class Consumer:
         self._processor = Processor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._known_locks = LongLocks()
-        self._subscriptions = SubscriptionConsumerFactory(
-            component, self._processor, self._known_locks, health.activity, pause.keep_alive_if_due
-        )
-        self._events: SubscriptionConsumer | None = None  # while active, if it has subscriptions
+        self._translator = EventTranslator(component)
+        self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
+        self._subscriptions: Subscriptions | None = None  # while active, if the component has any
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
         self._dead_letter_queue = DeadLetterQueue(
             settings, self._processor, connect_for_dead_letters, self._new_delivery_source
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)
-        event_counts = self._subscriptions.translator.counts
-        monitor = SubscriptionMonitor(component, event_counts, self._refused_bindings)
+        monitor = SubscriptionMonitor(component, self._translator.counts, self._refused_bindings)
         monitor.register(health)
         self._metrics = ConsumerMetrics(database, health)
 
@@ -184,8 +182,9 @@ class Consumer:
             notifications.read()
             self._wait_for_work(broker, intake, commands)
             self._run_batch(commands)
-            if self._events and not scheduler.owes_rows:  # Events must not outrun wait lists.
-                self._run_batch(self._events)
+            # Events must not outrun wait lists.
+            if self._subscriptions and not scheduler.owes_rows:
+                self._run_batch(self._subscriptions)
             self._run_batch(self._dead_letter_queue)
             self._set_not_ready_if_tables_locked(commands)
         self._health.set_serving(False)
@@ -238,8 +237,8 @@ class Consumer:
         """
         message_count = len(intake)
         seconds = min(commands.seconds_until_work, self._dead_letter_queue.seconds_until_work)
-        if self._events:
-            seconds = min(seconds, self._events.seconds_until_work)
+        if self._subscriptions:
+            seconds = min(seconds, self._subscriptions.seconds_until_work)
         if self._is_buffer_full(intake):
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
             seconds = min(seconds, READ_INTERVAL_WHEN_FULL_SECONDS)
@@ -253,7 +252,7 @@ class Consumer:
 
     def _is_buffer_full(self, intake: Intake) -> bool:
         """Tell whether so many bytes of commands or events are held that reading must slow down."""
-        if self._events and self._events.unacknowledged_bytes >= MAX_BATCH_BYTES:
+        if self._subscriptions and self._subscriptions.unacknowledged_bytes >= MAX_BATCH_BYTES:
             return True
         return intake.unacknowledged_bytes >= MAX_BATCH_BYTES
 
@@ -270,17 +269,17 @@ class Consumer:
         commands.stop()
         intake.stop(cancel=not self._settings.keeps_order)
         sources: list[BatchSource] = [commands, self._dead_letter_queue]
-        if self._events:
-            self._events.stop()
-            sources.append(self._events)
+        if self._subscriptions:
+            self._subscriptions.stop()
+            sources.append(self._subscriptions)
         while any(source.unsettled for source in sources):
             self._stop.raise_if_drain_is_over()
             has_settled = [self._run_batch(source) for source in sources]
             self._pause.wait_for_data(0 if any(has_settled) else DRAIN_POLL_SECONDS)
         self._senders.write()
         intake.flush_acknowledgements()
-        if self._events:
-            self._events.flush_acknowledgements()
+        if self._subscriptions:
+            self._subscriptions.flush_acknowledgements()
 
     # Connections, and the objects that last as long as one subscription
 
@@ -338,19 +337,21 @@ class Consumer:
     @contextmanager
     def _reading_subscribed_events(self, broker: Broker, scheduler: Scheduler) -> Iterator[None]:
         """Read the queue of subscriptions during the block, if the component has any."""
-        connect = partial(self._connect, "subscriptions", broker)
-        self._events = self._subscriptions.create(connect, scheduler)
+        if self._component.definition.subscriptions:
+            connect = partial(self._connect, "subscriptions")
+            create_batcher = partial(self._new_event_batcher, scheduler)
+            self._subscriptions = Subscriptions(self._component, broker, connect, create_batcher)
         try:
             yield
         finally:
-            if self._events:
-                self._events.close()
-            self._events = None
+            if self._subscriptions:
+                self._subscriptions.close()
+            self._subscriptions = None
 
     def _refused_bindings(self) -> set[Binding] | None:
         """Return the refused bindings, or None on standby. Other threads call this."""
-        events = self._events
-        return events.refused_bindings if events else None
+        subscriptions = self._subscriptions
+        return subscriptions.refused_bindings if subscriptions else None
 
     def _new_scheduler(self) -> Scheduler:
         database = self._component.database
@@ -363,6 +364,15 @@ class Consumer:
         deliveries = self._new_delivery_source(intake)
         return Batcher(
             self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks
+        )
+
+    def _new_event_batcher(self, scheduler: Scheduler, intake: Intake) -> Batcher:
+        heartbeat = self._pause.keep_alive_if_due
+        deliveries = Deliveries(intake, self._translator, self._health.activity, heartbeat)
+        observer = SchedulerObserver(scheduler)
+        sizer = self._event_sizer
+        return Batcher(
+            self._component, self._processor, deliveries, observer, sizer, self._known_locks
         )
 
     def _new_delivery_source(self, intake: Intake) -> Deliveries:

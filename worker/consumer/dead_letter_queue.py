@@ -1,7 +1,6 @@
 """Consumes the broker's dead-letter queue, and stores its messages as dead letters."""
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from math import inf
 from time import monotonic
 
@@ -10,9 +9,9 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.intake import Intake
 from worker.consumer.pending import Deliveries
+from worker.consumer.side_connection import SideConnection
 from worker.processing.decoding import MessageBatch
 from worker.processing.processor import BatchResult, Processor
-from worker.runtime.exceptions import BrokerUnavailable
 from worker.runtime.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings
@@ -53,19 +52,20 @@ class DeadLetterQueue:
     ) -> None:
         self._settings = settings
         self._processor = processor
-        self._connect = connect
         self._deliveries_of = deliveries_of
         self._queue = dead_letter_queue_name(settings)
-        self._broker: Broker | None = None
+        self._connection = SideConnection(
+            connect,
+            Backoff(1.0, MAX_RECONNECT_DELAY_SECONDS),
+            queue=self._queue,
+            loss_event="cannot take from the backstop queue",
+            on_loss=self.close,
+        )
         self._intake: Intake | None = None
         self._taken: MessageBatch = ()
-        self._open_at = 0.0
-        self._reconnect_backoff = Backoff(1.0, MAX_RECONNECT_DELAY_SECONDS)
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_DATABASE_RETRY_DELAY_SECONDS)
-        self._logged_losses = LoggedErrors()
         self._logged_refusals = LoggedErrors()
-        self._stopped = False
 
     @property
     def unsettled(self) -> bool:
@@ -80,21 +80,17 @@ class DeadLetterQueue:
 
     def serve(self, main: Broker) -> None:
         """Connect and subscribe to the dead-letter queue as needed; `main` keeps that alive."""
-        with self._handling_connection_loss():
-            if self._broker is None:
-                if not self._stopped and monotonic() > self._open_at:
-                    self._broker = self._connect(main)
-            elif self._broker.lost:
-                raise self._broker.lost
-            elif self._intake is None and self._broker.is_open:
+        with self._connection.handling_loss():
+            broker = self._connection.poll(main)
+            if broker and self._intake is None:
                 kept = self._settings.correlation_headers
-                self._intake = Intake(self._broker, self._queue, 1, kept)
+                self._intake = Intake(broker, self._queue, 1, kept)
 
     def step(self) -> BatchResult:
         """Store the dead-letter queue's next message; raise `PersistenceError` in an outage."""
         if self._intake is None or not self.unsettled:
             return BatchResult()
-        with self._handling_connection_loss():
+        with self._connection.handling_loss():
             return self._store_and_ack_next_message(self._intake)
         return BatchResult()
 
@@ -126,31 +122,13 @@ class DeadLetterQueue:
 
     def stop(self) -> None:
         """Stop consuming the dead-letter queue; delivered messages may still be stored."""
-        with self._handling_connection_loss():
+        with self._connection.handling_loss():
             if self._intake:
                 self._intake.stop()
-        self._stopped = True
+        self._connection.stop()
 
     def close(self) -> None:
         """Close the dead-letter queue's connection; unacknowledged messages return to the queue."""
-        broker = self._broker
-        self._broker = None
         self._intake = None
         self._taken = ()
-        if broker:
-            broker.close()
-
-    @contextmanager
-    def _handling_connection_loss(self) -> Iterator[None]:
-        """Catch a lost broker connection: close it, log the reason once, and reconnect later."""
-        try:
-            yield
-        except BrokerUnavailable as error:
-            reason = str(error)
-            self.close()
-            if monotonic() > self._open_at + MAX_RECONNECT_DELAY_SECONDS:  # it was open for long
-                self._reconnect_backoff.reset()
-                self._logged_losses.clear()
-            if self._logged_losses.add_if_new(reason):
-                log.error("cannot take from the backstop queue", queue=self._queue, error=reason)
-            self._open_at = monotonic() + self._reconnect_backoff.next_delay()
+        self._connection.close()

@@ -200,9 +200,8 @@ class Takeover:
             token = self._wait_for_predecessor(broker, token_name)
             if token is Token.TAKEN:
                 token_name, token = self._claim_any_token(broker)
-            self._health.activity.uses_token = token is Token.OURS and self._record_token(
-                token_name
-            )
+            is_recorded = token is Token.OURS and self._record_token(token_name)
+            self._health.activity.uses_token = is_recorded
         finally:
             self._health.not_ready_reason = None
             self._logged.clear()

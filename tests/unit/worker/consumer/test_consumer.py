@@ -90,7 +90,7 @@ class ConsumerHarness:
             self.broker.step(seconds)
 
         self.consumer._pause._poll_connection = keep_alive
-        self.consumer._dead_letter_queue._stopped = True
+        self.consumer._dead_letter_queue.stop()
 
     def shown(self, name: str, **labels: str) -> float | None:
         """Return what the metrics say."""

@@ -17,6 +17,7 @@ from tests.support.intake import FakeIntake
 from tests.support.messages import CREATE, create, message
 from worker.amqp.intake import Delivery
 from worker.consumer import dead_letter_queue as module
+from worker.consumer import side_connection
 from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadLetterQueue
 from worker.consumer.pending import Deliveries
 from worker.dispatch import noop_heartbeat
@@ -45,7 +46,8 @@ class DeadLetterQueueHarness:
         self.opened: list[float] = []
         self.brokers: list[FakeBroker] = []
         self.intakes: list[Any] = []
-        monkeypatch.setattr(module, "monotonic", lambda: self.now)
+        for part in (module, side_connection):
+            monkeypatch.setattr(part, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "Intake", self._intake)
         parts = component(database)
         decoder = CommandDecoder(parts.codec, parts.settings.max_message_bytes)
@@ -113,7 +115,7 @@ def test_a_broker_that_cannot_be_reached_is_a_loss_too(harness, monkeypatch):
     def refuse(main: FakeBroker) -> FakeBroker:
         raise BrokerUnavailable("refused")
 
-    harness.queue._connect = refuse
+    harness.queue._connection._connect = refuse
     harness.live(10)
     assert not harness.queue.unsettled
 

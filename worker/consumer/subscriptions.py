@@ -1,0 +1,213 @@
+"""Reads foreign events from the queue of subscriptions, and applies their commands in batches."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from time import monotonic
+
+from persistence.engine.errors import PersistenceError
+from persistence.write_probe import check_database_writable
+from worker.amqp.bindings import Binding, BindingRenewer
+from worker.amqp.broker import Broker
+from worker.amqp.declarations import (
+    Declaration,
+    subscription_queue_declaration,
+    subscription_token_name,
+)
+from worker.amqp.intake import EventIntake, Intake
+from worker.amqp.token import Token
+from worker.amqp.topology import declare_one
+from worker.component import Component
+from worker.consumer.batcher import Batcher
+from worker.consumer.side_connection import SideConnection
+from worker.consumer.takeover import POLL_INTERVAL_SECONDS, Predecessors, QueueWait, judge_occupancy
+from worker.processing.decoding import MessageBatch
+from worker.processing.processor import BatchResult
+from worker.runtime.logger import log
+from worker.runtime.outage import Backoff, LoggedErrors
+from worker.settings import Settings
+
+MAX_RECONNECT_DELAY_SECONDS = 10.0
+MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0
+RENEW_BINDINGS_INTERVAL_SECONDS = 3.0
+
+
+class Subscriptions:
+    """Reads the queue of subscriptions on a connection of its own, whose loss stops no commands.
+
+    Nor does a database error that only the events meet, such as a lock on their aggregate's table.
+    They stay unacknowledged then, and are tried again after a backoff.
+
+    Args:
+        component: The component whose subscriptions these are.
+        main: The connection of the command queue. Its I/O loop serves the second one too.
+        connect: Begins to open a second connection beside the given one, without waiting.
+        create_batcher: Returns the batcher that applies the events of one connection.
+    """
+
+    batch_for_dry_run: MessageBatch = ()  # No event may keep the process from taking commands.
+
+    def __init__(
+        self,
+        component: Component,
+        main: Broker,
+        connect: Callable[[Broker], Broker],
+        create_batcher: Callable[[Intake], Batcher],
+    ) -> None:
+        self._settings = component.settings
+        self._database = component.database
+        self._bindings = component.definition.bindings
+        self._main = main
+        self._create_batcher = create_batcher
+        self._queue = subscription_queue_declaration(component.settings.component_name)
+        self._connection = SideConnection(
+            connect,
+            Backoff(0.5, MAX_RECONNECT_DELAY_SECONDS),
+            queue=self._queue.name,
+            loss_event="cannot read the queue of subscriptions",
+            on_loss=self.close,
+        )
+        # These three last as long as one connection.
+        self._setup: _QueueSetup | None = None
+        self._intake: EventIntake | None = None
+        self._batcher: Batcher | None = None
+        self._retry_batch_at = 0.0
+        self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
+        self._logged_refusals = LoggedErrors()
+
+    @property
+    def unsettled(self) -> bool:
+        """Whether events have been delivered that can be settled now."""
+        batcher = self._batcher
+        if batcher is None or monotonic() < self._retry_batch_at:
+            return False
+        return batcher.unsettled and not batcher.is_blocked_by_locked_tables
+
+    @property
+    def unacknowledged_bytes(self) -> int:
+        """The approximate memory that the delivered events occupy."""
+        return 0 if self._intake is None else self._intake.unacknowledged_bytes
+
+    @property
+    def refused_bindings(self) -> set[Binding]:
+        """The bindings whose exchange is missing or forbidden. Other threads may read this."""
+        setup = self._setup
+        return setup.refused_bindings if setup else set()
+
+    @property
+    def seconds_until_work(self) -> float:
+        """The seconds for which the consumer may sleep before `step` has something to do."""
+        until_reconnect = self._connection.seconds_until_reconnect
+        if until_reconnect is not None:
+            return until_reconnect
+        if self._batcher is None:
+            return POLL_INTERVAL_SECONDS
+        return max(self._batcher.seconds_until_work, self._retry_batch_at - monotonic())
+
+    def step(self) -> BatchResult:
+        """Tend the connection, and run the next batch of events.
+
+        Raises:
+            PersistenceError: There is an outage. All events are kept for the next step.
+        """
+        with self._connection.handling_loss():
+            if not self._connection.is_stopped:
+                self._connect_and_read()
+            if self._batcher is not None and monotonic() >= self._retry_batch_at:
+                return self._run_batch(self._batcher)
+        return BatchResult()
+
+    def stop(self) -> None:
+        """Take no more events from the queue. Those that were delivered can still be settled."""
+        self._connection.stop()
+        with self._connection.handling_loss():
+            if self._intake is not None:
+                self._intake.stop(cancel=not self._settings.keeps_order)
+
+    def flush_acknowledgements(self) -> None:
+        """Wait until the queue has received all acknowledgements."""
+        with self._connection.handling_loss():
+            if self._intake is not None:
+                self._intake.flush_acknowledgements()
+
+    def close(self) -> None:
+        """Drop the connection. Unacknowledged events return to the queue."""
+        self._setup = None
+        self._intake = None
+        self._batcher = None
+        self._connection.drop()
+
+    def _connect_and_read(self) -> None:
+        broker = self._connection.poll(self._main)
+        if broker is None:
+            return
+        if self._setup is None:
+            declare_one(broker, self._settings, self._queue)
+            self._setup = _QueueSetup(broker, self._settings, self._queue, self._bindings)
+        self._setup.renew_bindings_if_due()
+        if self._intake is None and self._setup.may_subscribe():
+            self._subscribe(broker)
+        if self._intake is not None:
+            self._intake.read_arrived(self._settings.batch_size)
+
+    def _subscribe(self, broker: Broker) -> None:
+        settings = self._settings
+        self._intake = EventIntake(
+            broker, self._queue.name, settings.prefetch_count, settings.correlation_headers
+        )
+        log.info("reading subscribed events", queue=self._queue.name)
+        self._batcher = self._create_batcher(self._intake)
+        self._connection.forget_losses()
+
+    def _run_batch(self, batcher: Batcher) -> BatchResult:
+        """Run the next batch. Raise a `PersistenceError` only if commands would meet it too."""
+        try:
+            result = batcher.step()
+        except PersistenceError as error:
+            if not batcher.batch_for_dry_run:
+                raise
+            # The batcher suspects these events. That is right if a test write succeeds.
+            check_database_writable(self._database)
+            if self._logged_refusals.add_if_new(str(error)):
+                log.warning("subscribed events wait for the database", error=str(error))
+            self._retry_batch_at = monotonic() + self._batch_backoff.next_delay()
+            return BatchResult()
+        if result:
+            self._batch_backoff.reset()
+            self._logged_refusals.clear()
+        return result
+
+
+class _QueueSetup:
+    """Binds the queue and takes it over, on one connection, in short steps between the batches."""
+
+    def __init__(
+        self, broker: Broker, settings: Settings, queue: Declaration, bindings: Sequence[Binding]
+    ) -> None:
+        self._settings = settings
+        self._renewer = BindingRenewer(broker, queue.name, bindings)
+        self._wait = QueueWait(broker, queue, subscription_token_name(queue), settings.heartbeat)
+        self._renew_at = 0.0
+        self._poll_at = 0.0
+
+    @property
+    def refused_bindings(self) -> set[Binding]:
+        return set(self._renewer.refusals)
+
+    def renew_bindings_if_due(self) -> None:
+        if self._settings.declare and monotonic() >= self._renew_at:
+            self._renew_at = monotonic() + RENEW_BINDINGS_INTERVAL_SECONDS
+            self._renewer.renew()
+
+    def may_subscribe(self) -> bool:
+        """Ask the broker, at intervals, whether the previous consumer's deliveries are back."""
+        if not self._settings.keeps_order:
+            return True
+        if monotonic() < self._poll_at:
+            return False
+        self._poll_at = monotonic() + POLL_INTERVAL_SECONDS
+        seen = self._wait.observe(Predecessors.ALL_USE_TOKENS)
+        # A taken token is not waited for. RabbitMQ 4.3 keeps those of a lost node, and the wait for
+        # the command queue has covered that case: the previous consumer had both on one node.
+        if seen.token is Token.TAKEN:
+            seen = replace(seen, token=Token.REFUSED)
+        return self._wait.is_over(judge_occupancy(seen))
