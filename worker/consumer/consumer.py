@@ -26,8 +26,8 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
+from worker.consumer.due_listener import DueListener
 from worker.consumer.lock import ConsumerLock, NotActive
-from worker.consumer.notifications import DueListener
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.consumer.subscription_monitor import SubscriptionMonitor
 from worker.consumer.subscriptions import Subscriptions
@@ -173,13 +173,13 @@ class Consumer:
         intake: Intake,
         commands: Batcher,
         scheduler: Scheduler,
-        notifications: DueListener,
+        listener: DueListener,
     ) -> None:
         """Wait for commands and run them in batches, in a loop, until a stop is requested."""
         self._health.set_serving(True)
         log.info("consuming", queue=self._settings.command_queue)
         while not self._stop:
-            notifications.read()
+            listener.read()
             self._wait_for_work(broker, intake, commands)
             self._run_batch(commands)
             # Events must not outrun wait lists.

@@ -31,7 +31,7 @@ class _RunningAttempt:
     is_overdue: bool = False
 
 
-class TaskThreadPool:
+class TaskPool:
     """Runs the tasks of one handler class in threads. Only the main thread calls its methods.
 
     A thread cannot be killed. One that exceeds the timeout keeps its slot until it returns.

@@ -24,11 +24,11 @@ from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner
-from worker.tasks.claiming import TaskStarter
-from worker.tasks.pool import TaskThreadPool
-from worker.tasks.reporting import AttemptLog, TaskReporter
+from worker.tasks.pool import TaskPool
+from worker.tasks.reporter import AttemptLog, TaskReporter
 from worker.tasks.result_buffer import ResultBuffer
-from worker.tasks.wakeup import WakeUpSignals
+from worker.tasks.starter import TaskStarter
+from worker.tasks.wakeup import Wakeup
 
 POSTGRESQL_POLL_SECONDS = 0.5  # for tasks that become due without a notification
 SQLITE_POLL_SECONDS = 0.1
@@ -53,7 +53,9 @@ class TaskProcess:
         self._stop = stop
         self._health = health
         self._pause = Pause(stop, health)
-        self._outage = OutageRetrier(OutageTracker("the database"), _OUTAGE_ERRORS, self._pause)
+        self._retry_database = OutageRetrier(
+            OutageTracker("the database"), _OUTAGE_ERRORS, self._pause
+        )
         self._query_database = Database(
             settings.database_url,
             settings.database_deadline,
@@ -62,9 +64,7 @@ class TaskProcess:
         )
         # Before any thread queries: SQLAlchemy's listeners must not change while they are in use.
         install_number_column_check(self._query_database)
-        self._signals = WakeUpSignals(
-            settings.open_database(connections=1), settings.component_name
-        )
+        self._wakeup = Wakeup(settings.open_database(connections=1), settings.component_name)
         is_postgresql = component.database.is_postgresql
         self._poll_seconds = POSTGRESQL_POLL_SECONDS if is_postgresql else SQLITE_POLL_SECONDS
 
@@ -74,10 +74,11 @@ class TaskProcess:
             for task_type, handler in component.handler_by_task_type.items()
         }
         self._pools = list(pools.values())
-        attempt_log = AttemptLog(component)
-        self._reporter = TaskReporter(health, attempt_log, self._pools, list(pool_by_type))
-        self._results = ResultBuffer(component, self._reporter, health.tick)
-        self._dispatcher = TaskStarter(component, pool_by_type, self._results)
+        self._reporter = TaskReporter(
+            health, AttemptLog(component), self._pools, list(pool_by_type)
+        )
+        self._result_buffer = ResultBuffer(component, self._reporter, health.tick)
+        self._starter = TaskStarter(component, pool_by_type, self._result_buffer)
 
     def run(self) -> None:
         """Run tasks until asked to stop, then finish the running ones.
@@ -88,12 +89,12 @@ class TaskProcess:
         """
         stuck_pool = None
         with suppress(StopRequested), self._query_database:
-            self._outage(self._require_usable_database)
+            self._retry_database(self._require_usable_database)
             with self._stop.holding_messages():
                 stuck_pool = self._serve()
                 self._drain(stuck_pool)
                 self._release_unfinished_tasks()
-        self._signals.stop_listening()
+        self._wakeup.stop_listening()
         log.info("stopped")
         if stuck_pool:
             raise TaskThreadsStuck(stuck_pool.name)
@@ -102,21 +103,21 @@ class TaskProcess:
         require_schema(self._component.database)
         check_database_writable(self._component.database)
 
-    def _create_pool(self, handler: TaskHandlerClass) -> TaskThreadPool:
+    def _create_pool(self, handler: TaskHandlerClass) -> TaskPool:
         component = self._component
         queries = partial(component.queries, database=self._query_database)
         create_handler = partial(handler, component.settings.team, queries)
-        return TaskThreadPool(
+        return TaskPool(
             handler.__qualname__,
             handler.concurrency,
             handler.timeout,
             create_runner=partial(AttemptRunner, component, create_handler),
-            on_finish=self._signals.wake_up,
+            on_finish=self._wakeup.signal,
         )
 
     # The loop
 
-    def _serve(self) -> TaskThreadPool | None:
+    def _serve(self) -> TaskPool | None:
         """Run tasks until a stop is requested, or all threads of a pool hang; return that pool."""
         self._health.set_serving(True)
         log.info("running tasks", threads={pool.name: pool.size for pool in self._pools})
@@ -129,10 +130,10 @@ class TaskProcess:
                     return pool
         return None
 
-    def _find_stuck_pool(self) -> TaskThreadPool | None:
+    def _find_stuck_pool(self) -> TaskPool | None:
         return next((pool for pool in self._pools if pool.overdue_threads == pool.size), None)
 
-    def _drain(self, stuck_pool: TaskThreadPool | None) -> None:
+    def _drain(self, stuck_pool: TaskPool | None) -> None:
         """Wait for the running attempts and record them, for `DRAIN_TIMEOUT` at most.
 
         Overdue threads are waited for only if they are the reason for the stop. Otherwise a task
@@ -151,14 +152,14 @@ class TaskProcess:
         if self._has_unfinished_attempts():
             log.warning("stopped before all tasks had finished; they will run again")
         try:
-            self._dispatcher.release_unfinished_tasks()
+            self._starter.release_unfinished_tasks()
         except errors.PersistenceError as error:
             log.warning("unfinished tasks run again when their leases end", error=str(error))
         self._reporter.note_load(0)
 
     def _has_unfinished_attempts(self) -> bool:
         is_running = any(pool.pending_tasks for pool in self._pools)
-        return is_running or bool(self._results.tasks)
+        return is_running or bool(self._result_buffer.tasks)
 
     def _record_and_claim(self) -> float:
         """Record the finished attempts, and claim due tasks unless the process is stopping.
@@ -168,25 +169,25 @@ class TaskProcess:
         """
         self._health.tick()
         for pool in self._pools:
-            self._results.add(pool.collect())
+            self._result_buffer.add(pool.collect())
         seconds = self._poll_seconds
         try:
-            self._results.record_all()
+            self._result_buffer.record_all()
             if not self._stop:
-                seconds = min(seconds, self._dispatcher.start_due_tasks())
+                seconds = min(seconds, self._starter.start_due_tasks())
         except errors.PersistenceError as error:  # The results stay in memory.
             self._health.not_ready_reason = f"{NOT_READY_CANNOT_WRITE}: {error}"
-            self._outage.record_failure(error)
-            self._reporter.note_load(len(self._results.tasks))
-            self._pause(self._outage.next_delay())
+            self._retry_database.record_failure(error)
+            self._reporter.note_load(len(self._result_buffer.tasks))
+            self._pause(self._retry_database.next_delay())
             return 0.0
         self._health.not_ready_reason = None
-        self._outage.record_recovery()
-        self._reporter.note_load(len(self._results.tasks))
+        self._retry_database.record_recovery()
+        self._reporter.note_load(len(self._result_buffer.tasks))
         return seconds
 
     def _wait(self, max_seconds: float) -> None:
         """Wait until a thread finishes or times out, or a task becomes due."""
         self._health.tick()
         timeouts = (pool.next_timeout_at - monotonic() for pool in self._pools)
-        self._signals.wait(max(0.0, min([max_seconds, *timeouts])))
+        self._wakeup.wait(max(0.0, min([max_seconds, *timeouts])))

@@ -9,7 +9,7 @@ from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.tasks.attempt import AttemptFailed, FinishedAttempt, Succeeded
 from worker.tasks.recording import record_attempts
-from worker.tasks.reporting import TaskReporter
+from worker.tasks.reporter import TaskReporter
 
 MAX_ATTEMPTS_PER_TRANSACTION = 200
 MAX_FOLLOW_UPS_PER_TRANSACTION = MAX_FOLLOW_UPS_PER_COMMAND

@@ -15,7 +15,7 @@ SESSION_CHECK_INTERVAL_SECONDS = 5.0
 _PIPE_READ_BYTES = 4096
 
 
-class WakeUpSignals:
+class Wakeup:
     """Waits for a signal from a thread, or for a notification from PostgreSQL.
 
     Notifications only save time. While their session is lost, the process finds tasks by polling.
@@ -33,7 +33,7 @@ class WakeUpSignals:
         self._session: LockSession | None = None
         self._next_check_at = 0.0
 
-    def wake_up(self) -> None:
+    def signal(self) -> None:
         """End the present or the next wait. Any thread may call this."""
         with suppress(BlockingIOError):  # The pipe is full, so the wait ends anyway.
             os.write(self._write_descriptor, b".")

@@ -13,8 +13,8 @@ from persistence.engine.database import Database
 from persistence.waiting.store import notify_consumer_of_due_command
 from tests.support.component import settings
 from tests.support.waiting import wait_for
+from worker.consumer.due_listener import DueListener
 from worker.consumer.lock import ConsumerLock, NotActive
-from worker.consumer.notifications import DueListener
 
 MakeLock = Callable[..., ConsumerLock]
 

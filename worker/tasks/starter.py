@@ -9,7 +9,7 @@ from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from worker.component import Component
 from worker.tasks.attempt import FinishedAttempt
 from worker.tasks.decisions import failure_after_crashes
-from worker.tasks.pool import TaskThreadPool
+from worker.tasks.pool import TaskPool
 from worker.tasks.result_buffer import ResultBuffer
 
 # A lease lasts this much longer than the timeout, so that there is time to record the result.
@@ -27,14 +27,14 @@ class TaskStarter:
     Args:
         component: The component whose tasks these are.
         pool_by_type: The threads that run each type of task.
-        results: Takes the failures of tasks that have crashed too often to run.
+        result_buffer: Takes the failures of tasks that have crashed too often to run.
     """
 
     def __init__(
         self,
         component: Component,
-        pool_by_type: Mapping[str, TaskThreadPool],
-        results: ResultBuffer,
+        pool_by_type: Mapping[str, TaskPool],
+        result_buffer: ResultBuffer,
     ) -> None:
         self._database = component.database
         self._max_attempts = component.settings.max_attempts
@@ -42,7 +42,7 @@ class TaskStarter:
         self._pool_by_type = pool_by_type
         self._pools = set(pool_by_type.values())
         self._unanswered_lease_ids: set[UUID] = set()
-        self._results = results
+        self._result_buffer = result_buffer
 
     def start_due_tasks(self) -> float:
         """Claim and start due tasks, the oldest first. Return the seconds until more are due."""
@@ -78,7 +78,7 @@ class TaskStarter:
         for task in tasks:
             failure = failure_after_crashes(task.crash_count, self._max_attempts)
             if failure:
-                self._results.add([FinishedAttempt(task, failure)])
+                self._result_buffer.add([FinishedAttempt(task, failure)])
             else:
                 pool.start(task)
         if not tasks:
@@ -97,4 +97,4 @@ class TaskStarter:
     def _pending_tasks(self) -> list[ClaimedTask]:
         """Return the tasks that would be counted as crashed if the process died now."""
         running = [task for pool in self._pools for task in pool.pending_tasks]
-        return running + self._results.tasks
+        return running + self._result_buffer.tasks

@@ -15,7 +15,7 @@ from worker.processing.log_lines import LogLineFields, command_log_line
 from worker.runtime.health import Health
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
-from worker.tasks.pool import TaskThreadPool
+from worker.tasks.pool import TaskPool
 
 REPEATED_FAILURE_WARNING_INTERVAL_SECONDS = 60.0
 
@@ -79,7 +79,7 @@ class TaskReporter:
         self,
         health: Health,
         attempt_log: AttemptLog,
-        pools: Sequence[TaskThreadPool],
+        pools: Sequence[TaskPool],
         task_types: Sequence[str],
     ) -> None:
         metrics = health.metrics
@@ -96,7 +96,7 @@ class TaskReporter:
             type=task_types,
         )
 
-        def add_gauge(name: str, description: str, read: Callable[[TaskThreadPool], int]) -> None:
+        def add_gauge(name: str, description: str, read: Callable[[TaskPool], int]) -> None:
             metrics.add_callback_gauge(
                 name, description, lambda: {pool.name: read(pool) for pool in pools}, "handler"
             )
