@@ -19,9 +19,14 @@ from persistence.processes.reports import (
 )
 from tests.support.component import settings
 from tests.support.processes import SIGN
-from worker.amqp.declarations import Declaration
+from worker.amqp.declarations import (
+    Declaration,
+    subscription_queue_declaration,
+    subscription_token_name,
+)
 from worker.amqp.token import Token
 from worker.amqp.topology import DeclarationStatus
+from worker.consumer import subscriptions
 from worker.consumer import takeover as module
 from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.takeover import (
@@ -39,6 +44,7 @@ NONE, WITH_TOKENS, WITHOUT_TOKEN = Predecessors
 TOKENS = [f"tests.commands.lock{number}" for number in (1, 2, 3)]
 GAVE_UP = "another consumer stays on the queue: the order is not certain"
 HEARTBEAT_SECONDS = settings().heartbeat
+EVENT_QUEUE = subscription_queue_declaration("tests")
 
 
 @pytest.mark.parametrize(
@@ -95,7 +101,8 @@ class Simulation:
         own_settings = settings(single_active_consumer=True)
         self.takeover = Takeover(own_settings, database, self.lock, self.health, pause)
         store_status_report(database, "tests", replace(SIGN, id=self.health.activity.process_id))
-        monkeypatch.setattr(module, "monotonic", lambda: self.now)
+        for part in (module, subscriptions):
+            monkeypatch.setattr(part, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "inspect_declaration", self._see)
         monkeypatch.setattr(module, "claim_token", self._claim_token)
 
@@ -107,6 +114,16 @@ class Simulation:
         broker: Any = None
         with capture_logs() as logs:
             self.takeover.wait_for_queue(broker, after_outage=after_outage)
+        return [entry["event"] for entry in logs]
+
+    def wait_for_events(self) -> list[str]:
+        """Take over the queue of subscriptions, and return the events that were logged."""
+        broker: Any = None
+        own_settings = settings(single_active_consumer=True)
+        setup = subscriptions._QueueSetup(broker, own_settings, EVENT_QUEUE, [])
+        with capture_logs() as logs:
+            while not setup.may_subscribe() and self.now < 1000:
+                self._pause(0.05)
         return [entry["event"] for entry in logs]
 
     def has_waited(self, seconds: float) -> bool:
@@ -223,6 +240,34 @@ def test_the_wait_ends_when_the_lock_is_lost(simulation):
         simulation.wait()
     assert len(simulation.reasons_not_ready) == 2
     assert simulation.health.not_ready_reason is None
+
+
+def test_the_time_for_a_requeue_begins_again_when_a_consumer_is_counted(simulation):
+    simulation.add_predecessor(uses_token=False)
+    simulation.consumers = lambda: int(1 < simulation.now < 5)
+    simulation.wait()
+    assert simulation.has_waited(5 + BROKER_REQUEUE_WAIT_SECONDS)
+
+
+@pytest.mark.parametrize(
+    ("is_token_taken", "consumers", "ready", "seconds", "logged"),
+    [
+        (False, 0, 5, 0, []),
+        (False, 1, 5, BROKER_REQUEUE_WAIT_SECONDS, []),
+        (True, 0, 5, 0, []),
+        (True, 0, 0, BROKER_REQUEUE_WAIT_SECONDS, []),
+        (True, 1, 5, 3 * HEARTBEAT_SECONDS, [GAVE_UP]),
+    ],
+)
+def test_the_queue_of_subscriptions_waits_for_a_consumer_but_not_for_its_token(
+    simulation, is_token_taken, consumers, ready, seconds, logged
+):
+    if is_token_taken:
+        simulation.taken_until[subscription_token_name(EVENT_QUEUE)] = inf
+    simulation.consumers = lambda: consumers
+    simulation.ready = ready
+    assert simulation.wait_for_events() == logged
+    assert simulation.has_waited(seconds)
 
 
 def test_recording_a_token_replaces_only_that_of_the_same_queue(database):
