@@ -6,15 +6,15 @@ from logging import ERROR, WARNING
 from math import inf
 from random import uniform
 from time import monotonic
-from typing import Generic
+from typing import Any, Generic, NamedTuple, Protocol, TypeVar
 
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.relay_session import RelaySession
+from persistence.stored_messages import OutgoingMessage
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_INTERNAL_ERROR, OUTAGE_REPLY_CODES
 from worker.amqp.wire import amqp_properties_for_outbox_message
-from worker.relay.source import BatchPublishResult, Item, RelayMessageSource, SentMessagesWithStatus
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
@@ -28,6 +28,73 @@ MAX_PUBLISH_BATCH_SIZE = 1000
 MIN_PUBLISH_BACKOFF_SECONDS = 0.1
 MAX_PUBLISH_BACKOFF_SECONDS = 5.0
 UNDELIVERED_LOG_INTERVAL_SECONDS = 60.0
+
+
+class PublishableMessage(Protocol):
+    """A message with its destination, such as a row of the outbox."""
+
+    @property
+    def id(self) -> Hashable:
+        """The identifier of the message, which stays the same each time the message is read."""
+
+    @property
+    def reply_to(self) -> str | None:
+        """The queue that gets the message; None for the event exchange."""
+
+    @property
+    def message(self) -> OutgoingMessage: ...
+
+    @property
+    def headers(self) -> dict[str, Any]: ...
+
+
+Item = TypeVar("Item", bound=PublishableMessage)
+# Messages with the broker's answers, in the order of publishing.
+SentMessages = list[tuple[Item, PublishStatus]]
+
+
+class PublishCounts(NamedTuple):
+    """The numbers of confirmed, undelivered and refused messages in a published batch.
+
+    Attributes:
+        confirmed: The number of messages that the broker has confirmed.
+        undelivered: The number of messages that reached no queue, and are not published again.
+        refused: The number of messages that the broker has refused, and that are published again.
+        target: The destination of the batch, for the log.
+    """
+
+    confirmed: int
+    undelivered: int
+    refused: int
+    target: str
+
+
+class Source(Protocol[Item]):
+    """Supplies the messages of one kind, and records which of them have been published."""
+
+    @property
+    def next_read_at(self) -> float:
+        """The `monotonic` time at which to read messages again; infinite until a wake-up call."""
+
+    def wake_up(self) -> None:
+        """Tell the source that the outbox may have new rows for it."""
+
+    def request_read(self) -> None:
+        """Make `read` due at once, because the last batch was not published completely."""
+
+    def read(self, session: RelaySession, limit: int) -> Sequence[Item]:
+        """Return the next messages to publish. They repeat until they are recorded as published."""
+
+    def settle(
+        self, session: RelaySession, sent: SentMessages[Item], seconds: float
+    ) -> PublishCounts:
+        """Record the broker's answers to a batch that was published `seconds` ago."""
+
+    def give_up(self, item: Item, reason: str) -> None:
+        """Record that a message can never be published, so that it is not read again."""
+
+    def close(self) -> None:
+        """Close the source's own database connections. The next read reopens them."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -80,7 +147,7 @@ class BatchPublisher(Generic[Item]):
 
     def __init__(
         self,
-        source: RelayMessageSource[Item],
+        source: Source[Item],
         policy: PublishingPolicy,
         settings: Settings,
         tracing: Tracing,
@@ -95,7 +162,7 @@ class BatchPublisher(Generic[Item]):
 
         self._broker: Broker | None = None
         self._channel: Publisher | None = None
-        self._sent: SentMessagesWithStatus[Item] = []
+        self._sent: SentMessages[Item] = []
         self._sent_at = 0.0
         self._batch_size = MAX_PUBLISH_BATCH_SIZE
 
@@ -161,7 +228,7 @@ class BatchPublisher(Generic[Item]):
             return False
         if not self._sent:
             return False
-        self._finish_batch_and_adjust_size(session)
+        self._finish_batch(session)
         return True
 
     def end_term(self, session: RelaySession) -> None:
@@ -174,7 +241,7 @@ class BatchPublisher(Generic[Item]):
         finally:
             self._sent = []
             self._channel = None
-            self._close_own_broker_connection()
+            self._close_own_connection()
             self._source.close()
 
     # The connection
@@ -189,13 +256,13 @@ class BatchPublisher(Generic[Item]):
             return self._channel.error
         return self._broker.lost if self._broker else None
 
-    def _get_or_open_broker_connection(self) -> Broker:
+    def _connect(self) -> Broker:
         if self._policy.uses_event_exchange:
             return self._main
         name = f"{self._settings.component_name} relay {self.kind}"
         return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
 
-    def _close_own_broker_connection(self) -> None:
+    def _close_own_connection(self) -> None:
         if self._broker is not None and self._broker is not self._main:  # The relay closes that.
             self._broker.close()
         self._broker = None
@@ -208,7 +275,7 @@ class BatchPublisher(Generic[Item]):
             return
         if self._broker is None or self._channel is None:
             self._source.request_read()
-            self._broker = self._get_or_open_broker_connection()
+            self._broker = self._connect()
             return
         self._sent_at = monotonic()
         is_for_exchange = self._policy.uses_event_exchange
@@ -243,17 +310,17 @@ class BatchPublisher(Generic[Item]):
 
     # The broker's answers
 
-    def _finish_batch_and_adjust_size(self, session: RelaySession) -> None:
-        settled = self._record_broker_answers(session, self._sent)
+    def _finish_batch(self, session: RelaySession) -> None:
+        counts = self._record_broker_answers(session, self._sent)
         size = len(self._sent)
         self._sent = []
         self._suspect_id = None
         seconds = monotonic() - self._sent_at
-        self._metrics.summary.add({f"sent_{self.kind}": settled.confirmed}, seconds)
-        log.debug("relayed", kind=self.kind, messages=settled.confirmed)
-        if settled.refused:
+        self._metrics.summary.add({f"sent_{self.kind}": counts.confirmed}, seconds)
+        log.debug("relayed", kind=self.kind, messages=counts.confirmed)
+        if counts.refused:
             self._batch_size = 1  # Queues that accept a refused message get it again each time.
-            reason = f"{settled.refused} of {size}; is a queue full?"
+            reason = f"{counts.refused} of {size}; is a queue full?"
             self._log_and_back_off("the broker refuses messages", reason)
             return
         self._internal_errors_in_a_row = 0
@@ -265,24 +332,23 @@ class BatchPublisher(Generic[Item]):
             self._backoff.reset()
 
     def _record_broker_answers(
-        self, session: RelaySession, sent: SentMessagesWithStatus[Item]
-    ) -> BatchPublishResult:
-        """Record which messages the broker has confirmed or returned, and update the metrics."""
-        settled = self._source.settle(session, sent, monotonic() - self._sent_at)
-        self._metrics.published.labels(self.kind).inc(settled.confirmed)
-        if settled.undelivered:
-            self._report_undelivered(settled)
-        return settled
+        self, session: RelaySession, sent: SentMessages[Item]
+    ) -> PublishCounts:
+        counts = self._source.settle(session, sent, monotonic() - self._sent_at)
+        self._metrics.published.labels(self.kind).inc(counts.confirmed)
+        if counts.undelivered:
+            self._report_undelivered(counts)
+        return counts
 
-    def _report_undelivered(self, settled: BatchPublishResult) -> None:
-        self._metrics.returned.labels(self.kind).inc(settled.undelivered)
-        self._undelivered_since_log += settled.undelivered
+    def _report_undelivered(self, counts: PublishCounts) -> None:
+        self._metrics.returned.labels(self.kind).inc(counts.undelivered)
+        self._undelivered_since_log += counts.undelivered
         if monotonic() < self._log_undelivered_at:
             return
         log.log(
             self._policy.undelivered_log_level,
             f"no queue takes this {self.kind}",
-            target=settled.target,
+            target=counts.target,
             messages=self._undelivered_since_log,
         )
         self._undelivered_since_log = 0
@@ -299,7 +365,7 @@ class BatchPublisher(Generic[Item]):
         if had_channel:
             self._record_broker_answers(session, sent)
         if self._broker and self._broker.lost:
-            self._close_own_broker_connection()
+            self._close_own_connection()
         self._source.request_read()
         self._idle_losses_in_a_row = 0 if sent else self._idle_losses_in_a_row + 1
         if error.code in OUTAGE_REPLY_CODES or self._idle_losses_in_a_row > 1:
@@ -307,8 +373,8 @@ class BatchPublisher(Generic[Item]):
             return
         self._batch_size = 1
         if len(sent) == 1:
-            item, sending = sent[0]
-            if not sending.confirmed:
+            item, status = sent[0]
+            if not status.confirmed:
                 self._suspect_or_give_up_message(item, error)
 
     def _suspect_or_give_up_message(self, item: Item, error: BrokerUnavailable) -> None:

@@ -17,14 +17,14 @@ from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.relay.outbox_source import create_event_outbox_source, create_reply_outbox_source
+from worker.relay.outbox_source import EventSource, ReplySource
 from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
     REPLY_PUBLISHING_POLICY,
     SNAPSHOT_PUBLISHING_POLICY,
     BatchPublisher,
 )
-from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
+from worker.relay.purger import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
@@ -56,16 +56,18 @@ class Relay:
         self._stop = stop
         self._health = health
         self._pause = Pause(stop, health)
-        self._poll_at = self._purge_at = self._touch_at = 0.0
+        self._poll_at = 0.0
+        self._purge_at = 0.0
+        self._keep_alive_at = 0.0
         days = self._settings.inbox_retention_days
         self._purger = Purger(
-            self._open_database_session, days, retention_days_by_table(self._settings)
+            self._open_purge_session, days, retention_days_by_table(self._settings)
         )
-        self._may_have_news = True
+        self._may_have_notifications = True
         about = "1 while this relay is the one that works."
         health.metrics.add_callback_gauge("relay_leader", about, lambda: health.is_active)
         self._topology = TopologyDeclarer(self._settings, "exchange")
-        self._publishers = _create_batch_publishers(component, health.metrics)
+        self._publishers = _create_publishers(component, health.metrics)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, self._pause)
         handled = DatabaseUnavailable, TransactionConflict, StatementRefused
         self._retry_database = OutageRetrier(OutageTracker("the database"), handled, self._pause)
@@ -88,7 +90,7 @@ class Relay:
         Return the seconds to wait before trying again.
         """
         database, name = self._component.database, self._settings.component_name
-        pause = uniform(0.2, 1)  # noqa: S311 - relays should not return together
+        retry_seconds = uniform(0.2, 1)  # noqa: S311 - relays should not return together
         try:
             if self._retry_database.seconds:
                 self._retry_database(self._require_usable_database)
@@ -99,10 +101,10 @@ class Relay:
             self._retry_database.record_failure(error)
         except BrokerUnavailable as error:
             if error.code not in OUTAGE_REPLY_CODES:
-                pause = 0  # one row caused it, and the next term finds it
+                retry_seconds = 0  # one row caused it, and the next term finds it
             self._retry_broker.record_failure(error)
         self._health.set_serving(False)
-        return pause
+        return retry_seconds
 
     def _require_usable_database(self) -> None:
         database = self._component.database
@@ -111,12 +113,14 @@ class Relay:
         check_outbox_deletable(database, self._settings.component_name)
 
     def _wait_for_leadership(self, session: RelaySession) -> None:
-        lowest, since, watch_at = None, 0.0, 0.0
+        lowest = None
+        since = 0.0
+        check_at = 0.0
         while not session.acquire():
             self._retry_database.record_recovery()
             self._health.set_standby()
-            if monotonic() >= watch_at:
-                watch_at = monotonic() + STUCK_OUTBOX_CHECK_SECONDS
+            if monotonic() >= check_at:
+                check_at = monotonic() + STUCK_OUTBOX_CHECK_SECONDS
                 if (latest := session.lowest_outbox_id()) != lowest:
                     lowest = latest
                     since = monotonic()
@@ -136,7 +140,7 @@ class Relay:
         with self._pause.polling_connection(broker.step), broker, ExitStack() as stack:
             self._health.record_connection(broker)
             if (fileno := session.fileno()) is not None:
-                broker.watch(fileno, self._flag_notifications_for_check)
+                broker.watch(fileno, self._expect_notifications)
             for publisher in self._publishers:
                 publisher.begin_term(broker)
                 stack.callback(publisher.end_term, session)
@@ -157,15 +161,15 @@ class Relay:
         for publisher in self._publishers:
             self._pause.keep_alive_if_due()
             if publisher.take_turn(session):
-                self._flag_notifications_for_check()
+                self._expect_notifications()
         self._purge_old_rows_if_due(session)
-        if monotonic() >= self._touch_at:
-            self._flag_notifications_for_check()
+        if monotonic() >= self._keep_alive_at:
+            self._expect_notifications()
             session.keep_alive()
-            self._touch_at = monotonic() + DATABASE_KEEPALIVE_SECONDS
+            self._keep_alive_at = monotonic() + DATABASE_KEEPALIVE_SECONDS
         # psycopg may have read a notification along with the answer to a query. The socket does not
         # become readable for that one, so the next turn has to ask psycopg before any wait.
-        if self._may_have_news:
+        if self._may_have_notifications:
             self._pause.wait_for_data(0)
         else:
             wake_at = min(self._poll_at, *(each.next_turn_at for each in self._publishers))
@@ -173,41 +177,36 @@ class Relay:
 
     def _wake_publishers(self, session: RelaySession) -> None:
         """Wake the publishers for which a notification has come, or all if it is time to poll."""
-        news = session.take_notified_kinds() if self._may_have_news else set()
-        self._may_have_news = False
+        notified_kinds = session.take_notified_kinds() if self._may_have_notifications else set()
+        self._may_have_notifications = False
         is_due = monotonic() >= self._poll_at
         if is_due:
             is_notified = session.fileno() is not None
             interval = OUTBOX_POLL_INTERVAL_SECONDS if is_notified else SQLITE_OUTBOX_POLL_SECONDS
             self._poll_at = monotonic() + interval
         for publisher in self._publishers:
-            if is_due or publisher.kind in news:
+            if is_due or publisher.kind in notified_kinds:
                 publisher.wake_up()
 
-    def _flag_notifications_for_check(self) -> None:
-        self._may_have_news = True
+    def _expect_notifications(self) -> None:
+        self._may_have_notifications = True
 
     def _purge_old_rows_if_due(self, session: RelaySession) -> None:
         if monotonic() >= self._purge_at:
-            self._flag_notifications_for_check()
+            self._expect_notifications()
             self._purge_at = monotonic() + PURGE_INTERVAL_SECONDS  # This holds if it fails.
-            pause = self._purger.purge(session)
-            self._purge_at = monotonic() + pause
+            seconds_until_next = self._purger.purge(session)
+            self._purge_at = monotonic() + seconds_until_next
 
-    def _open_database_session(self) -> RelaySession:
+    def _open_purge_session(self) -> RelaySession:
         database = self._settings.open_database(connections=1)
         return RelaySession(database, self._settings.component_name)
 
 
-def _create_batch_publishers(component: Component, metrics: Metrics) -> list[BatchPublisher[Any]]:
-    """Build a publisher for each kind of message."""
+def _create_publishers(component: Component, metrics: Metrics) -> list[BatchPublisher[Any]]:
     shared = component.settings, component.tracing, metrics
     return [
-        BatchPublisher(
-            create_event_outbox_source(component, metrics), EVENT_PUBLISHING_POLICY, *shared
-        ),
-        BatchPublisher(
-            create_reply_outbox_source(component, metrics), REPLY_PUBLISHING_POLICY, *shared
-        ),
+        BatchPublisher(EventSource(component, metrics), EVENT_PUBLISHING_POLICY, *shared),
+        BatchPublisher(ReplySource(component, metrics), REPLY_PUBLISHING_POLICY, *shared),
         BatchPublisher(SnapshotSource(component), SNAPSHOT_PUBLISHING_POLICY, *shared),
     ]

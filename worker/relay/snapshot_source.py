@@ -22,7 +22,7 @@ from schemas.json_body import to_compact_json
 from worker.amqp.wire import SCHEMA_VERSION_HEADER, to_storable_text
 from worker.component import Component
 from worker.definition.aggregate import Aggregate
-from worker.relay.source import BatchPublishResult, SentMessagesWithStatus
+from worker.relay.publisher import PublishCounts, SentMessages
 from worker.runtime.logger import log
 from worker.runtime.outage import LoggedErrors
 
@@ -169,7 +169,7 @@ class SnapshotSource:
         self._operation_id, request, progress = running
         self._queue = request.queue
         try:
-            return self._build_next_snapshot_messages(
+            return self._build_next_messages(
                 request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE)
             )
         except Exception as error:  # This release may lack a kind of aggregate, for example.
@@ -182,19 +182,19 @@ class SnapshotSource:
     def settle(
         self,
         session: RelaySession,
-        sent: SentMessagesWithStatus[SnapshotMessage],
+        sent: SentMessages[SnapshotMessage],
         seconds: float,
-    ) -> BatchPublishResult:
+    ) -> PublishCounts:
         self.next_read_at = monotonic() + SNAPSHOT_PAUSE_TO_WORK_RATIO * seconds
-        confirmed = sum(sending.confirmed for _, sending in sent)
-        returned = sum(sending.returned for _, sending in sent)
+        confirmed = sum(status.confirmed for _, status in sent)
+        returned = sum(status.returned for _, status in sent)
         if returned:
             self._mark_snapshot_stopped(f"There is no queue {self._queue}.")
-        elif any(sending.nacked for _, sending in sent):
+        elif any(status.nacked for _, status in sent):
             self._mark_snapshot_stopped(f"The queue {self._queue} is full.")
         elif sent and confirmed == len(sent):
             self._update_snapshot_row(self._columns_after_page)
-        return BatchPublishResult(confirmed, undelivered=returned, refused=0, target=self._queue)
+        return PublishCounts(confirmed, undelivered=returned, refused=0, target=self._queue)
 
     def give_up(self, item: SnapshotMessage, reason: str) -> None:
         self._mark_snapshot_stopped(reason)
@@ -202,7 +202,7 @@ class SnapshotSource:
     def close(self) -> None:
         self._database.dispose()
 
-    def _build_next_snapshot_messages(
+    def _build_next_messages(
         self, request: SnapshotRequest, progress: SnapshotProgress, limit: int
     ) -> list[SnapshotMessage]:
         """Return the messages of the next page, or the last message of the snapshot."""
@@ -211,7 +211,7 @@ class SnapshotSource:
         while progress.remaining_kinds and not (page.messages or page.skipped):
             page = self._read_page(builder, progress, limit)
             progress = progress.after_page(list(page.messages), page.skipped)
-        self._columns_after_page = _snapshot_progress_to_columns(progress)
+        self._columns_after_page = _progress_columns(progress)
         if page.messages:
             return list(page.messages.values())
         if page.skipped:  # There is nothing for the broker to confirm.
@@ -289,8 +289,7 @@ class SnapshotSource:
             log.warning("snapshots wait for the database", error=str(error))
 
 
-def _snapshot_progress_to_columns(progress: SnapshotProgress) -> dict[str, Any]:
-    """Convert a snapshot's progress to column values for its row in the table `operations`."""
+def _progress_columns(progress: SnapshotProgress) -> dict[str, Any]:
     sent = sum(progress.counts.values())
     skipped = sum(progress.skipped.values())
     return {

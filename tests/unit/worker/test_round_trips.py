@@ -20,7 +20,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.amqp.publisher import PublishStatus
 from worker.processing.processor import Processor
-from worker.relay.outbox_source import create_event_outbox_source
+from worker.relay.outbox_source import EventSource
 from worker.runtime.metrics import Metrics
 
 # A round trip is a simple query, or a parsed statement with the messages that follow it.
@@ -77,7 +77,7 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
 def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Database):
     parts = component(postgresql)
     created_thing(Processor(parts))
-    source = create_event_outbox_source(parts, Metrics())
+    source = EventSource(parts, Metrics())
     confirmed = PublishStatus("events", "thing.Created", None)
     confirmed.confirmed = True
 

@@ -18,7 +18,7 @@ from tests.support.messages import CREATE, create, read
 from worker.amqp.publisher import PublishStatus
 from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
-from worker.relay.outbox_source import create_event_outbox_source
+from worker.relay.outbox_source import EventSource
 from worker.relay.publisher import EVENT_PUBLISHING_POLICY, BatchPublisher
 from worker.runtime.metrics import Metrics
 from worker.runtime.tracing import MAX_SPAN_LINKS, Tracing
@@ -50,7 +50,7 @@ class TracedComponent:
             return PublishStatus(exchange, routing_key, properties.message_id)
 
         parts, metrics = self._component, Metrics()
-        source = create_event_outbox_source(parts, metrics)
+        source = EventSource(parts, metrics)
         events = BatchPublisher(
             source, EVENT_PUBLISHING_POLICY, parts.settings, parts.tracing, metrics
         )

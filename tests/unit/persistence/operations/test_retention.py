@@ -21,8 +21,8 @@ from persistence.tables import dead_letters, operation_commands, operations, pro
 from tests.support.component import component, rows, settings
 from tests.support.processes import SIGN
 from tests.support.triggers import refuse
+from worker.relay.purger import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.relay.relay import Relay
-from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.runtime.health import Health
 from worker.runtime.stop import StopFlag
 

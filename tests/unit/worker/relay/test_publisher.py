@@ -32,8 +32,8 @@ from worker.runtime.tracing import Tracing
 MESSAGE = OutgoingMessage("t", "{}", "m", "c", 0, {})
 ROWS_FAULTS = [311, 406, 501, 502, 540, 541]
 SOURCES = {
-    MESSAGE_KIND_EVENT: outbox_source.create_event_outbox_source,
-    MESSAGE_KIND_REPLY: outbox_source.create_reply_outbox_source,
+    MESSAGE_KIND_EVENT: outbox_source.EventSource,
+    MESSAGE_KIND_REPLY: outbox_source.ReplySource,
 }
 POLICIES = {
     MESSAGE_KIND_EVENT: EVENT_PUBLISHING_POLICY,

@@ -12,8 +12,8 @@ from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
 from tests.support.component import settings
-from worker.relay import retention
-from worker.relay.retention import (
+from worker.relay import purger as module
+from worker.relay.purger import (
     PURGE_INTERVAL_SECONDS,
     PURGE_RETRY_SECONDS,
     Purger,
@@ -38,9 +38,7 @@ class Session:
         self.fails = fails
         self.closed = 0
 
-    def __enter__(self) -> None: ...
-
-    def __exit__(self, *error: object) -> None:
+    def close(self) -> None:
         self.closed += 1
 
     def check_clock_before_purge(self, days: float) -> WrongClockSuspicion | None:
@@ -59,7 +57,7 @@ class Session:
 @pytest.fixture
 def later(monkeypatch: pytest.MonkeyPatch) -> Any:
     passed = [0.0]
-    monkeypatch.setattr(retention, "monotonic", lambda: passed[0])
+    monkeypatch.setattr(module, "monotonic", lambda: passed[0])
 
     def later(seconds: float) -> None:
         passed[0] += seconds

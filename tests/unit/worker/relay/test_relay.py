@@ -84,11 +84,11 @@ def harness(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> RelayHarness:
 
 
 def test_a_publisher_looks_only_for_news_of_its_own_kind(harness):
-    harness.relay._flag_notifications_for_check()
+    harness.relay._expect_notifications()
     harness.notifications = {"reply"}
     harness.turn()
     assert harness.publisher.told == 0
-    harness.relay._flag_notifications_for_check()
+    harness.relay._expect_notifications()
     harness.notifications = {"reply", "event"}
     harness.turn()
     assert harness.publisher.told == 1
@@ -108,7 +108,7 @@ def test_a_notified_publisher_has_its_turn_without_another_wait(harness):
     harness.publisher.wake_up = lambda: steps.append("woken")
     harness.publisher.take_turn = lambda session: steps.append("turn")
     harness.notifications = {"event"}
-    harness.relay._flag_notifications_for_check()
+    harness.relay._expect_notifications()
     harness.turn()
     assert steps == ["woken", "turn"]
 
@@ -120,7 +120,7 @@ def test_where_nothing_was_asked_and_nothing_came_the_driver_is_left_alone(harne
 
 def test_what_the_descriptor_tells_is_taken(harness):
     harness.notifications = {"event"}
-    harness.relay._flag_notifications_for_check()
+    harness.relay._expect_notifications()
     harness.turn()
     assert (harness.taken, harness.publisher.told) == (1, 1)
 

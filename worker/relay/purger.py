@@ -29,7 +29,7 @@ def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
         SENDER_COUNTS_PURGE_RULE: settings.audit_retention_days,
         PROCESS_STATUS_PURGE_RULE: PROCESS_RETENTION_DAYS,
     }
-    return {old_rows: limit for old_rows, limit in days.items() if limit is not None}
+    return {rule: limit for rule, limit in days.items() if limit is not None}
 
 
 class Purger:
@@ -56,18 +56,18 @@ class Purger:
         self._other_days = other_days
         self._session: RelaySession | None = None  # Open only while there is more to delete.
         self._due_at = dict.fromkeys(other_days, 0.0)
-        self._doubt_logged_at: float | None = None
+        self._suspicion_logged_at: float | None = None
 
     def purge(self, session: RelaySession) -> float:
         """Delete a batch of expired rows from each table; return the seconds to the next purge.
 
         Only the inbox is purged on `session`.
         """
-        doubt = session.check_clock_before_purge(self._inbox_days)
-        if doubt is None:
-            self._doubt_logged_at = None
-        elif not self._has_clock_suspicion_expired(doubt):
-            self._log_clock_suspicion_hourly(doubt)
+        suspicion = session.check_clock_before_purge(self._inbox_days)
+        if suspicion is None:
+            self._suspicion_logged_at = None
+        elif not self._has_clock_suspicion_expired(suspicion):
+            self._log_clock_suspicion_hourly(suspicion)
             return PURGE_INTERVAL_SECONDS
         inbox_has_more = session.purge(INBOX_PURGE_RULE, self._inbox_days) == INBOX_PURGE_RULE.limit
         others_have_more = self._purge_tables_except_inbox()
@@ -78,31 +78,31 @@ class Purger:
         session = self._session
         self._session = None
         if session:
-            with suppress(PersistenceError), session:
-                pass
+            with suppress(PersistenceError):
+                session.close()
 
-    def _has_clock_suspicion_expired(self, doubt: WrongClockSuspicion) -> bool:
-        if not doubt.is_temporary or self._doubt_logged_at is None:
+    def _has_clock_suspicion_expired(self, suspicion: WrongClockSuspicion) -> bool:
+        if not suspicion.is_temporary or self._suspicion_logged_at is None:
             return False
-        return monotonic() - self._doubt_logged_at > PURGE_RETRY_SECONDS
+        return monotonic() - self._suspicion_logged_at > PURGE_RETRY_SECONDS
 
-    def _log_clock_suspicion_hourly(self, doubt: WrongClockSuspicion) -> None:
-        logged_at = self._doubt_logged_at
+    def _log_clock_suspicion_hourly(self, suspicion: WrongClockSuspicion) -> None:
+        logged_at = self._suspicion_logged_at
         if logged_at is None or monotonic() - logged_at > PURGE_RETRY_SECONDS:
-            self._doubt_logged_at = monotonic()
-            log.error("old commands are not forgotten for now", reason=doubt.reason)
+            self._suspicion_logged_at = monotonic()
+            log.error("old commands are not forgotten for now", reason=suspicion.reason)
 
     def _purge_tables_except_inbox(self) -> bool:
         """Delete some expired rows from each due table but the inbox; return if more may remain."""
         any_has_more = False
-        due = [old_rows for old_rows, due_at in self._due_at.items() if monotonic() >= due_at]
-        for old_rows in due:
+        due = [rule for rule, due_at in self._due_at.items() if monotonic() >= due_at]
+        for rule in due:
             try:
                 self._session = self._session or self._open_session()
-                deleted = self._session.purge(old_rows, self._other_days[old_rows])
+                deleted = self._session.purge(rule, self._other_days[rule])
             except PersistenceError as error:
-                self._due_at[old_rows] = monotonic() + PURGE_RETRY_SECONDS
-                table = old_rows.statements[-1].table.name
+                self._due_at[rule] = monotonic() + PURGE_RETRY_SECONDS
+                table = rule.statements[-1].table.name
                 log.error(
                     "old rows are not deleted for now",
                     table=table,
@@ -110,8 +110,8 @@ class Purger:
                 )
                 self.close()
                 return any_has_more
-            has_more = deleted == old_rows.limit
-            self._due_at[old_rows] = monotonic() + (0 if has_more else PURGE_INTERVAL_SECONDS)
+            has_more = deleted == rule.limit
+            self._due_at[rule] = monotonic() + (0 if has_more else PURGE_INTERVAL_SECONDS)
             any_has_more |= has_more
         if not any_has_more:
             self.close()
