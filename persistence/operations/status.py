@@ -29,7 +29,6 @@ from persistence.inbox.status import (
 )
 from persistence.operations.lock_holders import LockHolder, find_lock_holders
 from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
-from persistence.processes.conditions import PROCESS_CONDITION_NO_BROKER
 from persistence.processes.releases import RunningRelease, read_running_releases
 from persistence.processes.reports import (
     ROLE_CONSUMER,
@@ -38,6 +37,7 @@ from persistence.processes.reports import (
     ProcessStatus,
     list_processes,
 )
+from persistence.processes.states import ProcessState
 from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
     WaitingCounts,
@@ -152,7 +152,7 @@ class WorkStatus(Backlog):
         for relay in relays:
             if relay.trouble is None:
                 continue
-            has_no_broker = relay.trouble.what == PROCESS_CONDITION_NO_BROKER
+            has_no_broker = relay.trouble.state is ProcessState.NO_BROKER
             if has_no_broker or (relay.is_active and is_outbox_stuck):
                 blocked.append(relay)
         return blocked

@@ -8,12 +8,8 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    PROCESS_STATE_STANDBY,
-    ROLE_CONSUMER,
-    ProcessStatus,
-)
+from persistence.processes.reports import ROLE_CONSUMER, ProcessStatus
+from persistence.processes.states import ProcessState
 from persistence.tables import processes as process_table
 
 UNKNOWN_VERSION = "unknown"
@@ -52,7 +48,7 @@ def read_running_releases(
     """
     first_start_by_release: dict[str, datetime] = {}
     for process in sorted(processes, key=lambda process: process.began_at):
-        is_running = process.state in (PROCESS_STATE_ACTIVE, PROCESS_STATE_STANDBY)
+        is_running = process.state in (ProcessState.ACTIVE, ProcessState.STANDBY)
         if process.role == ROLE_CONSUMER and is_running:
             name = process.project_release or process.release
             first_start_by_release.setdefault(name, process.began_at)

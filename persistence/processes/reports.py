@@ -23,21 +23,13 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.engine.queries import select_filtered_by_component
-from persistence.processes.conditions import PROCESS_CONDITION_NOT_REPORTING, describe_condition
+from persistence.processes.states import ProcessState, StatePeriod
 from persistence.tables import processes as process_table
 
 ROLE_CONSUMER = "consumer"
 ROLE_RELAY = "relay"
 ROLE_TASKS = "tasks"
 PROCESS_ROLES = (ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS)
-
-PROCESS_STATE_ACTIVE = "active"
-PROCESS_STATE_STANDBY = "standby"
-PROCESS_STATE_GONE = "gone"  # the process has stopped reporting without an orderly shutdown
-PROCESS_STATE_STOPPED = "stopped"  # the process has shut down in an orderly way
-# The states that the metrics count.
-PROCESS_STATES = (PROCESS_STATE_ACTIVE, PROCESS_STATE_STANDBY, PROCESS_STATE_GONE)
-
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
 # After this many seconds without a report, a process may be frozen or dead.
@@ -106,25 +98,6 @@ class SubscriptionReport:
         )
 
 
-class ConditionPeriod(NamedTuple):
-    """A period in which a process was in one condition, such as active or without the broker.
-
-    Attributes:
-        what: The condition.
-        began: The start, in seconds before the latest status report.
-        ended: The end, in seconds before that report; None if the condition still holds.
-    """
-
-    what: str
-    began: float
-    ended: float | None = None
-
-    @property
-    def label(self) -> str:
-        """The condition in words for display, which can follow "is" or "has been"."""
-        return describe_condition(self.what)
-
-
 class HandlerTimeouts(NamedTuple):
     """How often the handler of one command has timed out, and its latest stack if known."""
 
@@ -147,7 +120,7 @@ class ProcessStatusReport:
         held: The number of messages that it has received and not yet acknowledged.
         busy: The fraction of its time that it spent on batches.
         waiting: The fraction of the busy time in which it used no CPU.
-        spans: Its present and recent conditions.
+        spans: Its present and recent states.
         command: The command in whose handler it is stuck, if any.
         has_stopped: Whether it has shut down in an orderly way.
         project_release: The package name and version of the project, if it has a package.
@@ -168,7 +141,7 @@ class ProcessStatusReport:
     held: int
     busy: float
     waiting: float
-    spans: list[ConditionPeriod]
+    spans: list[StatePeriod]
     command: UUID | None
     has_stopped: bool
     project_release: str | None = field(default=None, kw_only=True)
@@ -198,28 +171,28 @@ class ProcessStatus(ProcessStatusReport):
     is_replaced: bool = False
 
     @property
-    def state(self) -> str:
+    def state(self) -> ProcessState:
         """The state of the process: `active`, `standby`, `stopped` or `gone`."""
         if self.has_stopped:
-            return PROCESS_STATE_STOPPED
+            return ProcessState.STOPPED
         max_silent_seconds = (
             STATUS_OVERDUE_SECONDS if self.is_replaced else PROCESS_GONE_AFTER_SECONDS
         )
         if self.hung_command or self.silent > max_silent_seconds:
-            return PROCESS_STATE_GONE
-        return PROCESS_STATE_ACTIVE if self.is_active else PROCESS_STATE_STANDBY
+            return ProcessState.GONE
+        return ProcessState.ACTIVE if self.is_active else ProcessState.STANDBY
 
     @property
-    def trouble(self) -> ConditionPeriod | None:
+    def trouble(self) -> StatePeriod | None:
         """The problem that keeps the process from working, such as a lost broker, or None.
 
         Its `began` counts back from now.
         """
         if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
-            return ConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
+            return StatePeriod(ProcessState.NOT_REPORTING, self.silent)
         for span in self.spans:
-            if span.ended is None and span.what != PROCESS_STATE_ACTIVE:
-                return ConditionPeriod(span.what, span.began + self.silent)
+            if span.ended is None and span.state is not ProcessState.ACTIVE:
+                return StatePeriod(span.what, span.began + self.silent)
         return None
 
     def __str__(self) -> str:
@@ -348,7 +321,7 @@ def list_processes(
     for row in rows.values():
         latest_start = latest_starts[row["host"], row["name"]]
         row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
-        row["spans"] = [ConditionPeriod(*span) for span in row["spans"]]
+        row["spans"] = [StatePeriod(*span) for span in row["spans"]]
         if row["subscriptions"]:
             row["subscriptions"] = SubscriptionReport.from_json(row["subscriptions"])
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())

@@ -9,11 +9,8 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from persistence.operations.audit import AuditLogReader
-from persistence.processes.reports import (
-    PROCESS_STATE_GONE,
-    PROCESS_STATE_STOPPED,
-    list_processes,
-)
+from persistence.processes.reports import list_processes
+from persistence.processes.states import ProcessState
 from worker.cli import printing
 from worker.cli.doctor import print_problem
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
@@ -26,7 +23,7 @@ from worker.runtime.showing import format_with_secrets_masked, json_text
 from worker.runtime.units import format_duration, resolve_past_time
 
 _PROCESS_COLUMNS = ("name", "activity", "for", "held", "busy", "pid", "host", "began_at", "release")
-_ENDED_STATES = (PROCESS_STATE_STOPPED, PROCESS_STATE_GONE)
+_ENDED_STATES = (ProcessState.STOPPED, ProcessState.GONE)
 
 _AUDIT_LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 

@@ -7,6 +7,7 @@ from persistence.config.project import cli_program_name
 from persistence.engine.queries import MAX_COUNTED_ROWS
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
+from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from worker.component import Component
 from worker.console.samples import MetricsSample
@@ -224,7 +225,9 @@ def _describe_trouble(processes: list[ProcessStatus]) -> str:
 
 
 def _running_processes(work: WorkStatus, role: str) -> list[ProcessStatus]:
-    return [each for each in work.processes if each.role == role and each.state != "gone"]
+    return [
+        each for each in work.processes if each.role == role and each.state is not ProcessState.GONE
+    ]
 
 
 def _findings_for_page(findings: Findings, page: str) -> Findings:

@@ -11,12 +11,10 @@ from random import uniform
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
-from persistence.processes.conditions import NOT_READY_TABLE_LOCKED
 from persistence.processes.reports import (
     mark_consumers_inactive,
-    read_handler_timeouts,
-    read_hung_commands,
 )
+from persistence.processes.states import ProcessState
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
@@ -148,8 +146,7 @@ class Consumer:
         try:
             if self._settings.keeps_order:
                 mark_consumers_inactive(database, name)
-            self._health.activity.previously_hung_commands = read_hung_commands(database, name)
-            self._health.activity.handler_timeouts = read_handler_timeouts(database, name)
+            self._health.activity.load_earlier_timeouts(database, name)
         except PersistenceError as error:  # Commands can be applied all the same.
             log.warning("the table of processes cannot be used", error=str(error))
 
@@ -258,10 +255,12 @@ class Consumer:
         return intake.unacknowledged_bytes >= MAX_BATCH_BYTES
 
     def _set_not_ready_if_tables_locked(self, commands: Batcher) -> None:
-        if not self._database_outage.seconds:  # An outage reports its own reason.
-            self._health.not_ready_reason = (
-                NOT_READY_TABLE_LOCKED if commands.is_blocked_by_locked_tables else None
-            )
+        if self._database_outage.seconds:  # An outage reports its own reason.
+            return
+        if commands.is_blocked_by_locked_tables:
+            self._health.report_problem(ProcessState.TABLE_LOCKED)
+        else:
+            self._health.clear_problem()
 
     def _drain(self, intake: Intake, commands: Batcher) -> None:
         """At shutdown, stop taking messages and finish the commands that were already delivered."""

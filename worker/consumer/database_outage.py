@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
+from persistence.processes.states import ProcessState
 from persistence.write_probe import check_database_writable
 from worker.consumer.lock import LOCK_POLL_SECONDS, ConsumerLock
 from worker.processing.decoding import MessageBatch
@@ -79,13 +79,13 @@ class DatabaseOutage(OutageRetrier):
             self.record_recovery()
 
     def record_failure(self, error: Exception) -> None:
-        self._health.not_ready_reason = f"{NOT_READY_CANNOT_WRITE}: {error}"
+        self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
         super().record_failure(error)
 
     def record_recovery(self) -> None:
         self._failing_loops.clear()
         self._batches_for_dry_runs.clear()
-        self._health.not_ready_reason = None
+        self._health.clear_problem()
         super().record_recovery()
 
     def _require_usable(self) -> None:

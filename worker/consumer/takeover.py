@@ -22,7 +22,7 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.processes import reports
-from persistence.processes.conditions import WAITING_FOR_QUEUE_TAKEOVER
+from persistence.processes.states import ProcessState
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, consumer_lock_queue_names
 from worker.amqp.token import Token, claim_token
@@ -121,7 +121,7 @@ class Takeover:
         self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * settings.heartbeat
         self._has_subscribed = False
         self._logged = LoggedErrors()
-        health.activity.uses_token = settings.keeps_order  # until the broker refuses it
+        health.activity.note_token_use(settings.keeps_order)  # until the broker refuses it
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
         """Block until the previous consumer has left the queue and its messages are requeued.
@@ -142,11 +142,10 @@ class Takeover:
             token = self._wait_until_old_consumer_left(broker, token_name)
             if token is Token.TAKEN:
                 token_name, token = self._claim_any_exclusive_token_queue(broker)
-            self._health.activity.uses_token = token is Token.OURS and self._store_token_queue_name(
-                token_name
-            )
+            uses_token = token is Token.OURS and self._store_token_queue_name(token_name)
+            self._health.activity.note_token_use(uses_token)
         finally:
-            self._health.not_ready_reason = None
+            self._health.clear_problem()
             self._logged.clear()
         self._has_subscribed = True
 
@@ -233,7 +232,7 @@ class Takeover:
             )
         except PersistenceError as error:
             self._log_database_error(error)
-            self._health.activity.uses_token = False  # The predecessor may have another token.
+            self._health.activity.note_token_use(False)  # The predecessor may have another token.
             recorded = None
         return recorded or names[0]
 
@@ -256,7 +255,7 @@ class Takeover:
             log.warning("the table of processes cannot be used", error=str(error))
 
     def _report_wait_reason(self, verdict: Occupancy) -> None:
-        self._health.not_ready_reason = f"{WAITING_FOR_QUEUE_TAKEOVER}: {verdict.value}"
+        self._health.report_problem(ProcessState.WAITING_FOR_TAKEOVER, verdict.value)
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue
-            log.warning(WAITING_FOR_QUEUE_TAKEOVER, queue=queue, reason=verdict.value)
+            log.warning("waiting to take over the queue", queue=queue, reason=verdict.value)

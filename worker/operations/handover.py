@@ -10,11 +10,8 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.operations.audit import AUDIT_ACTION_READ, AuditEntry, AuditLogReader
 from persistence.operations.status import WorkStatus, read_work_status
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    ProcessStatus,
-    list_processes,
-)
+from persistence.processes.reports import ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule
@@ -120,7 +117,7 @@ def _unbound_exchange_incidents(processes: Sequence[ProcessStatus]) -> Iterator[
     """Yield an entry for each exchange that an active consumer cannot bind to, as last reported."""
     reported_at_by_exchange: dict[str, datetime] = {}
     for process in processes:
-        if process.state == PROCESS_STATE_ACTIVE and process.subscriptions:
+        if process.state is ProcessState.ACTIVE and process.subscriptions:
             for exchange, _ in process.subscriptions.refused_bindings or ():
                 reported_at_by_exchange[exchange] = process.seen_at
     for exchange, reported_at in sorted(reported_at_by_exchange.items()):

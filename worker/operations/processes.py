@@ -7,59 +7,49 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from persistence.processes import conditions
-from persistence.processes.conditions import PROCESS_CONDITION_NOT_REPORTING, describe_condition
 from persistence.processes.releases import UNKNOWN_VERSION, has_unknown_version
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    PROCESS_STATE_GONE,
-    PROCESS_STATE_STOPPED,
-    STATUS_OVERDUE_SECONDS,
-    ProcessStatus,
-)
+from persistence.processes.reports import STATUS_OVERDUE_SECONDS, ProcessStatus
+from persistence.processes.states import ProcessState, StatePeriod
 from worker.runtime.units import format_count_with_noun, format_duration
 
-_CONDITIONS_WITHOUT_REPORTS = (
-    PROCESS_STATE_STOPPED,
-    PROCESS_STATE_GONE,
-    PROCESS_CONDITION_NOT_REPORTING,
-)
+_STATES_WITHOUT_REPORTS = (ProcessState.STOPPED, ProcessState.GONE, ProcessState.NOT_REPORTING)
 
 _PROCESSES_PAGE = "/processes"
 # Processes notice the same event up to this far apart.
 _TOLERANCE = timedelta(seconds=STATUS_OVERDUE_SECONDS)
 
-# Conditions that are left out while a cause that explains them lasts.
+# States that are left out while a cause that explains them lasts.
 _SYMPTOMS = (
-    conditions.PROCESS_CONDITION_BLOCKED,
-    conditions.PROCESS_CONDITION_NO_PROGRESS,
-    conditions.PROCESS_CONDITION_RELAY_STALLED,
-    conditions.WAITING_FOR_QUEUE_TAKEOVER,
-    conditions.STUCK_IN_COMMAND_PREFIX,
+    ProcessState.BLOCKED,
+    ProcessState.NO_PROGRESS,
+    ProcessState.RELAY_STALLED,
+    ProcessState.WAITING_FOR_TAKEOVER,
+    ProcessState.STUCK_IN_COMMAND,
 )
 _SYMPTOMS_BY_CAUSE = {
-    conditions.PROCESS_CONDITION_NO_DATABASE: (
+    ProcessState.NO_DATABASE: (
         *_SYMPTOMS,
-        conditions.PROCESS_CONDITION_CANNOT_WRITE,
-        conditions.PROCESS_CONDITION_TABLE_LOCKED,
-        conditions.PROCESS_CONDITION_LOCK_WAITS,
+        ProcessState.CANNOT_WRITE,
+        ProcessState.TABLE_LOCKED,
+        ProcessState.LOCK_WAITS,
     ),
-    conditions.PROCESS_CONDITION_CANNOT_WRITE: _SYMPTOMS,
-    conditions.PROCESS_CONDITION_FROZEN: _SYMPTOMS,
-    conditions.PROCESS_CONDITION_NO_BROKER: _SYMPTOMS,
-    conditions.PROCESS_CONDITION_TABLE_LOCKED: _SYMPTOMS,
-    conditions.PROCESS_CONDITION_LOCK_WAITS: (
+    ProcessState.CANNOT_WRITE: _SYMPTOMS,
+    ProcessState.FROZEN: _SYMPTOMS,
+    ProcessState.NO_BROKER: _SYMPTOMS,
+    ProcessState.TABLE_LOCKED: _SYMPTOMS,
+    ProcessState.LOCK_WAITS: (
         *_SYMPTOMS,
-        conditions.PROCESS_CONDITION_TABLE_LOCKED,
+        ProcessState.TABLE_LOCKED,
     ),
 }
 # A process cannot report during these, so anything else that it saw then is only an effect.
-_REPORTING_GAPS = (conditions.PROCESS_CONDITION_NO_DATABASE, conditions.PROCESS_CONDITION_FROZEN)
+_REPORTING_GAPS = (ProcessState.NO_DATABASE, ProcessState.FROZEN)
 
 
 def describe_process(process: ProcessStatus) -> dict[str, Any]:
     """Return a worker process's status as a dict for display, with its activity and duration."""
-    condition, seconds = _process_state_and_duration(process)
+    period = _current_period(process)
+    current = period or StatePeriod(process.state, 0.0)
     return {
         "id": process.id,
         "name": process.name,
@@ -73,11 +63,11 @@ def describe_process(process: ProcessStatus) -> dict[str, Any]:
         "project_release": process.project_release,
         "release_label": describe_release(process),
         "began_at": process.began_at,
-        "doing": condition,
-        "seconds": seconds,
-        "activity": "timed out" if process.hung_command else describe_condition(condition),
+        "doing": current.what,
+        "seconds": period.began if period else None,
+        "activity": "timed out" if process.hung_command else current.label,
         "busy": round(process.busy, 2),
-        "is_reporting": condition not in _CONDITIONS_WITHOUT_REPORTS,
+        "is_reporting": current.state not in _STATES_WITHOUT_REPORTS,
         "command_type": process.command_type,
     }
 
@@ -90,18 +80,23 @@ def describe_release(process: ProcessStatus) -> str:
     return name
 
 
-def _process_state_and_duration(process: ProcessStatus) -> tuple[str, float | None]:
-    """Return a worker process's current problem or else its state, and for how many seconds."""
-    if process.state in (PROCESS_STATE_STOPPED, PROCESS_STATE_GONE):
-        return process.state, process.silent
-    trouble = process.trouble
-    if trouble:
-        return trouble.what, trouble.began
+def _current_period(process: ProcessStatus) -> StatePeriod | None:
+    """Return a process's problem or else its state, counted back from now; None if undated."""
+    if process.state in (ProcessState.STOPPED, ProcessState.GONE):
+        return StatePeriod(process.state, process.silent)
+    if trouble := process.trouble:
+        return trouble
     if process.is_active:
         for span in process.spans:
-            if span.what == PROCESS_STATE_ACTIVE and span.ended is None:
-                return process.state, span.began + process.silent
-    return process.state, None
+            if span.state is ProcessState.ACTIVE and span.ended is None:
+                return StatePeriod(process.state, span.began + process.silent)
+    return None
+
+
+def is_stuck_in_its_command(process: ProcessStatus) -> bool:
+    """Return whether a process is now stuck in the handler of the command that it has reported."""
+    period = _current_period(process)
+    return bool(period and process.command and period.command_id == process.command)
 
 
 class ProcessIncident(NamedTuple):
@@ -122,13 +117,17 @@ class ProcessIncident(NamedTuple):
 
 @dataclass(frozen=True)
 class _Period:
-    """A period in which some processes were in one condition.
+    """A period in which some processes were in one state.
 
     Attributes:
-        is_open: Whether the condition still held at the last report, so that its end is unknown.
+        label: The state in words. It tells apart stuck commands, and unknown states.
+        command_id: The command in whose handler they were stuck, if any.
+        is_open: Whether the state still held at the last report, so that its end is unknown.
     """
 
-    condition: str
+    state: ProcessState
+    label: str
+    command_id: UUID | None
     began_at: datetime
     ended_at: datetime
     names: frozenset[str]
@@ -164,14 +163,13 @@ def list_process_incidents(
         if any(process.seen_at >= since for process in hung)
     ]
 
-    hang_conditions = {f"{conditions.STUCK_IN_COMMAND_PREFIX}{each}" for each in hung_by_command}
     reported = [period for process in processes for period in _periods_of(process)]
     periods = _merge_overlapping([_attribute_to_lock(period, reported) for period in reported])
     for period in periods:
-        if period.ended_at < since or period.condition in hang_conditions:
+        if period.ended_at < since or period.command_id in hung_by_command:
             continue
         if not any(_explains(cause, period) for cause in periods if cause is not period):
-            if period.condition == conditions.PROCESS_CONDITION_LOCK_WAITS:
+            if period.state is ProcessState.LOCK_WAITS:
                 incidents.append(_describe_lock(period, locked_since))
             else:
                 incidents.append(_describe_period(period))
@@ -183,9 +181,11 @@ def list_process_incidents(
 
 def _periods_of(process: ProcessStatus) -> Iterator[_Period]:
     for span in process.spans:
-        if span.what != PROCESS_STATE_ACTIVE:
+        if span.state is not ProcessState.ACTIVE:
             yield _Period(
-                condition=span.what,
+                state=span.state,
+                label=span.label,
+                command_id=span.command_id,
                 began_at=process.seen_at - timedelta(seconds=span.began),
                 ended_at=process.seen_at - timedelta(seconds=span.ended or 0),
                 names=frozenset([process.name]),
@@ -195,20 +195,20 @@ def _periods_of(process: ProcessStatus) -> Iterator[_Period]:
 
 def _attribute_to_lock(period: _Period, reported: Sequence[_Period]) -> _Period:
     """Count the wait that precedes a consumer's retries at a lock as a part of that lock."""
-    if period.condition != conditions.PROCESS_CONDITION_BLOCKED:
+    if period.state is not ProcessState.BLOCKED:
         return period
     for other in reported:
-        is_lock = other.condition == conditions.PROCESS_CONDITION_LOCK_WAITS
+        is_lock = other.state is ProcessState.LOCK_WAITS
         if is_lock and other.names == period.names and other.overlaps(period):
-            return replace(period, condition=other.condition)
+            return replace(period, state=other.state, label=other.label)
     return period
 
 
 def _merge_overlapping(periods: Sequence[_Period]) -> list[_Period]:
-    """Join the periods of one condition that overlap or follow each other closely."""
+    """Join the periods of one state that overlap or follow each other closely."""
     merged: list[_Period] = []
-    for period in sorted(periods, key=lambda each: (each.condition, each.began_at)):
-        if merged and merged[-1].condition == period.condition and merged[-1].overlaps(period):
+    for period in sorted(periods, key=lambda each: (each.label, each.began_at)):
+        if merged and merged[-1].label == period.label and merged[-1].overlaps(period):
             previous = merged.pop()
             last = max(previous, period, key=lambda each: each.ended_at)
             merged.append(
@@ -223,27 +223,26 @@ def _explains(cause: _Period, period: _Period) -> bool:
     """Return whether a period is only an effect of another one."""
     if not cause.overlaps(period):
         return False
-    if period.condition.startswith(_SYMPTOMS_BY_CAUSE.get(cause.condition, ())):
+    if period.state in _SYMPTOMS_BY_CAUSE.get(cause.state, ()):
         # A short cause does not explain a symptom that lasted much longer.
         cause_length = cause.ended_at - cause.began_at
         return period.ended_at - period.began_at <= 2 * (cause_length + _TOLERANCE)
-    if cause.condition not in _REPORTING_GAPS:
+    if cause.state not in _REPORTING_GAPS:
         return False
-    if period.condition == conditions.PROCESS_CONDITION_NO_DATABASE:
+    if period.state is ProcessState.NO_DATABASE:
         return False
     return period.names <= cause.names and cause.contains(period)
 
 
 def _describe_period(period: _Period) -> ProcessIncident:
     names = ", ".join(sorted(period.names))
-    condition = conditions.describe_condition(period.condition)
     duration = format_duration((period.ended_at - period.began_at).total_seconds())
     # After a few seconds at a lock, a consumer goes on with other commands while the lock lasts.
-    if period.is_open or period.condition == conditions.PROCESS_CONDITION_BLOCKED:
+    if period.is_open or period.state is ProcessState.BLOCKED:
         duration = f"at least {duration}"
     else:
         duration += f"; ended at {_format_time(period.ended_at)}"
-    return ProcessIncident(period.began_at, "outage", f"{names}: {condition} for {duration}")
+    return ProcessIncident(period.began_at, "outage", f"{names}: {period.label} for {duration}")
 
 
 def _describe_lock(period: _Period, locked_since: datetime | None) -> ProcessIncident:
@@ -261,9 +260,8 @@ def _format_time(time: datetime) -> str:
 
 def _describe_hang(command_id: UUID, hung: Sequence[ProcessStatus]) -> ProcessIncident:
     """Describe all timeouts of one command's handler, given the processes that they ended."""
-    condition = f"{conditions.STUCK_IN_COMMAND_PREFIX}{command_id}"
     periods = [each for process in hung for each in _periods_of(process)]
-    starts = [period.began_at for period in periods if period.condition == condition]
+    starts = [period.began_at for period in periods if period.command_id == command_id]
     exits = [process.seen_at for process in hung]
     began_at = min(starts + exits)
     description = (
@@ -284,7 +282,7 @@ def _describe_start_and_end(process: ProcessStatus) -> Iterator[ProcessIncident]
     yield ProcessIncident(process.began_at, "process", description)
     if process.has_stopped:
         yield ProcessIncident(process.seen_at, "process", f"{process} stopped")
-    elif process.state == PROCESS_STATE_GONE and not process.hung_command:
+    elif process.state is ProcessState.GONE and not process.hung_command:
         description = f"{process} exited abnormally"
         if not process.is_replaced:
             silence = format_duration(process.silent)

@@ -5,13 +5,8 @@ from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.processes.reports import (
-    PROCESS_STATE_GONE,
-    PROCESS_STATE_STOPPED,
-    STATUS_OVERDUE_SECONDS,
-    ProcessStatus,
-    list_processes,
-)
+from persistence.processes.reports import STATUS_OVERDUE_SECONDS, ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
 from worker.runtime.units import format_duration
 
 
@@ -43,8 +38,7 @@ class RunningCommands:
     def has_live_process(self, role: str) -> bool:
         """Return whether a process with this role is running."""
         return any(
-            process.role == role
-            and process.state not in (PROCESS_STATE_GONE, PROCESS_STATE_STOPPED)
+            process.role == role and process.state not in (ProcessState.GONE, ProcessState.STOPPED)
             for process in self.processes
         )
 

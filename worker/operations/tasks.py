@@ -8,6 +8,7 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
 from persistence.processes import reports
+from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import FROM_SENDER
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from worker.component import Component
@@ -58,7 +59,7 @@ def count_cancelled_tasks_that_may_have_run(
 
 def is_task_process_running(database: Database, component_name: str) -> bool:
     """Return whether a task process has reported recently, and has not stopped since."""
-    ended_states = (reports.PROCESS_STATE_STOPPED, reports.PROCESS_STATE_GONE)
+    ended_states = (ProcessState.STOPPED, ProcessState.GONE)
     return any(
         process.role == reports.ROLE_TASKS and process.state not in ended_states
         for process in reports.list_processes(database, component_name)

@@ -13,6 +13,7 @@ from persistence.engine.errors import (
     TransactionConflict,
 )
 from persistence.outbox.store import check_outbox_deletable
+from persistence.processes.states import ProcessState
 from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
@@ -40,7 +41,6 @@ SQLITE_OUTBOX_POLL_SECONDS = 0.05  # SQLite has no notifications.
 DATABASE_KEEPALIVE_SECONDS = 10.0  # between two queries that keep the session alive
 OUTBOX_STUCK_AFTER_SECONDS = 30.0  # A leader is stuck if the outbox's first row stays so long.
 STUCK_OUTBOX_CHECK_SECONDS = 5.0
-_STUCK_RELAY_LOG_MESSAGE = "the relay that works leaves messages in the outbox"
 
 
 class Relay:
@@ -120,10 +120,12 @@ class Relay:
                 if (latest := session.lowest_outbox_id()) != lowest:
                     lowest = latest
                     since = monotonic()
-                is_stuck = lowest is not None and monotonic() - since > OUTBOX_STUCK_AFTER_SECONDS
-                self._health.not_ready_reason = _STUCK_RELAY_LOG_MESSAGE if is_stuck else None
+                if lowest is not None and monotonic() - since > OUTBOX_STUCK_AFTER_SECONDS:
+                    self._health.report_problem(ProcessState.RELAY_STALLED)
+                else:
+                    self._health.clear_problem()
             self._pause(uniform(0.5, 1.5))  # noqa: S311
-        self._health.not_ready_reason = None
+        self._health.clear_problem()
         self._retry_database.record_recovery()
 
     def _publish_as_leader(self, session: RelaySession) -> None:

@@ -7,7 +7,13 @@ from time import monotonic
 from typing import Any, NamedTuple, Protocol
 from uuid import UUID, uuid4
 
-from persistence.processes.reports import HandlerTimeouts, SubscriptionReport
+from persistence.engine.database import Database
+from persistence.processes.reports import (
+    HandlerTimeouts,
+    SubscriptionReport,
+    read_handler_timeouts,
+    read_hung_commands,
+)
 from persistence.waiting.crash_counts import CommandCrashCounts
 
 # Commands that wait for a lock are retried every two seconds. A longer pause ends the period.
@@ -72,6 +78,19 @@ class Activity:
             yield
         finally:
             self.intake = None
+
+    def note_token_use(self, uses_token: bool) -> None:
+        """Record whether a successor can tell by the broker's token that this consumer has left."""
+        self.uses_token = uses_token
+
+    def load_earlier_timeouts(self, database: Database, component_name: str) -> None:
+        """Read which commands have made earlier consumers hang, and how often.
+
+        Raises:
+            PersistenceError: The table of processes cannot be read.
+        """
+        self.previously_hung_commands = read_hung_commands(database, component_name)
+        self.handler_timeouts = read_handler_timeouts(database, component_name)
 
     def note_batch(self, seconds: float, cpu_seconds: float) -> None:
         """Record the wall-clock time and the CPU time of a finished batch."""

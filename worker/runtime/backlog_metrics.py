@@ -12,7 +12,8 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTE
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementTimeout
 from persistence.operations.status import Backlog, read_backlog
-from persistence.processes.reports import PROCESS_ROLES, PROCESS_STATES
+from persistence.processes.reports import PROCESS_ROLES
+from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.runtime.metrics import build_metric_family
@@ -95,7 +96,8 @@ class BacklogMetrics(Collector):
             no_letters | backlog.not_on_hold,
             "kind",
         )
-        process_counts = dict.fromkeys(product(PROCESS_ROLES, PROCESS_STATES), 0)
+        states = (ProcessState.ACTIVE, ProcessState.STANDBY, ProcessState.GONE)
+        process_counts = dict.fromkeys(product(PROCESS_ROLES, states), 0)
         process_counts |= Counter((process.role, process.state) for process in backlog.processes)
         yield build_metric_family(
             "processes",

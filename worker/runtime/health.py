@@ -3,13 +3,16 @@
 from contextlib import suppress
 from threading import Lock
 from time import monotonic
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
-from persistence.processes import conditions
-from persistence.processes.reports import PROCESS_STATE_ACTIVE
+from persistence.processes.states import (
+    NOT_READY_REASONS,
+    ProcessState,
+    stuck_in_command,
+)
 from persistence.schema.migrating import check_migrations_applied
 from persistence.write_probe import check_database_writable
 from worker.runtime.activity import Activity
@@ -40,11 +43,17 @@ class BrokerConnectionState(Protocol):
         """The monotonic time at which data last arrived from the broker."""
 
 
+class _Problem(NamedTuple):
+    """A state in which the main loop runs but cannot work, and what `/readyz` says about it."""
+
+    state: ProcessState
+    reason: str
+
+
 class Health:
     """The liveness and readiness of a process. The main thread updates it; other threads read it.
 
     Attributes:
-        not_ready_reason: Another reason why the process is not ready, set by the consumer or relay.
         is_serving: Whether the process is consuming, relaying or standing by.
         last_tick_at: The monotonic time at which the main loop last reported that it runs.
         broker_outage: Records the main thread's failures to reach the broker.
@@ -78,12 +87,12 @@ class Health:
             "1 while the broker blocks publishing.",
             lambda: bool(self._broker and self._broker.blocked),
         )
-        self.not_ready_reason: str | None = None
         self.is_serving = False
         self.last_tick_at = monotonic()
         self.activity = Activity()
         self.broker_outage = OutageTracker("the broker")
         self._is_standby = False
+        self._problem: _Problem | None = None
         self._broker: BrokerConnectionState | None = None
         self._database = database
         self._heartbeat_seconds = heartbeat
@@ -111,6 +120,26 @@ class Health:
         if not connected:
             self._broker = None
 
+    def report_problem(self, state: ProcessState, detail: str | None = None) -> None:
+        """Make the process not ready, until `clear_problem` is called.
+
+        Args:
+            state: What keeps it from working; a key of `NOT_READY_REASONS`.
+            detail: More for `/readyz` to say, such as the server's message. It is not stored.
+        """
+        reason = NOT_READY_REASONS[state]
+        self._problem = _Problem(state, reason if detail is None else f"{reason}: {detail}")
+
+    def clear_problem(self) -> None:
+        """Record that the reported problem, if any, is over."""
+        self._problem = None
+
+    @property
+    def not_ready_reason(self) -> str | None:
+        """The reported problem in the words of `/readyz`, or None."""
+        problem = self._problem  # Read once: the main thread may clear it.
+        return problem.reason if problem else None
+
     def record_connection(self, broker: BrokerConnectionState) -> None:
         """Record a new broker connection, and count it if it replaces an earlier one."""
         if self._broker:
@@ -123,24 +152,24 @@ class Health:
         return self.is_serving and not self._is_standby and not self.why_not_live()
 
     def states(self) -> dict[str, float]:
-        """Return the process's current states, each with the seconds it is known to have lasted."""
-        states = {}
+        """Return the current states as stored, each with the seconds it is known to have lasted."""
+        states: dict[str, float] = {}
         if self.is_serving and not self._is_standby:
-            states[PROCESS_STATE_ACTIVE] = 0.0
+            states[ProcessState.ACTIVE] = 0.0
         blocked_seconds = monotonic() - self.last_tick_at
         if self.is_serving and blocked_seconds > MAIN_LOOP_STUCK_AFTER_SECONDS:
             if command_id := self.activity.command:
-                states[f"{conditions.STUCK_IN_COMMAND_PREFIX}{command_id}"] = blocked_seconds
+                states[stuck_in_command(command_id)] = blocked_seconds
             else:
-                states[conditions.PROCESS_CONDITION_BLOCKED] = blocked_seconds
-        elif self.not_ready_reason:
-            states[conditions.condition_for_not_ready_reason(self.not_ready_reason)] = 0.0
+                states[ProcessState.BLOCKED] = blocked_seconds
+        elif problem := self._problem:
+            states[problem.state] = 0.0
         elif (
             idle_seconds := self.activity.seconds_without_progress()
         ) > NO_BATCH_PROGRESS_AFTER_SECONDS:
-            states[conditions.PROCESS_CONDITION_NO_PROGRESS] = idle_seconds
+            states[ProcessState.NO_PROGRESS] = idle_seconds
         elif not self.is_serving and (outage_seconds := self.broker_outage.seconds):
-            states[conditions.PROCESS_CONDITION_NO_BROKER] = outage_seconds
+            states[ProcessState.NO_BROKER] = outage_seconds
         return states
 
     def why_not_live(self) -> str | None:

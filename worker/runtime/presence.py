@@ -12,20 +12,14 @@ from uuid import UUID
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
-from persistence.processes.conditions import (
-    PROCESS_CONDITION_FROZEN,
-    PROCESS_CONDITION_LOCK_WAITS,
-    PROCESS_CONDITION_NO_DATABASE,
-)
 from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
     STATUS_INTERVAL_SECONDS,
     STATUS_OVERDUE_SECONDS,
-    ConditionPeriod,
     ProcessStatusReport,
     record_hung_command,
     store_status_report,
 )
+from persistence.processes.states import ProcessState, StatePeriod
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
 from worker.runtime.outage import LoggedErrors
@@ -39,7 +33,7 @@ STATUS_WRITE_TIMEOUT_SECONDS = 1.0  # for writing one status report
 FINAL_WRITE_WAIT_SECONDS = 2.0  # how long an exiting process waits for the database
 
 
-class _PastProcessState(NamedTuple):
+class _PastState(NamedTuple):
     """A state that the process was in, with its start and end in monotonic time."""
 
     name: str
@@ -87,7 +81,7 @@ class Presence(Thread):
         self._read_states = read_states
         self._process_identity = activity.process_id, role, name, socket.gethostname(), os.getpid()
         self._state_start_times: dict[str, float] = {}  # of the current states, in monotonic time
-        self._past_states: deque[_PastProcessState] = deque(maxlen=MAX_PROCESS_STATE_HISTORY)
+        self._past_states: deque[_PastState] = deque(maxlen=MAX_PROCESS_STATE_HISTORY)
         self._last_write_error: PersistenceError | None = None
         self._last_load_sample = _BusyTimeSample(monotonic(), 0.0, 0.0)
         self._logged_errors = LoggedErrors()
@@ -144,7 +138,7 @@ class Presence(Thread):
         }
         for state, started_at in previous.items():
             if state not in states and now - started_at > MIN_STATE_SECONDS_FOR_HISTORY:
-                self._past_states.append(_PastProcessState(state, started_at, now))
+                self._past_states.append(_PastState(state, started_at, now))
 
     def _write_status(self, version: str) -> None:
         """Write the process's states and its load since the previous report to the database."""
@@ -157,24 +151,24 @@ class Presence(Thread):
 
         gaps = self._find_reporting_gaps(now)
         spans = [
-            ConditionPeriod(state.name, now - state.started_at, now - state.ended_at)
+            StatePeriod(state.name, now - state.started_at, now - state.ended_at)
             for state in (*self._past_states, *gaps)
         ]
         spans += [
-            ConditionPeriod(state, now - start) for state, start in self._state_start_times.items()
+            StatePeriod(state, now - start) for state, start in self._state_start_times.items()
         ]
         spans += [
-            ConditionPeriod(PROCESS_CONDITION_LOCK_WAITS, now - start, now - end)
+            StatePeriod(ProcessState.LOCK_WAITS, now - start, now - end)
             for start, end in self._activity.lock_wait_periods
             if end - start > MIN_STATE_SECONDS_FOR_HISTORY
         ]
-        has_problem = bool(self._state_start_times.keys() - {PROCESS_STATE_ACTIVE})
+        has_problem = bool(self._state_start_times.keys() - {ProcessState.ACTIVE})
         command = self._activity.command if has_problem else None
         details = self._activity.describe_command() if command else CommandDetails()
         status = ProcessStatusReport(
             *self._process_identity,
             version,
-            is_active=PROCESS_STATE_ACTIVE in self._state_start_times,
+            is_active=ProcessState.ACTIVE in self._state_start_times,
             held=self._activity.count_unacknowledged(),
             busy=min(1.0, busy_seconds / (now - previous.taken_at)),
             waiting=max(0.0, 1 - cpu_seconds / busy_seconds) if busy_seconds else 0.0,
@@ -190,7 +184,7 @@ class Presence(Thread):
         self._past_states += gaps
         self._last_report_at = now
 
-    def _find_reporting_gaps(self, now: float) -> list[_PastProcessState]:
+    def _find_reporting_gaps(self, now: float) -> list[_PastState]:
         """Return the gap before a late status report as a period of outage or of being frozen.
 
         A database outage or a frozen process can only be reported afterwards.
@@ -198,9 +192,9 @@ class Presence(Thread):
         if now - self._last_report_at <= STATUS_OVERDUE_SECONDS:
             return []
         if isinstance(self._last_write_error, DatabaseUnavailable):
-            return [_PastProcessState(PROCESS_CONDITION_NO_DATABASE, self._last_report_at, now)]
+            return [_PastState(ProcessState.NO_DATABASE, self._last_report_at, now)]
         if self._last_write_error is None:
-            return [_PastProcessState(PROCESS_CONDITION_FROZEN, self._last_report_at, now)]
+            return [_PastState(ProcessState.FROZEN, self._last_report_at, now)]
         return []  # Other errors, such as a locked table, say nothing about this process.
 
     def _run_db_write_and_log_errors(self, write: Callable[[], None]) -> None:

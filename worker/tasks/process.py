@@ -10,7 +10,7 @@ from time import monotonic
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
+from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
@@ -175,12 +175,12 @@ class TaskProcess:
             if not self._stop:
                 seconds = min(seconds, self._dispatcher.start_due_tasks())
         except errors.PersistenceError as error:  # The results stay in memory.
-            self._health.not_ready_reason = f"{NOT_READY_CANNOT_WRITE}: {error}"
+            self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
             self._outage.record_failure(error)
             self._reporter.note_load(len(self._results.tasks))
             self._pause(self._outage.next_delay())
             return 0.0
-        self._health.not_ready_reason = None
+        self._health.clear_problem()
         self._outage.record_recovery()
         self._reporter.note_load(len(self._results.tasks))
         return seconds

@@ -11,13 +11,8 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
-from persistence.processes.conditions import PROCESS_CONDITION_FROZEN
-from persistence.processes.reports import (
-    ROLE_RELAY,
-    ROLE_TASKS,
-    ConditionPeriod,
-    store_status_report,
-)
+from persistence.processes.reports import ROLE_RELAY, ROLE_TASKS, store_status_report
+from persistence.processes.states import ProcessState, StatePeriod
 from persistence.tables import inbox, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.task_claims import Lease, TaskClaimer
@@ -291,7 +286,7 @@ def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
 
 
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
-    frozen = [ConditionPeriod(PROCESS_CONDITION_FROZEN, 10)]
+    frozen = [StatePeriod(ProcessState.FROZEN, 10)]
     store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_RELAY, spans=frozen))
     shop.client.app.state.console.sampler.take_sample()
     finding = check_outbox_relay(read_work_status(shop.database, "tests"))

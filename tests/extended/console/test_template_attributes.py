@@ -12,7 +12,8 @@ from persistence.dead_letters.store import DeadLetterView
 from persistence.operations.audit import AuditEntry
 from persistence.operations.replays import Operation
 from persistence.operations.status import WorkStatus
-from persistence.processes.reports import ConditionPeriod, ProcessStatus
+from persistence.processes.reports import ProcessStatus
+from persistence.processes.states import StatePeriod
 from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommandGroup, WaitingCommandView
 from worker.console.templating import JINJA_ENVIRONMENT
@@ -27,7 +28,7 @@ ATTRIBUTES_BY_CLASS = {
     Operation: "id state selection reason actor began_at asked sent applied rejected failed_again"
     " waiting skipped cancelled",
     ProcessStatus: "name role state is_active held trouble",
-    ConditionPeriod: "what",
+    StatePeriod: "what",
     WaitingCommandGroup: "id commands follow_ups type error reason since",
     WaitingCommandView: "id error reason attempt since due_at",
     WorkStatus: "outbox oldest_event retries overdue dead_letters alerting new_letters"

@@ -8,11 +8,11 @@ from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import (
-    ConditionPeriod,
     read_handler_timeouts,
     record_hung_command,
     store_status_report,
 )
+from persistence.processes.states import StatePeriod
 from persistence.tables import inbox
 from tests.support.component import settings
 from tests.support.processes import SIGN
@@ -61,7 +61,7 @@ def test_a_hang_is_one_finding_between_restarts_until_the_command_has_ended(data
 
 
 def test_a_broker_node_that_is_down_comes_before_its_effects(sqlite):
-    spans = [ConditionPeriod("waiting to take over the queue", 9)]
+    spans = [StatePeriod("waiting to take over the queue", 9)]
     store_status_report(sqlite, "tests", replace(SIGN, spans=spans))
     first = findings(sqlite, QueueStatus(5, 1, 0, ("rabbit@b",)))[0]
     assert (first.state, first.headline) == ("wrong", "A RabbitMQ node is down.")

@@ -9,7 +9,8 @@ import pytest
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.operations.status import ConsumerProgress, read_work_status
-from persistence.processes.reports import ConditionPeriod, ProcessStatus
+from persistence.processes.reports import ProcessStatus
+from persistence.processes.states import StatePeriod
 from tests.support.component import component, settings
 from tests.support.console import store_dead_letter, wrong
 from tests.support.processes import SIGN
@@ -121,7 +122,7 @@ def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, k
 
 
 def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_blamed():
-    waiting = replace(STANDBY, spans=[ConditionPeriod("waiting to take over the queue", 9)])
+    waiting = replace(STANDBY, spans=[StatePeriod("waiting to take over the queue", 9)])
     assert report_unknown_queue_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
     assert finding.state == "wrong"
@@ -142,7 +143,7 @@ def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state
     assert words in finding.sentence
 
 
-STUCK = replace(ACTIVE, held=3, spans=[ConditionPeriod("stuck in command 7", 39)])
+STUCK = replace(ACTIVE, held=3, spans=[StatePeriod("stuck in command 7", 39)])
 FROZEN = replace(ACTIVE, silent=12)
 WHO = "consume-1 (process 12 on here) has been"
 
@@ -196,7 +197,7 @@ def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
 
 
-CUT_OFF = replace(RELAY, is_active=False, spans=[ConditionPeriod("without the broker", 8)])
+CUT_OFF = replace(RELAY, is_active=False, spans=[StatePeriod("without the broker", 8)])
 
 
 @pytest.mark.parametrize(

@@ -13,11 +13,8 @@ from sqlalchemy import func, select, text
 
 from persistence.engine.database import Database
 from persistence.operations.lock_holders import find_lock_holders
-from persistence.processes.reports import (
-    ConditionPeriod,
-    record_hung_command,
-    store_status_report,
-)
+from persistence.processes.reports import record_hung_command, store_status_report
+from persistence.processes.states import StatePeriod
 from persistence.tables import inbox, retries
 from tests.extended.cli.test_tasks_and_schedules import (
     PROVIDER_DOWN,
@@ -179,7 +176,7 @@ def test_a_command_in_a_hanging_handler_is_running(things):
     report = replace(
         SIGN,
         is_active=True,
-        spans=[ConditionPeriod("in a handler", 12)],
+        spans=[StatePeriod("in a handler", 12)],
         command=command_id,
         command_type=UPDATE,
         aggregate_type="thing",

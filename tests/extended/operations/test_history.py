@@ -10,7 +10,8 @@ from sqlalchemy import text
 
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.processes.reports import ConditionPeriod, store_status_report
+from persistence.processes.reports import store_status_report
+from persistence.processes.states import StatePeriod
 from persistence.tables import dead_letters, inbox, processes
 from tests.support.command_line import worker
 from tests.support.component import component, rows
@@ -160,8 +161,8 @@ def incidents(database: Database) -> None:
     database.write(processes.update().values(times))
     for number, name in enumerate(["consume-2", "relay"]):
         spans = [
-            ConditionPeriod("without the broker", 900 - number, 600),
-            ConditionPeriod("active", 500),
+            StatePeriod("without the broker", 900 - number, 600),
+            StatePeriod("active", 500),
         ]
         store_status_report(
             database, "tests", replace(SIGN, id=UUID(int=5 + number), name=name, spans=spans)

@@ -5,8 +5,8 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from persistence.processes import conditions
-from persistence.processes.reports import ConditionPeriod, ProcessStatus
+from persistence.processes.reports import ProcessStatus
+from persistence.processes.states import ProcessState, StatePeriod
 from tests.support.processes import SIGN
 from worker.operations.processes import list_process_incidents
 from worker.runtime import activity
@@ -18,7 +18,7 @@ CONSUMER = ProcessStatus(
 
 
 def process(*spans: tuple[Any, ...], **changes: Any) -> ProcessStatus:
-    return replace(CONSUMER, spans=[ConditionPeriod(*span) for span in spans], **changes)
+    return replace(CONSUMER, spans=[StatePeriod(*span) for span in spans], **changes)
 
 
 def listed(*processes: ProcessStatus) -> list[str]:
@@ -27,13 +27,13 @@ def listed(*processes: ProcessStatus) -> list[str]:
 
 def test_a_frozen_database_is_one_outage():
     consumer = process(
-        (conditions.PROCESS_CONDITION_BLOCKED, 98, 70),
-        (conditions.PROCESS_CONDITION_CANNOT_WRITE, 70, 35),
-        (conditions.PROCESS_CONDITION_NO_DATABASE, 100, 40),
+        (ProcessState.BLOCKED, 98, 70),
+        (ProcessState.CANNOT_WRITE, 70, 35),
+        (ProcessState.NO_DATABASE, 100, 40),
     )
     relay = process(
-        (conditions.PROCESS_CONDITION_BLOCKED, 90, 60),
-        (conditions.PROCESS_CONDITION_NO_DATABASE, 99, 41),
+        (ProcessState.BLOCKED, 90, 60),
+        (ProcessState.NO_DATABASE, 99, 41),
         name="relay",
     )
     assert listed(consumer, relay) == [
@@ -42,7 +42,7 @@ def test_a_frozen_database_is_one_outage():
 
 
 def test_two_separate_outages_are_two_entries():
-    no_broker = conditions.PROCESS_CONDITION_NO_BROKER
+    no_broker = ProcessState.NO_BROKER
     assert listed(process((no_broker, 300, 280), (no_broker, 10))) == [
         "consume-1: disconnected from RabbitMQ for 20 s; ended at 23:55:20 UTC",
         "consume-1: disconnected from RabbitMQ for at least 10 s",
@@ -51,8 +51,8 @@ def test_two_separate_outages_are_two_entries():
 
 def test_a_lock_lasts_from_the_first_wait_to_the_last_retry():
     consumer = process(
-        (conditions.PROCESS_CONDITION_BLOCKED, 100, 95),
-        (conditions.PROCESS_CONDITION_LOCK_WAITS, 95, 40),
+        (ProcessState.BLOCKED, 100, 95),
+        (ProcessState.LOCK_WAITS, 95, 40),
     )
     assert listed(consumer) == ["Commands had to wait for a lock for 60 s; ended at 23:59:20 UTC"]
     (ongoing,) = list_process_incidents(
@@ -73,8 +73,8 @@ def test_a_freeze_is_one_entry_while_it_lasts_and_afterwards():
     assert listed(process(silent=75)) == [
         "consume-1 (process 12 on here) has not responded for 75 s: it is frozen or was killed"
     ]
-    thawed = process((conditions.PROCESS_CONDITION_FROZEN, 100, 25))
-    standby = process((conditions.WAITING_FOR_QUEUE_TAKEOVER, 60, 25), name="consume-2")
+    thawed = process((ProcessState.FROZEN, 100, 25))
+    standby = process((ProcessState.WAITING_FOR_TAKEOVER, 60, 25), name="consume-2")
     assert listed(thawed, standby) == ["consume-1: frozen for 75 s; ended at 23:59:35 UTC"]
 
 
@@ -88,3 +88,9 @@ def test_all_timeouts_of_a_handler_are_one_entry():
         f"The handler of command {command} timed out 3 times in 90 s;"
         " the last timeout was at 00:00:00 UTC"
     ]
+
+
+def test_unknown_states_of_another_release_are_listed_apart_in_its_words():
+    first, second = listed(process(("asleep", 100, 40), ("dreaming", 90, 50)))
+    assert "asleep for" in first
+    assert "dreaming for" in second

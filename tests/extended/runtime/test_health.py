@@ -13,6 +13,7 @@ from prometheus_client import REGISTRY, Counter
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
+from persistence.processes.states import ProcessState
 from tests.support.health import get
 from tests.support.waiting import wait_for
 from worker.runtime import health as health_module
@@ -74,12 +75,15 @@ def test_a_process_that_works_is_ready(health):
 def test_all_reasons_are_told_one_a_line(health, sqlite, monkeypatch):
     health.set_serving(False)
     health.broker_outage.record_failure(OSError("refused"))
-    health.not_ready_reason = "the last event waits for 70 s"
+    health.report_problem(ProcessState.CANNOT_WRITE, "it is full")
     health.last_tick_at = NOW - 31
     with sqlite.engine.begin() as connection:
         connection.exec_driver_sql("DROP TABLE alembic_version")
     reasons = str(health.why_not_ready()).splitlines()
-    assert reasons[:2] == ["not connected to the broker", "the last event waits for 70 s"]
+    assert reasons[:2] == [
+        "not connected to the broker",
+        "cannot write to the database: it is full",
+    ]
     assert "migrate" in reasons[2]
     assert reasons[3] == "the main loop has been blocked for 31 s"
 

@@ -5,6 +5,7 @@ from sqlalchemy import text
 from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
+from persistence.processes.states import ProcessState
 from tests.support.postgresql import connect
 from worker.runtime.health import Health
 from worker.runtime.health_server import strip_error_details_after_colon
@@ -66,8 +67,11 @@ def test_strangers_hear_that_the_database_is_not_usable_and_the_log_why(health, 
 
 
 def test_it_is_not_ready_while_the_main_loop_has_trouble_and_says_which(health):
-    health.not_ready_reason = "every command waits for a lock in the database"
-    assert health.why_not_ready() == "every command waits for a lock in the database"
+    health.report_problem(ProcessState.TABLE_LOCKED)
+    assert (
+        health.why_not_ready()
+        == "all commands are blocked by a locked table or a refused statement"
+    )
 
 
 def test_a_lock_of_somebody_who_writes_is_no_trouble(sqlite):

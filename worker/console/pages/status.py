@@ -62,7 +62,8 @@ def show_processes(request: ConsoleRequest) -> Response:
     state = request.app_state
     rows = list_processes(state.read_database, state.component_name)
     data = {"processes": [processes.describe_process(row) for row in rows]}
-    return request.render("processes.html", data)
+    stuck_process_ids = {row.id for row in rows if processes.is_stuck_in_its_command(row)}
+    return request.render("processes.html", data, stuck_process_ids=stuck_process_ids)
 
 
 def show_shift_handover(request: ConsoleRequest) -> Response:

@@ -7,16 +7,13 @@ from http.client import HTTPConnection, HTTPException
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
-from persistence.processes.conditions import WAITING_FOR_QUEUE_TAKEOVER
 from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    PROCESS_STATE_GONE,
-    PROCESS_STATE_STANDBY,
     ROLE_CONSUMER,
     ROLE_TASKS,
     STATUS_OVERDUE_SECONDS,
     ProcessStatus,
 )
+from persistence.processes.states import ProcessState
 from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_count_with_noun, format_duration
@@ -85,7 +82,7 @@ def _lock_holders_waiting_for_queue(processes: Sequence[ProcessStatus]) -> list[
     return [
         process
         for process in processes
-        if process.trouble and process.trouble.what == WAITING_FOR_QUEUE_TAKEOVER
+        if process.trouble and process.trouble.state is ProcessState.WAITING_FOR_TAKEOVER
     ]
 
 
@@ -120,13 +117,13 @@ def check_consumer_processes(
 ) -> FindingIterator:
     """Report the running consumers, crashed processes, and problems of the active consumer."""
     consumers = [process for process in processes if process.role == ROLE_CONSUMER]
-    running = [consumer for consumer in consumers if consumer.state != PROCESS_STATE_GONE]
+    running = [consumer for consumer in consumers if consumer.state is not ProcessState.GONE]
     if running:
         states = describe_consumer_states(running)
         yield PROCESSES_CHECK_SUBJECT.ok(
             f"{format_count_with_noun(len(running), 'consumer')}: {states}."
         )
-    crashed = [process for process in processes if process.state == PROCESS_STATE_GONE]
+    crashed = [process for process in processes if process.state is ProcessState.GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
     for consumer in _lock_holders_waiting_for_queue(consumers):
@@ -195,7 +192,7 @@ def _is_saturated_by_io(consumer: ProcessStatus) -> bool:
 def describe_consumer_states(consumers: Sequence[ProcessStatus]) -> str:
     """Return the numbers of active and standby consumers, such as `1 active, 2 standby`."""
     counts = Counter(consumer.state for consumer in consumers)
-    return f"{counts[PROCESS_STATE_ACTIVE]} active, {counts[PROCESS_STATE_STANDBY]} standby"
+    return f"{counts[ProcessState.ACTIVE]} active, {counts[ProcessState.STANDBY]} standby"
 
 
 def check_readiness_endpoints(settings: Settings) -> FindingIterator:

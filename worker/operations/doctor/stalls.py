@@ -4,8 +4,8 @@ from uuid import UUID
 
 from persistence.operations.lock_holders import LockHolder
 from persistence.operations.status import ConsumerProgress, WorkStatus
-from persistence.processes import conditions
 from persistence.processes.reports import ROLE_CONSUMER, STATUS_OVERDUE_SECONDS, ProcessStatus
+from persistence.processes.states import ProcessState
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     BROKER_CHECK_SUBJECT,
@@ -23,7 +23,7 @@ from worker.settings import Settings
 SILENT_HEARTBEATS_UNTIL_DEAD = 4
 
 _HANG_HEADLINE = "A command handler hangs."
-_LOCK_CONDITIONS = (conditions.PROCESS_CONDITION_BLOCKED, conditions.PROCESS_CONDITION_TABLE_LOCKED)
+_LOCK_STATES = (ProcessState.BLOCKED, ProcessState.TABLE_LOCKED)
 
 MAX_LOCK_HOLDERS_SHOWN = 3
 LOCK_HEADLINE = "A database lock is blocking commands."
@@ -43,8 +43,7 @@ def report_broker_nodes_down(work: WorkStatus, queue: QueueStatus | None) -> Fin
         " `rabbitmqctl cluster_status`. Do not stop or restart another node until then."
     )
     is_a_process_affected = any(
-        process.trouble.what
-        in (conditions.PROCESS_CONDITION_NO_BROKER, conditions.WAITING_FOR_QUEUE_TAKEOVER)
+        process.trouble.state in (ProcessState.NO_BROKER, ProcessState.WAITING_FOR_TAKEOVER)
         for process in work.processes
         if process.trouble
     )
@@ -115,7 +114,7 @@ def _explain_stall(
     """Return the headline and facts about a stalled consumer, and the remedy."""
     assert consumer.trouble
     fact = f"{describe_process_problem(consumer)}."
-    if consumer.trouble.what == conditions.PROCESS_CONDITION_NOT_REPORTING:
+    if consumer.trouble.state is ProcessState.NOT_REPORTING:
         remedy = "It is frozen, or its host is down. Kill it, so that another consumer takes over."
         return f"A consumer is not responding. {fact}", remedy
     if consumer.command:
@@ -126,7 +125,7 @@ def _explain_stall(
             parts.append(_describe_timeouts(consumer.command, progress))
         return " ".join(parts), _describe_hang_remedy(settings)
     holders = describe_lock_holders(work)
-    if holders and consumer.trouble.what in _LOCK_CONDITIONS:
+    if holders and consumer.trouble.state in _LOCK_STATES:
         return f"{LOCK_HEADLINE} {holders} {fact}", describe_lock_remedy(work)
     return f"A consumer is stalled. {fact} {holders}".rstrip(), "Read its log for the cause."
 

@@ -5,12 +5,8 @@ from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    EventArrivals,
-    ProcessStatus,
-    list_processes,
-)
+from persistence.processes.reports import EventArrivals, ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
 from worker.amqp.bindings import Binding
 from worker.amqp.topology import DeclarationStatus
 from worker.definition.subscription import Subscription
@@ -77,7 +73,11 @@ def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
     is_refused_by_exchange: dict[str, bool] = {}
     for process in processes:
         report = process.subscriptions
-        if process.state != PROCESS_STATE_ACTIVE or not report or report.refused_bindings is None:
+        if (
+            process.state is not ProcessState.ACTIVE
+            or not report
+            or report.refused_bindings is None
+        ):
             continue
         for arrivals in report.arrivals:
             is_refused_by_exchange.setdefault(arrivals.exchange, False)

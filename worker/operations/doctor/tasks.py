@@ -8,7 +8,8 @@ from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
-from persistence.processes.reports import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
+from persistence.processes.reports import ROLE_TASKS, ProcessStatus
+from persistence.processes.states import ProcessState
 from persistence.waiting.reader import group_of_pending_tasks
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.definition.task_handler import TaskHandlerClass
@@ -54,7 +55,7 @@ def check_tasks(
     running = [
         process
         for process in work.processes
-        if process.role == ROLE_TASKS and process.state != PROCESS_STATE_GONE
+        if process.role == ROLE_TASKS and process.state is not ProcessState.GONE
     ]
     healthy_count = sum(process.trouble is None for process in running)
     if not healthy_count:

@@ -12,7 +12,6 @@ import pytest
 from persistence.engine.database import Database
 from persistence.engine.errors import TransactionConflict
 from persistence.processes.reports import (
-    ConditionPeriod,
     ProcessStatus,
     list_processes,
     mark_consumers_inactive,
@@ -20,6 +19,7 @@ from persistence.processes.reports import (
     record_hung_command,
     store_status_report,
 )
+from persistence.processes.states import StatePeriod
 from persistence.tables import processes as table
 from tests.support.processes import SIGN
 
@@ -73,9 +73,9 @@ def test_a_process_that_has_stopped_is_not_missed(database):
 @pytest.mark.usefixtures("steady_clock")
 def test_what_keeps_a_process_from_working_is_known_with_its_length(database):
     spans = [
-        ConditionPeriod("frozen", 90, 60),
-        ConditionPeriod("active", 50),
-        ConditionPeriod("without the broker", 20),
+        StatePeriod("frozen", 90, 60),
+        StatePeriod("active", 50),
+        StatePeriod("without the broker", 20),
     ]
     store_status_report(database, "tests", replace(SIGN, spans=spans))
     what, seconds, _ = only(database).trouble
@@ -90,7 +90,7 @@ def test_a_stuck_handler_that_has_locked_the_database_is_known_and_the_others_ar
     for sign in (SIGN, replace(SIGN, id=uuid4(), role="relay")):
         store_status_report(sqlite, "tests", sign)
     age(sqlite, seconds=40)
-    stuck = replace(SIGN, command=UUID(int=7), spans=[ConditionPeriod("stuck", 40)])
+    stuck = replace(SIGN, command=UUID(int=7), spans=[StatePeriod("stuck", 40)])
     with (
         sqlite.engine.begin(),
         Database(str(sqlite.url), 0.03) as own,
