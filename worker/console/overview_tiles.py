@@ -1,7 +1,7 @@
 """Builds the tiles of the overview from a sample. A value that was not measured is `unknown`."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from persistence.config.project import cli_program_name
 from persistence.engine.queries import MAX_COUNTED_ROWS
@@ -11,7 +11,7 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from worker.component import Component
 from worker.console.samples import MetricsSample
-from worker.operations.doctor.findings import FINDING_WRONG
+from worker.operations.doctor.findings import FINDING_WRONG, Topic
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.waiting import describe_states
 from worker.runtime.units import format_duration
@@ -30,7 +30,7 @@ _BACKLOG_TITLES = (
 )
 
 Colour = Literal["", "good", "warm", "bad"]  # CSS classes: neutral, green, amber and red.
-Findings = Sequence[Mapping[str, Any]]
+Findings = Sequence[Mapping[str, str]]  # as the user may see them
 
 
 class Tile(NamedTuple):
@@ -49,10 +49,12 @@ def build_unknown_tiles() -> list[Tile]:
     return [Tile(title, UNKNOWN, "No recent measurement.") for title in titles]
 
 
-def build_tiles(sample: MetricsSample, findings: Findings, component: Component) -> list[Tile]:
-    """Build the tiles for a recent sample and the findings that belong to it."""
+def build_tiles(
+    sample: MetricsSample, problems: Mapping[Topic, Findings], component: Component
+) -> list[Tile]:
+    """Build the tiles for a recent sample, and for its findings of each topic."""
     work = sample.work
-    is_stalled = bool(_findings_for_page(findings, "/processes#consumers"))
+    is_stalled = bool(problems[Topic.STALLED_CONSUMER])
     if work:
         tiles = [
             _rate_tile(sample.rates, is_stalled),
@@ -63,10 +65,10 @@ def build_tiles(sample: MetricsSample, findings: Findings, component: Component)
     else:
         tiles = [Tile(title, UNKNOWN, _DATABASE_UNREADABLE) for title in _BACKLOG_TITLES]
     if component.handler_by_task or (work and work.tasks):
-        tiles.append(_task_tile(work, findings))
+        tiles.append(_task_tile(work, problems[Topic.TASKS]))
     tiles += [_database_tile(sample), _broker_tile(sample, is_stalled)]
     if component.definition.subscriptions:
-        tiles.append(_subscription_tile(sample, findings))
+        tiles.append(_subscription_tile(sample, problems[Topic.SUBSCRIPTIONS]))
     return [*tiles, _consumer_tile(sample, is_stalled), _relay_tile(work)]
 
 
@@ -121,19 +123,16 @@ def _dead_letter_tile(work: WorkStatus) -> Tile:
     return Tile("Dead letters", _format_count(total), " ".join(sentences), colour, "/groups")
 
 
-def _task_tile(work: WorkStatus | None, findings: Findings) -> Tile:
+def _task_tile(work: WorkStatus | None, problems: Findings) -> Tile:
     if work is None:
         return Tile("Tasks", UNKNOWN, _DATABASE_UNREADABLE)
-    page = "/waiting#tasks"
     counts = work.tasks_by_state
     failing = sum(status.failing for status in work.tasks)
     is_late = any((status.overdue or 0) >= MAX_NORMAL_DELAY_SECONDS for status in work.tasks)
-    colour = _colour(
-        is_bad=bool(_findings_for_page(findings, page)), is_warning=bool(failing) or is_late
-    )
+    colour = _colour(is_bad=bool(problems), is_warning=bool(failing) or is_late)
     states = [state for state in WaitState if state is not WaitState.BLOCKED]
     detail = ", ".join(f"{counts[state]:,} {state}" for state in states)
-    return Tile("Tasks", _format_count(counts.total()), detail, colour, page)
+    return Tile("Tasks", _format_count(counts.total()), detail, colour, "/waiting#tasks")
 
 
 def _database_tile(sample: MetricsSample) -> Tile:
@@ -167,8 +166,7 @@ def _describe_unacknowledged(sample: MetricsSample, is_stalled: bool) -> str:
     return "0"
 
 
-def _subscription_tile(sample: MetricsSample, findings: Findings) -> Tile:
-    problems = _findings_for_page(findings, "/doctor#subscriptions")
+def _subscription_tile(sample: MetricsSample, problems: Findings) -> Tile:
     if sample.queued_events is None:
         tile = Tile("Subscribed events", UNKNOWN, "The queue cannot be read.", "", "/doctor")
     else:
@@ -228,10 +226,6 @@ def _running_processes(work: WorkStatus, role: str) -> list[ProcessStatus]:
     return [
         each for each in work.processes if each.role == role and each.state is not ProcessState.GONE
     ]
-
-
-def _findings_for_page(findings: Findings, page: str) -> Findings:
-    return [finding for finding in findings if finding.get("page") == page]
 
 
 def _colour(*, is_bad: bool, is_warning: bool = False) -> Colour:

@@ -16,7 +16,12 @@ from worker.console.samples import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLO
 from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
 from worker.operations import handover, processes
 from worker.operations.doctor import examine
-from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
+from worker.operations.doctor.findings import (
+    FINDING_OK,
+    FINDING_WRONG,
+    PROCESSES_CHECK_SUBJECT,
+    Topic,
+)
 from worker.runtime.units import PAST_TIME_CLICK_TYPE, format_duration, resolve_past_time
 
 STALE_SAMPLE_SECONDS = 20.0  # If the latest sample is older, the component's state is unknown.
@@ -45,7 +50,7 @@ def show_overview(request: ConsoleRequest) -> Response:
     if latest is None or _age_seconds(latest) > STALE_SAMPLE_SECONDS:
         tiles = build_unknown_tiles()
     else:
-        tiles = build_tiles(data["now"], data["findings"], request.app_state.component)
+        tiles = build_tiles(data["now"], _problems_by_topic(request), request.app_state.component)
     return request.render(
         "overview.html",
         data,
@@ -118,6 +123,14 @@ def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
         wrong_count = sum(finding["state"] == FINDING_WRONG for finding in findings)
         findings.insert(wrong_count, redactor.redact_finding(stale_finding) | {"since": None})
     return findings
+
+
+def _problems_by_topic(request: ConsoleRequest) -> dict[Topic, list[dict[str, str]]]:
+    findings = request.app_state.sampler.findings
+    return {
+        topic: [request.redactor.redact_finding(each) for each in findings if each.topic is topic]
+        for topic in Topic
+    }
 
 
 def _age_seconds(sample: MetricsSample) -> float:

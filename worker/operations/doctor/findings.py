@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Hashable, Iterator
+from enum import Enum, auto
 from typing import NamedTuple
 
 from worker.operations.failure_summary import first_line_of_error
@@ -13,9 +14,6 @@ FINDING_WRONG = "wrong"  # A guarantee is broken, or will be.
 FINDING_UNKNOWN = "unknown"  # The check could not be made.
 FINDING_STATES_WORST_FIRST = (FINDING_WRONG, FINDING_UNKNOWN, FINDING_WARNING, FINDING_OK)
 
-# The page of all problems with subscriptions. The console's overview finds them by it.
-SUBSCRIPTIONS_PAGE = "/doctor#subscriptions"
-
 # A full stop and a space end the headline, unless they are inside a quoted name.
 _HEADLINE = re.compile(r"""(?>(?<!\w)'[^']*'|"[^"]*"|.)*?\.(?=\s|$)""", re.DOTALL)
 
@@ -23,6 +21,21 @@ MAX_ERROR_CHARACTERS = 120
 
 # A stored error can end with the place where it was raised: ` (at shop/order.py:12 in pay)`.
 _PLACE_IN_CODE = re.compile(r" \(at [^()]{1,200}:\d+ in \S{1,200}\)$")
+
+
+class Topic(Enum):
+    """A kind of problem that the console's overview shows on its tiles."""
+
+    STALLED_CONSUMER = auto()
+    TASKS = auto()
+    SUBSCRIPTIONS = auto()
+
+
+_PAGE_BY_TOPIC = {
+    Topic.STALLED_CONSUMER: "/processes#consumers",
+    Topic.TASKS: "/waiting#tasks",
+    Topic.SUBSCRIPTIONS: "/doctor#subscriptions",
+}
 
 
 class CheckFinding(NamedTuple):
@@ -38,6 +51,7 @@ class CheckFinding(NamedTuple):
             contains no such text.
         page: The path of the console page that shows the details.
         affected_commands: The number of commands that the problem affects now. Used for sorting.
+        topic: The kind of problem, if a tile of the console's overview depends on it.
     """
 
     subject: str
@@ -47,6 +61,11 @@ class CheckFinding(NamedTuple):
     redacted_sentence: str = ""
     page: str = ""
     affected_commands: int = 0
+    topic: Topic | None = None
+
+    def about(self, topic: Topic) -> "CheckFinding":
+        """Return a copy that has this topic, and leads to the topic's page."""
+        return self._replace(topic=topic, page=_PAGE_BY_TOPIC[topic])
 
     @property
     def headline(self) -> str:
@@ -62,7 +81,7 @@ class CheckFinding(NamedTuple):
     @property
     def problem_key(self) -> Hashable:
         """A key that identifies the problem across repeated checks, even if its numbers change."""
-        if self.page == SUBSCRIPTIONS_PAGE:  # Several problems share this page.
+        if self.topic is Topic.SUBSCRIPTIONS:  # Several problems share this page.
             return self.subject, self.state, self.remedy
         return self.subject, self.state, self.page or self.remedy
 

@@ -14,7 +14,12 @@ from persistence.processes.reports import (
     ProcessStatus,
 )
 from persistence.processes.states import ProcessState
-from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.findings import (
+    PROCESSES_CHECK_SUBJECT,
+    CheckFinding,
+    FindingIterator,
+    Topic,
+)
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_count_with_noun, format_duration
 from worker.settings import Settings
@@ -131,8 +136,7 @@ def check_consumer_processes(
             f"Commands are not being applied. {describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"
             " process if it is frozen, and run `rabbitmqctl cluster_status`.",
-            page="/processes#consumers",
-        )
+        ).about(Topic.STALLED_CONSUMER)
     if settings.single_active_consumer is not False:
         yield from _examine_single_active_consumer(consumers, queued_commands)
 

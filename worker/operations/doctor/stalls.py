@@ -12,6 +12,7 @@ from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    Topic,
 )
 from worker.operations.doctor.processes import describe_process_problem
 from worker.operations.doctor.queue_status import QueueStatus
@@ -164,9 +165,8 @@ def _build_stall_finding(
     return PROCESSES_CHECK_SUBJECT.wrong(
         " ".join(parts),
         remedy,
-        page="/processes#consumers",
         affected_commands=_count_affected_commands(work, queue),
-    )
+    ).about(Topic.STALLED_CONSUMER)
 
 
 def _count_reported_unacknowledged(work: WorkStatus) -> int:

@@ -14,10 +14,10 @@ from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     FINDING_OK,
     PROCESSES_CHECK_SUBJECT,
-    SUBSCRIPTIONS_PAGE,
     TOPOLOGY_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    Topic,
 )
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.operations.doctor.queues import explain_missing_queue_or_exchange
@@ -38,7 +38,7 @@ def check_subscriptions(
 ) -> FindingIterator:
     """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
     for finding in _check_queue_and_exchanges(status, processes, bindings, settings):
-        yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
+        yield finding if finding.state == FINDING_OK else finding.about(Topic.SUBSCRIPTIONS)
 
 
 def _check_queue_and_exchanges(
@@ -215,5 +215,4 @@ def warn_of_other_versions(
             f" {' or '.join(map(str, versions))}. Other versions are dropped; the latest arrived"
             f" {format_duration(max(0.0, now - other_at))} ago.",
             f"Ask the publisher for the schema-version of {name!r}, and subscribe to that version.",
-            page=SUBSCRIPTIONS_PAGE,
-        )
+        ).about(Topic.SUBSCRIPTIONS)

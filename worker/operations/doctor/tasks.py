@@ -18,6 +18,7 @@ from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    Topic,
     build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
@@ -28,7 +29,6 @@ from worker.runtime.units import format_count_with_noun, format_duration
 MAX_TASK_DELAY_SECONDS = 60
 # A short burst may fill all threads. It is reported once a task has waited for this long.
 MAX_WAIT_FOR_THREAD_SECONDS = 5
-TASKS_PAGE = "/waiting#tasks"
 
 
 def check_tasks(
@@ -100,9 +100,8 @@ def _explain_missing_process(
     return PROCESSES_CHECK_SUBJECT.wrong(
         f"{problem} {_describe_due_tasks(statuses)}.",
         remedy,
-        page=TASKS_PAGE,
         affected_commands=due_count,
-    )
+    ).about(Topic.TASKS)
 
 
 def _check_threads(
@@ -124,9 +123,8 @@ def _check_threads(
             f"The tasks of {name} are not being started. {_describe_due_tasks(statuses)}.",
             f"Check that the task processes run a release that has {name}. Check their log for"
             " attempts that timed out and still occupy a thread.",
-            page=TASKS_PAGE,
             affected_commands=due_count,
-        )
+        ).about(Topic.TASKS)
         return
     else:
         return
