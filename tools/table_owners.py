@@ -35,7 +35,7 @@ EXEMPT_PATHS = (
     "persistence/tables.py",
     "persistence/migrations",
     "persistence/schema/steps",
-    "persistence/schema/migration_state.py",
+    "persistence/schema/history.py",
 )
 PACKAGES = ("domain", "schemas", "persistence", "worker")
 

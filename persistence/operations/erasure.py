@@ -16,7 +16,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import Pages, PersonalData
 from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
-from persistence.inbox.erasure import INBOX_PERSONAL_DATA, is_inbox_row_of
+from persistence.inbox.purge import INBOX_PERSONAL_DATA, is_inbox_row_of
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA

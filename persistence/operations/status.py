@@ -40,12 +40,13 @@ from persistence.processes.reports import (
 from persistence.processes.states import ProcessState
 from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
+    FailingCommands,
     WaitingCounts,
     count_by_state,
     count_waiting_commands,
+    read_failing_commands,
     read_overdue_seconds,
 )
-from persistence.waiting.failing_commands import FailingCommands, read_failing_commands
 from persistence.waiting.kinds import Reason
 from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
 from persistence.waiting.states import WaitState

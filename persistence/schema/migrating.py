@@ -28,9 +28,13 @@ from persistence.engine.errors import (
     translate_driver_errors,
 )
 from persistence.engine.locks import create_inter_process_lock
-from persistence.schema.history import applied_revisions, histories, import_all_table_modules
+from persistence.schema.history import (
+    MigrationState,
+    applied_revisions,
+    histories,
+    import_all_table_modules,
+)
 from persistence.schema.inspection import is_missing_sqlite_file
-from persistence.schema.migration_state import MigrationState
 from persistence.schema.privileges import reset_privileges
 from persistence.schema.table_check import check_tables_and_columns_exist
 

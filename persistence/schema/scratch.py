@@ -16,9 +16,8 @@ import sqlalchemy as sa
 from sqlalchemy.dialects.sqlite.base import SQLiteTypeCompiler
 
 from persistence.schema.column_types import ColumnType
-from persistence.schema.history import histories
+from persistence.schema.history import MigrationState, histories
 from persistence.schema.migrating import apply_migration
-from persistence.schema.migration_state import MigrationState
 
 _alembic_lock = RLock()  # Alembic's `op` is a global.
 

@@ -40,8 +40,8 @@ from worker.definition.task_handler import TaskHandler
 from worker.processing import handler_runner
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
+from worker.runtime.health import require_schema
 from worker.runtime.pause import Pause
-from worker.runtime.schema_check import require_schema
 from worker.runtime.watchdog import Watchdog
 from worker.tasks import recording
 from worker.tasks.attempt import FinishedAttempt, Succeeded

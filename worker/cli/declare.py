@@ -5,7 +5,7 @@ import click
 from worker.amqp import topology
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import subscription_queue_declaration
-from worker.amqp.subscription_topology import BindingObstacle, declare_subscription_queue
+from worker.amqp.topology import BindingObstacle, declare_subscription_queue
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose, import_definition

@@ -15,8 +15,7 @@ from persistence.config.masking import mask_secrets
 from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
 from worker.runtime.exceptions import BrokerUnavailable, UserError
-from worker.runtime.logger import log
-from worker.runtime.logs import configure_logs
+from worker.runtime.logger import configure_logs, log
 from worker.runtime.output import exit_immediately
 from worker.runtime.showing import escape_multiline
 

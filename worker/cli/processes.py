@@ -21,7 +21,7 @@ from worker.amqp import topology
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import subscription_queue_declaration
-from worker.amqp.subscription_topology import declare_subscription_queue
+from worker.amqp.topology import declare_subscription_queue
 from worker.cli.errors import explain_missing_package_extra
 from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
@@ -35,13 +35,12 @@ from worker.runtime.exceptions import (
     TaskThreadsStuck,
     TopologyMismatch,
 )
-from worker.runtime.health import Health
+from worker.runtime.health import Health, require_schema
 from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.output import exit_immediately
 from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, Presence
-from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag, exit_if_threads_remain
 from worker.runtime.supervisor import ChildProcess, kill_child_processes, supervise_child_processes
 from worker.runtime.tracing import configure_tracing

@@ -9,7 +9,7 @@ from persistence.schema.migrating import check_migrations_applied
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose
 from worker.operations.actions import OperatorActions
-from worker.runtime.logs import configure_logs
+from worker.runtime.logger import configure_logs
 from worker.settings import Settings, read_settings
 
 

@@ -10,10 +10,9 @@ from persistence.write_probe import check_database_writable
 from worker.consumer.lock import LOCK_POLL_SECONDS, ConsumerLock
 from worker.processing.decoding import MessageBatch
 from worker.processing.processor import Processor
-from worker.runtime.health import Health
+from worker.runtime.health import Health, require_schema
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import Pause
-from worker.runtime.schema_check import require_schema
 
 # After this long an outage, deliveries go back to the queue. Otherwise the broker's own timeout
 # would close the channel of a consumer that acknowledges nothing.

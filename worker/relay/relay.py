@@ -28,12 +28,11 @@ from worker.relay.publisher import (
 from worker.relay.retention import PURGE_INTERVAL_SECONDS, Purger, retention_days_by_table
 from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
-from worker.runtime.health import Health
+from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, Pause
-from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 
 OUTBOX_POLL_INTERVAL_SECONDS = 3.0  # between two reads of the outbox if no notification comes

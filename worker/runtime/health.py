@@ -1,4 +1,4 @@
-"""Tracks whether a process is live and ready, and the reasons if it is not."""
+"""Checks whether a process may start, is live and is ready, and gives the reasons if it is not."""
 
 from contextlib import suppress
 from threading import Lock
@@ -7,6 +7,7 @@ from typing import NamedTuple, Protocol
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
+from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
 from persistence.processes.states import (
     NOT_READY_REASONS,
@@ -14,8 +15,11 @@ from persistence.processes.states import (
     stuck_in_command,
 )
 from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.number_check import check_columns_keep_numbers_exact
+from persistence.schema.table_check import check_tables_and_columns_exist
 from persistence.write_probe import check_database_writable
 from worker.runtime.activity import Activity
+from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageTracker
 
@@ -236,3 +240,16 @@ class Health:
             return None
         finally:
             self._database_check_lock.release()
+
+
+def require_schema(database: Database) -> None:
+    """Raise an error if the database's configuration or schema does not fit this release.
+
+    Call this only at startup, because it needs a second database session.
+    """
+    check_database_is_supported(database)
+    if check_migrations_applied(database):
+        check_tables_and_columns_exist(database)
+    else:
+        log.warning("the database schema is newer than this program")
+    check_columns_keep_numbers_exact(database)

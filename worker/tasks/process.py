@@ -16,11 +16,10 @@ from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
-from worker.runtime.health import Health
+from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import Pause
-from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner

@@ -9,8 +9,7 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration
 from worker.amqp.management import ManagementClient
-from worker.amqp.subscription_topology import foreign_exchange
-from worker.amqp.topology import DeclarationStatus
+from worker.amqp.topology import DeclarationStatus, foreign_exchange
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.queues import read_queue_or_exchange_state
 

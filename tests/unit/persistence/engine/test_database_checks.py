@@ -30,8 +30,7 @@ from tests.support.postgresql import connect
 from tools.pgbouncer import pgbouncer
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
-from worker.runtime.health import Health
-from worker.runtime.schema_check import require_schema
+from worker.runtime.health import Health, require_schema
 from worker.runtime.stop import StopFlag
 
 

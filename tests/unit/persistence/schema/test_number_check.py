@@ -10,7 +10,7 @@ from persistence.columns import ExactDecimal, metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema.number_check import install_number_column_check
-from worker.runtime.schema_check import require_schema
+from worker.runtime.health import require_schema
 
 MONEY = ExactDecimal(12, 2)
 BOTH, SQLITE, POSTGRESQL, NONE = {"sqlite", "postgresql"}, {"sqlite"}, {"postgresql"}, set()

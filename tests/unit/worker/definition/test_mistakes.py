@@ -13,7 +13,7 @@ from tests.support.component import settings
 from tests.support.project import PYTHON, ROOT, environment
 from worker.cli.errors import message_for_user_fixable_error
 from worker.composition import compose
-from worker.runtime.schema_check import require_schema
+from worker.runtime.health import require_schema
 
 RIGHT = (ROOT / "tests" / "sample" / "for_mistakes.py").read_text()
 SENTENCES = {
