@@ -33,9 +33,9 @@ from persistence.stored_messages import OutgoingMessage
 class RelaySession(LockSession):
     """The connection that holds the relay's lock. If it is lost, another relay may take over."""
 
-    def __init__(self, database: Database, component: str) -> None:
-        super().__init__(database, relay_lock_and_channel_name(component))
-        self._component = component
+    def __init__(self, database: Database, component_name: str) -> None:
+        super().__init__(database, relay_lock_and_channel_name(component_name))
+        self._component_name = component_name
         self._outbox_marks = {
             kind: LowWaterMark(self._find_uncommitted_outbox_writers)
             for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
@@ -50,7 +50,7 @@ class RelaySession(LockSession):
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))
-        self.listen(relay_lock_and_channel_name(self._component))
+        self.listen(relay_lock_and_channel_name(self._component_name))
 
     def take_notified_kinds(self) -> set[str]:
         """Return the outbox message kinds (event, reply) sent by NOTIFY since the last call."""
@@ -66,7 +66,9 @@ class RelaySession(LockSession):
 
     def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         with self._translating_errors():
-            return self._connection.execute(query, {"component": self._component, **values}).all()
+            return self._connection.execute(
+                query, {"component": self._component_name, **values}
+            ).all()
 
     def _find_uncommitted_outbox_writers(self) -> set[str]:
         """Return the ids of the open transactions that have written to the outbox."""
@@ -110,7 +112,9 @@ class RelaySession(LockSession):
         since = self._purge_marks[
             INBOX_PURGE_RULE
         ].value  # when the oldest command in the inbox ended
-        ((oldest, newest),) = self._query(SELECT_INBOX_TIME_SPAN, own=self._component, since=since)
+        ((oldest, newest),) = self._query(
+            SELECT_INBOX_TIME_SPAN, own=self._component_name, since=since
+        )
         middle = None
         if oldest:
             middle = oldest + (newest - oldest) / 2
@@ -131,7 +135,7 @@ class RelaySession(LockSession):
             "border": now - timedelta(days=days),
             "lately": now - OPERATION_ABANDONED_AFTER,
         }
-        parameters = {"own": self._component, "limit": rule.limit, **times}
+        parameters = {"own": self._component_name, "limit": rule.limit, **times}
 
         def delete(since: Any) -> Sequence[Any]:
             with self._translating_errors():

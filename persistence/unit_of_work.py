@@ -86,7 +86,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self, database: Database, component: str, alive: Callable[[], None] = lambda: None
     ) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component
         self._alive = alive
         self._transaction = Transaction(database)
         self._session: UnitOfWorkSession | None = None
@@ -165,7 +165,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             enable_value_checks_before_write(dto_class)
             removed_versions = None
             if removable:
-                removed_versions = RemovedVersions(self._transaction, self._component, name)
+                removed_versions = RemovedVersions(self._transaction, self._component_name, name)
             arguments = (dto_class, name, removed_versions, self._saved_events)
             if is_mapped_to_plain_columns_only(dto_class):
                 self._identity_maps[dto_class] = ColumnsMap(self._transaction, *arguments)
@@ -248,7 +248,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Returns:
             The head of each wait list, by the id of its aggregate.
         """
-        return read_wait_list_heads(self._transaction, self._component, keys, ignored_row_ids, now)
+        return read_wait_list_heads(
+            self._transaction, self._component_name, keys, ignored_row_ids, now
+        )
 
     def lost_parts(self) -> list[DroppedJsonKeys]:
         """Return the JSON keys of stored value objects that this transaction has dropped."""
@@ -300,7 +302,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             yield self._session.flush
         buffers = (self.inbox, self.outbox, self.waiting, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
-        channel = relay_lock_and_channel_name(self._component)
+        channel = relay_lock_and_channel_name(self._component_name)
         payload = " ".join(self.outbox.kinds)
         writes: list[WriteStatement | TableRows] = [
             self.inbox.pending_updates,

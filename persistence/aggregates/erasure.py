@@ -21,7 +21,7 @@ class _AggregateData(PersonalData):
         self._columns = list(table.c)
         self._keys = list(table.primary_key)
 
-    def _is_searched(self, component: str) -> sa.ColumnElement[bool]:
+    def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
         return sa.true()
 
 
@@ -38,14 +38,14 @@ def aggregate_personal_data(database: Database) -> list[PersonalData]:
 
 
 def count_rows_of_aggregate(
-    database: Database, component: str, aggregate: AggregateReference, table: sa.Table
+    database: Database, component_name: str, aggregate: AggregateReference, table: sa.Table
 ) -> Counter[str]:
     """Count an aggregate's own row, or the record of its removal, by table name."""
     id_column = table.c.get("id", next(iter(table.primary_key), None))
     conditions: dict[sa.Table, list[Any]] = {
         table: [id_column == aggregate.id],
         removed: [
-            removed.c.component == component,
+            removed.c.component == component_name,
             removed.c.aggregate_type == aggregate.type,
             removed.c.aggregate_id == aggregate.key,
         ],

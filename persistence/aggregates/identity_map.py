@@ -71,10 +71,10 @@ class RemovedVersions:
     Only the transaction that has locked an aggregate's row writes its entry.
     """
 
-    def __init__(self, transaction: Transaction, component: str, aggregate_type: str) -> None:
+    def __init__(self, transaction: Transaction, component_name: str, aggregate_type: str) -> None:
         self._transaction = transaction
         self._aggregate_type = aggregate_type
-        self._scope = {"component": component, "aggregate_type": aggregate_type}
+        self._scope = {"component": component_name, "aggregate_type": aggregate_type}
 
     def versions(
         self, ids: Iterable[AggregateId], statement: Any = _SELECT_REMOVED_VERSIONS

@@ -52,7 +52,7 @@ class SnapshotPageReader:
     """
 
     database: Database
-    component: str
+    component_name: str
     kind: str
     mapping: Mapping
     fields: Sequence[str]
@@ -94,7 +94,9 @@ class SnapshotPageReader:
         id_column = _REMOVED_ID_COLUMN_BY_ID_TYPE[id_type_of_dto(self.mapping.dto)]
         query = (
             sa.select(id_column, removed.c.version)
-            .where(removed.c.component == self.component, removed.c.aggregate_type == self.kind)
+            .where(
+                removed.c.component == self.component_name, removed.c.aggregate_type == self.kind
+            )
             .where(id_column.is_not(None))
             .order_by(id_column)
             .limit(limit)

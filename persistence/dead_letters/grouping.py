@@ -99,7 +99,7 @@ class DeadLetterGroups:
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component
 
     @property
     def database(self) -> Database:
@@ -118,7 +118,7 @@ class DeadLetterGroups:
         Returns:
             The groups, the largest first.
         """
-        conditions = SelectedDeadLetters(self._database, self._component, chosen).conditions()
+        conditions = SelectedDeadLetters(self._database, self._component_name, chosen).conditions()
         rows = self._database.read(_select_letters_of_largest_groups(conditions, limit))
         samples_by_group = {
             fingerprint: list(samples)
@@ -145,7 +145,9 @@ class DeadLetterGroups:
                 sa.func.count().label("letters"),
                 sa.func.count(_dead_letter_columns.fingerprint.distinct()).label("causes"),
             )
-            .where(*ALL_DEAD_LETTERS.conditions(self._component, self._database.engine.dialect))
+            .where(
+                *ALL_DEAD_LETTERS.conditions(self._component_name, self._database.engine.dialect)
+            )
             .group_by(_dead_letter_columns.kind, _dead_letter_columns.type)
         )
         return self._database.read(query)
@@ -168,7 +170,8 @@ class DeadLetterGroups:
             Each group that is on hold and still has dead letters.
         """
         query = sa.select(_dead_letter_group_columns.fingerprint).where(
-            _dead_letter_group_columns.component == self._component, DEAD_LETTER_GROUP_IS_ON_HOLD
+            _dead_letter_group_columns.component == self._component_name,
+            DEAD_LETTER_GROUP_IS_ON_HOLD,
         )
         groups = (self.find(fingerprint) for (fingerprint,) in self._database.read(query))
         return [group for group in groups if group]
@@ -182,12 +185,12 @@ class DeadLetterGroups:
                 `held_count`. The others keep their values.
         """
         update = dead_letter_groups.update().where(
-            _dead_letter_group_columns.component == self._component,
+            _dead_letter_group_columns.component == self._component_name,
             _dead_letter_group_columns.fingerprint == fingerprint,
         )
         updated_rows = self._database.write(update.values(remarks))
         if not updated_rows:
-            row = {"component": self._component, "fingerprint": fingerprint, **remarks}
+            row = {"component": self._component_name, "fingerprint": fingerprint, **remarks}
             self._database.write(dead_letter_groups.insert().values(row))
 
     say = annotate  # an alias that existing programs use

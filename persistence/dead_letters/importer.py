@@ -58,11 +58,11 @@ def import_dead_letters(
 
 
 def _insert_dead_letter_if_new(
-    connection: sa.Connection, component: str, letter: DeadLetterView
+    connection: sa.Connection, component_name: str, letter: DeadLetterView
 ) -> bool:
     """Insert a dead letter unless it is a duplicate. Return whether it was inserted."""
     row = {name: getattr(letter, name) for name in _IMPORTED_DEAD_LETTER_COLUMNS}
-    row.update(masked_dead_letter_columns(letter), component=component)
+    row.update(masked_dead_letter_columns(letter), component=component_name)
     is_duplicate = [dead_letters.c[name] == row[name] for name in _DUPLICATE_KEY_COLUMNS]
     if connection.execute(sa.select(dead_letters.c.id).where(*is_duplicate).limit(1)).first():
         return False

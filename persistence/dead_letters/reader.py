@@ -52,7 +52,7 @@ class DeadLetterReader:
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component
 
     def newest(
         self, chosen: DeadLetterSelection, limit: int, before: int | None = None
@@ -194,7 +194,7 @@ class DeadLetterReader:
     def _letters_matching_selection(
         self, selection: DeadLetterSelection, *conditions: sa.ColumnElement[bool]
     ) -> SelectedDeadLetters:
-        return SelectedDeadLetters(self._database, self._component, selection, *conditions)
+        return SelectedDeadLetters(self._database, self._component_name, selection, *conditions)
 
     def _fetch_dead_letter_views(self, query: sa.Select[Any]) -> list[DeadLetterView]:
         return [dead_letter_view_from_row(row) for row in self._database.read(query)]

@@ -147,11 +147,11 @@ ALL_DEAD_LETTERS = DeadLetterSelection()
 
 
 def dead_letter_not_on_hold_condition(
-    component: str | sa.BindParameter[str],
+    component_name: str | sa.BindParameter[str],
 ) -> sa.ColumnElement[bool]:
     """Return the SQL condition that a dead letter does not belong to a group on hold."""
     groups_on_hold = sa.select(_dead_letter_group_columns.fingerprint).where(
-        _dead_letter_group_columns.component == component, DEAD_LETTER_GROUP_IS_ON_HOLD
+        _dead_letter_group_columns.component == component_name, DEAD_LETTER_GROUP_IS_ON_HOLD
     )
     return sa.or_(
         _dead_letter_columns.fingerprint.is_(None),
@@ -169,7 +169,7 @@ class SelectedDeadLetters:
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         selection: DeadLetterSelection,
         *further_conditions: sa.ColumnElement[bool],
     ) -> None:
@@ -179,7 +179,7 @@ class SelectedDeadLetters:
         self._is_of_aggregate = _exact_aggregate_check(selection)
         without_searches = replace(selection, text=None, aggregate=None)
         self._sql_conditions = [
-            *without_searches.conditions(component, self._dialect),
+            *without_searches.conditions(component_name, self._dialect),
             *further_conditions,
         ]
 

@@ -35,15 +35,17 @@ _SELECT_COUNTS_BY_KIND = (
 )
 
 
-def count_dead_letters(database: Database, component: str) -> tuple[dict[str, int], dict[str, int]]:
+def count_dead_letters(
+    database: Database, component_name: str
+) -> tuple[dict[str, int], dict[str, int]]:
     """Count all dead letters, and those that are not on hold, by kind: the most frequent first."""
-    rows = database.read(_SELECT_COUNTS_BY_KIND, count_parameters(component))
+    rows = database.read(_SELECT_COUNTS_BY_KIND, count_parameters(component_name))
     return {kind: count for kind, count, _ in rows}, {kind: count for kind, _, count in rows}
 
 
-def read_last_died_at(database: Database, component: str) -> datetime | None:
+def read_last_died_at(database: Database, component_name: str) -> datetime | None:
     query = select_filtered_by_component(dead_letters, sa.func.max(dead_letters.c.died_at))
-    died_at: datetime | None = database.read(query, {"component": component})[0][0]
+    died_at: datetime | None = database.read(query, {"component": component_name})[0][0]
     return died_at
 
 

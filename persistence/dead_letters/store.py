@@ -108,7 +108,7 @@ class DeadLetterStore(InsertBuffer):
     def add(self, letter: DeadLetter) -> None:
         kept = TRUNCATED_BODY_BYTES if letter.is_too_large else None
         row = {
-            "component": self._component,
+            "component": self._component_name,
             "kind": letter.kind,
             "command_id": letter.command_id,
             "type": letter.type,
@@ -128,12 +128,12 @@ class DeadLetterStore(InsertBuffer):
         query = select_filtered_by_component(dead_letters, column).where(
             ColumnInListCondition(column), schedule.is_not(None)
         )
-        parameters = {"component": self._component, "ids": list(command_ids)}
+        parameters = {"component": self._component_name, "ids": list(command_ids)}
         return {row.command_id for row in self._transaction.read(query, parameters)}
 
     def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
         conditions = (
-            _dead_letter_columns.component == self._component,
+            _dead_letter_columns.component == self._component_name,
             ColumnInListCondition(_dead_letter_columns.id),
         )
         query = (
@@ -162,9 +162,9 @@ _WITHOUT_FINGERPRINT = (
 )
 
 
-def backfill_dead_letter_cause_hashes(database: Database, component: str) -> None:
+def backfill_dead_letter_cause_hashes(database: Database, component_name: str) -> None:
     """Compute the hash of the cause for each dead letter that was stored without one."""
-    parameters = {"component": component, "last": 0}
+    parameters = {"component": component_name, "last": 0}
     with translate_driver_errors(), Transaction(database) as transaction:
         while rows := transaction.execute(_WITHOUT_FINGERPRINT, parameters).all():
             filled = [

@@ -145,13 +145,13 @@ class InsertBuffer:
 
     def __init__(self, transaction: Transaction, component: str) -> None:
         self._transaction = transaction
-        self._component = component
+        self._component_name = component
         self._rows: list[dict[str, Any]] = []
 
     def delete_by_ids(self, ids: Iterable[int]) -> int:
         """Delete stored rows by id, at once, and return how many were deleted."""
         conditions = (
-            self._table.c.component == self._component,
+            self._table.c.component == self._component_name,
             queries.ColumnInListCondition(self._table.c.id),
         )
         with translate_driver_errors():

@@ -32,21 +32,27 @@ class PersonalData:
         self._columns = [each for each in table.c if each.info == PERSONAL_DATA_COLUMN_MARKER]
         self._keys = [each for each in table.primary_key if each.name != "component"]
 
-    def mentioning(self, database: Database, component: str, search: PersonalDataSearch) -> Pages:
+    def mentioning(
+        self, database: Database, component_name: str, search: PersonalDataSearch
+    ) -> Pages:
         """Yield the rows that mention a person, with the searched columns as text or bytes."""
         query = sa.select(*map(_as_text_or_bytes, self._columns))
-        for page in self._read(database, component, query, SEARCHED_ROWS_PER_PAGE):
+        for page in self._read(database, component_name, query, SEARCHED_ROWS_PER_PAGE):
             if matches := [row for row in page if self._mentions(row, search)]:
                 yield matches
 
-    def where(self, database: Database, component: str, condition: sa.ColumnElement[bool]) -> Pages:
+    def where(
+        self, database: Database, component_name: str, condition: sa.ColumnElement[bool]
+    ) -> Pages:
         """Yield the keys of the rows that meet a condition."""
         query: sa.Select[Any] = sa.select().where(condition)
-        return self._read(database, component, query, IDS_PER_PAGE)
+        return self._read(database, component_name, query, IDS_PER_PAGE)
 
-    def _read(self, database: Database, component: str, query: sa.Select[Any], size: int) -> Pages:
+    def _read(
+        self, database: Database, component_name: str, query: sa.Select[Any], size: int
+    ) -> Pages:
         keys = [column.label(f"key_{column.name}") for column in self._keys]
-        query = query.add_columns(*keys).where(self._is_searched(component))
+        query = query.add_columns(*keys).where(self._is_searched(component_name))
         if keys:
             yield from read_query_in_pages(database, query, size, *keys)
             return
@@ -54,12 +60,12 @@ class PersonalData:
         with translate_driver_errors(), database.engine.connect() as connection:
             yield from connection.execution_options(yield_per=size).execute(query).partitions()
 
-    def _is_searched(self, component: str) -> sa.ColumnElement[bool]:
+    def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
         column = self._table.c.component
         if column.primary_key:
-            return column == component
+            return column == component_name
         # Avoid the index on this column: with it, the rows would be sorted for every page.
-        return column.concat("") == component
+        return column.concat("") == component_name
 
     def _mentions(self, row: sa.Row[Any], search: PersonalDataSearch) -> bool:
         return search.is_in(*row[: len(self._columns)])
@@ -72,14 +78,14 @@ class ErasableData(PersonalData, ABC):
     def erase(
         self,
         connection: sa.Connection,
-        component: str,
+        component_name: str,
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
         """Erase the person from a row."""
 
-    def _is_row(self, component: str, row: sa.Row[Any]) -> sa.ColumnElement[bool]:
-        key = {"key_component": component, **row._asdict()}
+    def _is_row(self, component_name: str, row: sa.Row[Any]) -> sa.ColumnElement[bool]:
+        key = {"key_component": component_name, **row._asdict()}
         return sa.and_(*(column == key[f"key_{column.name}"] for column in self._table.primary_key))
 
 
@@ -89,11 +95,11 @@ class DeletableData(ErasableData):
     def erase(
         self,
         connection: sa.Connection,
-        component: str,
+        component_name: str,
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
-        connection.execute(self._table.delete().where(self._is_row(component, row)))
+        connection.execute(self._table.delete().where(self._is_row(component_name, row)))
 
 
 class RedactableData(ErasableData):
@@ -102,11 +108,11 @@ class RedactableData(ErasableData):
     def erase(
         self,
         connection: sa.Connection,
-        component: str,
+        component_name: str,
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
-        update = self._table.update().where(self._is_row(component, row))
+        update = self._table.update().where(self._is_row(component_name, row))
         connection.execute(update.values(self._redacted_values(row, search)))
 
     def _mentions(self, row: sa.Row[Any], search: PersonalDataSearch) -> bool:

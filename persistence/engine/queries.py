@@ -113,8 +113,8 @@ def select_counted_rows(table: sa.Table, *columns: Any) -> sa.Select[Any]:
     return select_filtered_by_component(table, *columns).limit(MAX_ROWS_PARAMETER)
 
 
-def count_parameters(component: str) -> dict[str, Any]:
-    return {"component": component, "max_rows": MAX_COUNTED_ROWS}
+def count_parameters(component_name: str) -> dict[str, Any]:
+    return {"component": component_name, "max_rows": MAX_COUNTED_ROWS}
 
 
 def select_in_one_row(*queries: sa.Select[Any]) -> sa.Select[Any]:
@@ -131,7 +131,7 @@ class TimeSeries(NamedTuple):
 
 def count_per_interval(
     database: Database,
-    component: str,
+    component_name: str,
     series: TimeSeries,
     interval_seconds: float,
     interval_count: int,
@@ -149,7 +149,7 @@ def count_per_interval(
     start = now - timedelta(seconds=interval_seconds * interval_count)
     latest_rows = (
         sa.select(time_column, category_column)
-        .where(component_column == component, time_column > start)
+        .where(component_column == component_name, time_column > start)
         .order_by(time_column.desc())
         .limit(MAX_CHARTED_ROWS)
         .subquery()

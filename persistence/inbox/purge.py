@@ -64,16 +64,16 @@ class _Outcomes(ErasableData):
     def erase(
         self,
         connection: sa.Connection,
-        component: str,
+        component_name: str,
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
         connection.execute(
-            inbox.update().where(self._is_row(component, row)).values(outcome=sa.null())
+            inbox.update().where(self._is_row(component_name, row)).values(outcome=sa.null())
         )
 
-    def _is_searched(self, component: str) -> sa.ColumnElement[bool]:
-        return super()._is_searched(component) & inbox.c.outcome.is_not(sa.null())
+    def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
+        return super()._is_searched(component_name) & inbox.c.outcome.is_not(sa.null())
 
 
 INBOX_PERSONAL_DATA = _Outcomes(inbox)

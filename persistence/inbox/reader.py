@@ -70,11 +70,12 @@ class CommandStatus(NamedTuple):
 class CommandReader:
     """Read the commands that a component has received. Methods may raise `PersistenceError`."""
 
-    def __init__(self, database: Database, component: str) -> None:
+    def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component_name
         is_own = (
-            prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component) == component
+            prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component)
+            == component_name
         )
         self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
         self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
@@ -83,14 +84,14 @@ class CommandReader:
     def find(self, command_id: UUID) -> CommandStatus | None:
         """Return the command with this id, or None if the inbox does not have it."""
         query = _SELECT_INBOX_ENTRIES.where(
-            inbox.c.component == self._component, inbox.c.command_id == command_id
+            inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         return next(iter(self._fetch_command_statuses(query)), None)
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
         """Return the inbox entry of a command without its outcome, or None if there is none."""
         query = select(inbox.c.command_id, inbox.c.digest, inbox.c.status, inbox.c.attempt).where(
-            inbox.c.component == self._component, inbox.c.command_id == command_id
+            inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         rows = self._database.read(query)
         return InboxEntry(*rows[0]) if rows else None
@@ -142,7 +143,7 @@ class CommandReader:
         headers = {AGGREGATE_ID_HEADER: str(aggregate_id)}
         if aggregate_type is not None:
             headers[AGGREGATE_TYPE_HEADER] = aggregate_type
-        unsent_events = find_unsent_events(self._database, self._component, headers, limit)
+        unsent_events = find_unsent_events(self._database, self._component_name, headers, limit)
         unsent_by_id = {event.message_id: event for event in unsent_events}
         events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
         outcome = self._searched.c.outcome

@@ -26,10 +26,10 @@ class SenderCountKey(NamedTuple):
 
 
 def add_sender_counts(
-    database: Database, component: str, counts: Mapping[SenderCountKey, int], now: datetime
+    database: Database, component_name: str, counts: Mapping[SenderCountKey, int], now: datetime
 ) -> None:
     """Add to the senders' command counts in one transaction. May raise `PersistenceError`."""
-    shared_values = {"component": component, "first_seen": now, "last_seen": now}
+    shared_values = {"component": component_name, "first_seen": now, "last_seen": now}
     # Write the rows in a fixed order, so that two processes cannot deadlock.
     rows = [
         {**shared_values, **sender._asdict(), "commands": count}
@@ -47,8 +47,8 @@ def add_sender_counts(
     database.write(upsert, rows)
 
 
-def read_sender_counts(database: Database, component: str) -> Sequence[Any]:
+def read_sender_counts(database: Database, component_name: str) -> Sequence[Any]:
     """Return the component's rows of the table `senders`, ordered by type, version and sender."""
     columns = [column for column in senders.c if column.name != "component"]
-    query = select(*columns).where(senders.c.component == component)
+    query = select(*columns).where(senders.c.component == component_name)
     return database.read(query.order_by(*senders.primary_key))

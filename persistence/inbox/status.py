@@ -27,24 +27,26 @@ _SELECT_TIME_SPAN = select_in_one_row(_select_first_time.where(_HAS_ENDED), _sel
 
 
 def read_inbox_time_span(
-    database: Database, component: str
+    database: Database, component_name: str
 ) -> tuple[datetime | None, datetime | None]:
     """Return when the oldest ended command, and the newest of all, were recorded."""
-    ((oldest, newest),) = database.read(_SELECT_TIME_SPAN, {"component": component})
+    ((oldest, newest),) = database.read(_SELECT_TIME_SPAN, {"component": component_name})
     return oldest, newest
 
 
-def read_last_applied_at(database: Database, component: str) -> datetime | None:
+def read_last_applied_at(database: Database, component_name: str) -> datetime | None:
     query = _select_last_time.where(inbox.c.status == APPLIED)
-    applied_at: datetime | None = database.read(query, {"component": component})[0][0]
+    applied_at: datetime | None = database.read(query, {"component": component_name})[0][0]
     return applied_at
 
 
-def ended_ids_among(database: Database, component: str, command_ids: Sequence[UUID]) -> list[UUID]:
+def ended_ids_among(
+    database: Database, component_name: str, command_ids: Sequence[UUID]
+) -> list[UUID]:
     query = select_filtered_by_component(inbox, inbox.c.command_id).where(
         inbox.c.command_id.in_(command_ids), _HAS_ENDED
     )
-    return [row.command_id for row in database.read(query, {"component": component})]
+    return [row.command_id for row in database.read(query, {"component": component_name})]
 
 
 def command_series(select_deadline_or_task: sa.Select[Any]) -> TimeSeries:

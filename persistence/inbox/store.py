@@ -50,9 +50,9 @@ class InboxEntry(NamedTuple):
 class Inbox:
     """The inbox entries that one transaction has read or recorded."""
 
-    def __init__(self, transaction: Transaction, component: str) -> None:
+    def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction
-        self._component = component
+        self._component_name = component_name
         self._entries: dict[UUID, InboxEntry] = {}
         # The status and the attempt of each entry, as the table had them.
         self._state_when_read: dict[UUID, tuple[str, int]] = {}
@@ -60,14 +60,14 @@ class Inbox:
 
     def read(self, command_ids: Iterable[UUID]) -> None:
         """Load the inbox entries of these commands into the transaction's cache."""
-        parameters = {"component": self._component, "ids": list(command_ids)}
+        parameters = {"component": self._component_name, "ids": list(command_ids)}
         self._cache_entries_from_rows(
             self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
         )
 
     def stored_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
         """Return those of these command ids that the table has, without caching their entries."""
-        parameters = {"component": self._component, "ids": list(command_ids)}
+        parameters = {"component": self._component_name, "ids": list(command_ids)}
         rows = self._transaction.read(_SELECT_INBOX_ENTRIES_BY_ID, parameters)
         return {row.command_id for row in rows}
 
@@ -75,7 +75,7 @@ class Inbox:
         self, command_ids: Iterable[UUID], select_keys: Select[Any], parameters: dict[str, Any]
     ) -> set[UUID]:
         """Do as `read` does, and return the result of a query for UUIDs in the same round trip."""
-        own_parameters = {"component": self._component, "ids": list(command_ids)}
+        own_parameters = {"component": self._component_name, "ids": list(command_ids)}
         rows = self._transaction.read(_select_entries_and(select_keys), parameters | own_parameters)
         self._cache_entries_from_rows(row for row in rows if row.status is not None)
         return {row.command_id for row in rows if row.status is None}
@@ -93,7 +93,7 @@ class Inbox:
         if entry.outcome or entry.command_id in self._recorded:
             return entry.outcome
         rows = self._transaction.read(
-            _SELECT_COMMAND_OUTCOME, {"component": self._component, **entry._asdict()}
+            _SELECT_COMMAND_OUTCOME, {"component": self._component_name, **entry._asdict()}
         )
         if not rows:
             raise ConcurrentWrite("Another transaction has changed a command of this batch.")
@@ -125,14 +125,14 @@ class Inbox:
         return TableRows(inbox, rows, (*_INBOX_PRIMARY_KEY_NAMES, "was_status", "was_attempt"))
 
     def _build_rows_to_write(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
-        component = self._component
+        component_name = self._component_name
         now = self._transaction.database.now()
         entries = (
             self._entries[command_id] for command_id in sorted(command_ids, key=uuid_sort_key)
         )
         return [
             {
-                "component": component,
+                "component": component_name,
                 "command_id": entry.command_id,
                 "digest": entry.digest,
                 "status": entry.status,

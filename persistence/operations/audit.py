@@ -79,13 +79,13 @@ def store_audit_retention_days(database: Database, days: float | None) -> None:
 
 
 def add_audit_entry(
-    database: Database, component: str, actor: str, action: str, parameters: dict[str, Any]
+    database: Database, component_name: str, actor: str, action: str, parameters: dict[str, Any]
 ) -> None:
     """Add an audit entry in a transaction of its own. Call this before the operation runs.
 
     Args:
         database: The component's database.
-        component: The component's name.
+        component_name: The component's name.
         actor: The name of the operator.
         action: The operation, named as on the command line, such as `dead purge`.
         parameters: The options of the operation, as JSON values and without secrets.
@@ -93,7 +93,7 @@ def add_audit_entry(
     insert = audit.insert().values(
         at=database.now(),
         os_user=os_user_name(),
-        component=component,
+        component=component_name,
         actor=actor,
         action=action,
         parameters=parameters,
@@ -123,13 +123,13 @@ class AuditLogReader:
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         by: str | None = None,
         action: str | None = None,
         since: datetime | None = None,
     ) -> None:
         columns = [audit.c[field.name] for field in fields(AuditEntry)]
-        query = sa.select(*columns).where(audit.c.component == component)
+        query = sa.select(*columns).where(audit.c.component == component_name)
         if by:
             query = query.where(sa.or_(audit.c.actor == by, audit.c.os_user == by))
         if action:
@@ -163,7 +163,7 @@ class _AuditParameters(RedactableData):
     def erase(
         self,
         connection: sa.Connection,
-        component: str,
+        component_name: str,
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
@@ -171,7 +171,7 @@ class _AuditParameters(RedactableData):
             parameters = sa.cast(self._redacted_values(row, search)["parameters"], sa.JSON)
             connection.execute(sa.select(sa.func.audit_masked(row.key_id, parameters)))
         else:
-            super().erase(connection, component, row, search)
+            super().erase(connection, component_name, row, search)
 
 
 AUDIT_PERSONAL_DATA = _AuditParameters(audit)

@@ -56,11 +56,11 @@ class PersonalDataEraser:
     """
 
     def __init__(
-        self, database: Database, component: str, read_database: Database, text: str
+        self, database: Database, component_name: str, read_database: Database, text: str
     ) -> None:
         self._database = database
         self._read_database = read_database
-        self._component = component
+        self._component_name = component_name
         self._search = PersonalDataSearch(text)
 
     def count(
@@ -94,14 +94,14 @@ class PersonalDataEraser:
                 with translate_driver_errors(), self._database.engine.begin() as connection:
                     # All writers change rows in the order of their keys, which avoids deadlocks.
                     for row in rows:
-                        table.erase(connection, self._component, row, self._search)
+                        table.erase(connection, self._component_name, row, self._search)
 
     def _waiting_commands(self) -> Iterator[FoundCommand]:
         pages = self._matching_pages(WAITING_PERSONAL_DATA)
         return describe_found_commands(self._read_database, pages)
 
     def _matching_pages(self, table: PersonalData) -> Pages:
-        return table.mentioning(self._read_database, self._component, self._search)
+        return table.mentioning(self._read_database, self._component_name, self._search)
 
 
 class AggregateDataEraser(PersonalDataEraser):
@@ -123,7 +123,7 @@ class AggregateDataEraser(PersonalDataEraser):
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         read_database: Database,
         *,
         aggregate: AggregateReference,
@@ -131,27 +131,29 @@ class AggregateDataEraser(PersonalDataEraser):
         letters: DeadLetterSelection,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
-        super().__init__(database, component, read_database, str(aggregate.id))
+        super().__init__(database, component_name, read_database, str(aggregate.id))
         self._search = _AggregateParameterSearch(aggregate)
         self._aggregate = aggregate
         self._table = table
         self._is_task_naming = is_task_naming
-        self._letters = SelectedDeadLetters(read_database, component, letters)
+        self._letters = SelectedDeadLetters(read_database, component_name, letters)
 
     def count_in_aggregate_tables(self) -> Counter[str]:
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
         return count_rows_of_aggregate(
-            self._read_database, self._component, self._aggregate, self._table
+            self._read_database, self._component_name, self._aggregate, self._table
         )
 
     def _matching_pages(self, table: PersonalData) -> Pages:
         if table in (AUDIT_PERSONAL_DATA, OPERATION_PERSONAL_DATA):
             return super()._matching_pages(table)
-        return table.where(self._read_database, self._component, self._is_row_of_aggregate(table))
+        return table.where(
+            self._read_database, self._component_name, self._is_row_of_aggregate(table)
+        )
 
     def _is_row_of_aggregate(self, table: PersonalData) -> sa.ColumnElement[bool]:
         if table is WAITING_PERSONAL_DATA:
-            scope = self._read_database, self._component
+            scope = self._read_database, self._component_name
             is_command = is_command_of(*scope, [self._aggregate])
             if self._is_task_naming is None:
                 return is_command

@@ -100,11 +100,11 @@ class SnapshotRequest(NamedTuple):
     headers: dict[str, Any]
 
     def to_operation_row(
-        self, component: str, actor: str, command_id: UUID, kinds: Sequence[str]
+        self, component_name: str, actor: str, command_id: UUID, kinds: Sequence[str]
     ) -> RowValues:
         """Build the snapshot's row for `operations`. The relay sends it after the commit."""
         return {
-            "component": component,
+            "component": component_name,
             "actor": actor,
             "selection": {"aggregates": list(kinds), **self._asdict()},
             "asked": 0,
@@ -124,7 +124,7 @@ class OperationStore:
 
     def __init__(self, database: Database, component: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component
 
     def begin(self, actor: str, selection: dict[str, Any], asked: int) -> int:
         """Record the start of a replay.
@@ -138,7 +138,12 @@ class OperationStore:
             The id of the new operation.
         """
         now = self._database.now()
-        row = {"component": self._component, "actor": actor, "selection": selection, "asked": asked}
+        row = {
+            "component": self._component_name,
+            "actor": actor,
+            "selection": selection,
+            "asked": asked,
+        }
         with translate_driver_errors(), self._database.engine.begin() as connection:
             return insert_replay_or_snapshot_row(connection, now, row)
 
@@ -211,7 +216,7 @@ class OperationStore:
             _replayed_command_columns.operation_id == operations.c.id
         )
         query = select(operations, waiting_count.label("waiting"))
-        query = query.where(operations.c.component == self._component)
+        query = query.where(operations.c.component == self._component_name)
         if before is not None:
             query = query.where(operations.c.id < before)
         rows = self._database.read(query.order_by(operations.c.id.desc()).limit(limit))
@@ -231,7 +236,9 @@ class OperationStore:
         """
         query = (
             select(operations.c.id, operations.c.selection, operations.c.snapshot)
-            .where(operations.c.component == self._component, operations.c.id.not_in(excluded_ids))
+            .where(
+                operations.c.component == self._component_name, operations.c.id.not_in(excluded_ids)
+            )
             .where(*_RUNNING_SNAPSHOT_SQL_CONDITIONS)
             .order_by(operations.c.seen_at, operations.c.id)
             .limit(1)
@@ -276,7 +283,7 @@ def record_replayed_messages(
 
 
 def tally_finished_replayed_commands(
-    database: Database, component: str, operation_id: int
+    database: Database, component_name: str, operation_id: int
 ) -> list[Any]:
     """Add the replayed commands that have ended since the last call to an operation's counts.
 
@@ -286,7 +293,7 @@ def tally_finished_replayed_commands(
         A row for each counted command, with `command_id`, `status` and `failure` (the cause).
     """
     counted: list[Any] = []
-    parameters = {"operation": operation_id, "component": component}
+    parameters = {"operation": operation_id, "component": component_name}
     lock_operation = (
         select(operations.c.id).where(operations.c.id == operation_id).with_for_update()
     )
@@ -313,12 +320,12 @@ def tally_finished_replayed_commands(
     return counted
 
 
-def has_waiting_replayed_tasks(database: Database, component: str, operation_id: int) -> bool:
+def has_waiting_replayed_tasks(database: Database, component_name: str, operation_id: int) -> bool:
     """Return whether a task is among the commands of a replay that have not ended."""
     replayed_ids = select(_replayed_command_columns.command_id).where(
         _replayed_command_columns.operation_id == operation_id
     )
-    return has_task_among(database, component, replayed_ids)
+    return has_task_among(database, component_name, replayed_ids)
 
 
 def update_replay_counts(database: Database, component: str) -> None:

@@ -159,15 +159,15 @@ class WorkStatus(Backlog):
         return blocked
 
 
-def read_backlog(database: Database, component: str) -> Backlog:
+def read_backlog(database: Database, component_name: str) -> Backlog:
     """Count the unfinished work of a component."""
-    return _read_backlog(database, component, count_waiting_commands(database, component))
+    return _read_backlog(database, component_name, count_waiting_commands(database, component_name))
 
 
-def _read_backlog(database: Database, component: str, commands: WaitingCounts) -> Backlog:
-    unsent = read_outbox_status(database, component)
-    letters, not_on_hold = count_dead_letters(database, component)
-    tasks = read_task_status(database, component)
+def _read_backlog(database: Database, component_name: str, commands: WaitingCounts) -> Backlog:
+    unsent = read_outbox_status(database, component_name)
+    letters, not_on_hold = count_dead_letters(database, component_name)
+    tasks = read_task_status(database, component_name)
     zeros = {reason.value: 0 for reason in Reason}
     waiting = zeros | commands.by_reason
     waiting[Reason.TASK] = sum(status.total for status in tasks)
@@ -180,39 +180,43 @@ def _read_backlog(database: Database, component: str, commands: WaitingCounts) -
         waiting=waiting,
         waiting_bytes=waiting_bytes,
         retries=commands.by_reason.total() - waiting[Reason.DATE],
-        overdue=read_overdue_seconds(database, component),
+        overdue=read_overdue_seconds(database, component_name),
         tasks=tasks,
         dead_letters=letters,
         not_on_hold=not_on_hold,
         alerting=sum(not_on_hold.values()) - not_on_hold.get(DEAD_LETTER_KIND_CANCELLED, 0),
-        processes=[each for each in list_processes(database, component) if not each.has_stopped],
+        processes=[
+            each for each in list_processes(database, component_name) if not each.has_stopped
+        ],
     )
 
 
 def read_work_status(
-    database: Database, component: str, find_aggregate: AggregateFinder | None = None
+    database: Database, component_name: str, find_aggregate: AggregateFinder | None = None
 ) -> WorkStatus:
     """Read a component's backlog and its causes.
 
     Without `find_aggregate`, the blocked wait lists of integer and text ids have no id.
     """
-    commands = count_waiting_commands(database, component)
-    backlog = _read_backlog(database, component, commands)
+    commands = count_waiting_commands(database, component_name)
+    backlog = _read_backlog(database, component_name, commands)
     failing = FailingCommands({})
     if backlog.waiting[Reason.ATTEMPT]:
-        failing = read_failing_commands(database, component)
+        failing = read_failing_commands(database, component_name)
     releases = []
     if failing.total:
-        releases = read_running_releases(database, component, backlog.processes)
+        releases = read_running_releases(database, component_name, backlog.processes)
     wait_lists = []
     if backlog.waiting[Reason.LOCK]:
-        wait_lists = find_blocked_wait_lists(database, component, find_aggregate)
-    causes, new_letters = main_dead_letter_groups(DeadLetterGroups(database, component), backlog.at)
-    last_letter_at = read_last_died_at(database, component)
-    first_command_at, last_command_at = read_inbox_time_span(database, component)
+        wait_lists = find_blocked_wait_lists(database, component_name, find_aggregate)
+    causes, new_letters = main_dead_letter_groups(
+        DeadLetterGroups(database, component_name), backlog.at
+    )
+    last_letter_at = read_last_died_at(database, component_name)
+    first_command_at, last_command_at = read_inbox_time_span(database, component_name)
     return WorkStatus(
         **vars(backlog),
-        commands=count_by_state(database, component, commands),
+        commands=count_by_state(database, component_name, commands),
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,
@@ -227,7 +231,7 @@ def read_work_status(
         releases=releases,
         locked=wait_lists,
         holders=find_lock_holders(database, wait_lists),
-        relay_works=is_relay_lock_held(database, component),
+        relay_works=is_relay_lock_held(database, component_name),
     )
 
 
@@ -246,7 +250,7 @@ class ConsumerProgress(NamedTuple):
 
 
 def read_consumer_progress(
-    database: Database, component: str, processes: Sequence[ProcessStatus]
+    database: Database, component_name: str, processes: Sequence[ProcessStatus]
 ) -> ConsumerProgress:
     """Read the progress of these processes' consumers. May raise `PersistenceError`."""
     consumers = [process for process in processes if process.role == ROLE_CONSUMER]
@@ -256,6 +260,6 @@ def read_consumer_progress(
     for consumer in consumers:
         if consumer.hung_command:
             timeouts[consumer.hung_command].append(consumer)
-    for command_id in ended_ids_among(database, component, list(timeouts)):
+    for command_id in ended_ids_among(database, component_name, list(timeouts)):
         del timeouts[command_id]
-    return ConsumerProgress(read_last_applied_at(database, component), dict(timeouts))
+    return ConsumerProgress(read_last_applied_at(database, component_name), dict(timeouts))

@@ -39,26 +39,26 @@ class OutboxStatus(NamedTuple):
     oldest_event: float | None
 
 
-def read_outbox_status(database: Database, component: str) -> OutboxStatus:
-    ((count, timestamp),) = database.read(_SELECT_STATUS, count_parameters(component))
+def read_outbox_status(database: Database, component_name: str) -> OutboxStatus:
+    ((count, timestamp),) = database.read(_SELECT_STATUS, count_parameters(component_name))
     if timestamp is None:
         return OutboxStatus(count, None)
     return OutboxStatus(count, max(0.0, database.now().timestamp() - timestamp))
 
 
-def is_relay_lock_held(database: Database, component: str) -> bool:
-    name = relay_lock_and_channel_name(component)
+def is_relay_lock_held(database: Database, component_name: str) -> bool:
+    name = relay_lock_and_channel_name(component_name)
     with translate_driver_errors(), database.autocommit_connection() as connection:
         return create_inter_process_lock(database, connection, name).is_held()
 
 
 def find_unsent_events(
-    database: Database, component: str, headers: dict[str, str], limit: int
+    database: Database, component_name: str, headers: dict[str, str], limit: int
 ) -> list[OutgoingMessage]:
     """Return the events at the front of the outbox that have these headers, the newest first."""
     next_events = (
         sa.select(outbox)
-        .where(outbox.c.component == component, _IS_EVENT)
+        .where(outbox.c.component == component_name, _IS_EVENT)
         .order_by(outbox.c.id)
         .limit(MAX_SEARCHED_EVENTS)
         .subquery()

@@ -23,9 +23,9 @@ MESSAGE_KIND_REPLY = "reply"
 MESSAGE_KIND_RETRY = "retry"  # in metrics: a waiting command
 
 
-def relay_lock_and_channel_name(component: str) -> str:
+def relay_lock_and_channel_name(component_name: str) -> str:
     """Return the name of the relay's lock, and of the notifications that wake it."""
-    return f"{component}.outbox"
+    return f"{component_name}.outbox"
 
 
 class Outbox(InsertBuffer):
@@ -48,7 +48,7 @@ class Outbox(InsertBuffer):
         reply_to: str | None = None,
         aggregate_id: UUID | None = None,
     ) -> None:
-        values = self._component, reply_to, aggregate_id, *message
+        values = self._component_name, reply_to, aggregate_id, *message
         self._rows.append(dict(zip(self._names, values, strict=True)))
 
 
@@ -89,13 +89,13 @@ SELECT_OPEN_OUTBOX_TRANSACTIONS = sa.text(
 )
 
 
-def check_outbox_deletable(database: Database, component: str) -> None:
+def check_outbox_deletable(database: Database, component_name: str) -> None:
     """Check that the oldest outbox rows can be deleted, in a transaction that is rolled back.
 
     Raises:
         PersistenceError: The relay could not delete the rows after publishing them.
     """
-    parameters = {"component": component, "limit": 1000, "mark": 0}
+    parameters = {"component": component_name, "limit": 1000, "mark": 0}
     with translate_driver_errors(), database.engine.connect() as connection:
         for select_oldest in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND.values():
             ids = set(connection.scalars(select_oldest, parameters))

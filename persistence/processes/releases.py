@@ -39,7 +39,7 @@ def has_unknown_version(release_name: str) -> bool:
 
 
 def read_running_releases(
-    database: Database, component: str, processes: Sequence[ProcessStatus]
+    database: Database, component_name: str, processes: Sequence[ProcessStatus]
 ) -> list[RunningRelease]:
     """Return the releases of the running consumers, the newest first.
 
@@ -53,20 +53,20 @@ def read_running_releases(
             name = process.project_release or process.release
             first_start_by_release.setdefault(name, process.began_at)
     return [
-        _read_release(database, component, name, started_at)
+        _read_release(database, component_name, name, started_at)
         for name, started_at in reversed(first_start_by_release.items())
     ]
 
 
 def _read_release(
-    database: Database, component: str, name: str, started_at: datetime
+    database: Database, component_name: str, name: str, started_at: datetime
 ) -> RunningRelease:
     """Follow a release back through restarts, from the start of its oldest running consumer."""
     if has_unknown_version(name):  # Any restart may have been a deployment.
         return RunningRelease(name, since=started_at, previous=None, started_at=started_at)
     columns = process_table.c
     release = sa.func.coalesce(columns.project_release, columns.release)
-    parameters = {"component": component}
+    parameters = {"component": component_name}
     earlier_starts = select_filtered_by_component(
         process_table, release.label("release"), columns.began_at
     ).where(columns.role == ROLE_CONSUMER, columns.began_at < started_at)

@@ -199,28 +199,34 @@ class ProcessStatus(ProcessStatusReport):
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
-def store_status_report(database: Database, component: str, report: ProcessStatusReport) -> None:
+def store_status_report(
+    database: Database, component_name: str, report: ProcessStatusReport
+) -> None:
     """Insert or update the row of a process with its latest status report."""
     if report.command and not database.is_postgresql:
         content = json.dumps([str(report.id), str(report.command), report.spans, report.held])
-        _write_status_file(_status_file_path(database, component, "stuck"), content, os.O_TRUNC)
+        _write_status_file(
+            _status_file_path(database, component_name, "stuck"), content, os.O_TRUNC
+        )
         details = {name: getattr(report, name) for name in _COMMAND_DETAILS}
         content = json.dumps({str(report.command): details})
-        _write_status_file(_status_file_path(database, component, "command"), content, os.O_TRUNC)
+        _write_status_file(
+            _status_file_path(database, component_name, "command"), content, os.O_TRUNC
+        )
     now = database.now()
     values = vars(report) | {"spans": [list(span) for span in report.spans], "seen_at": now}
     if report.subscriptions:
         values["subscriptions"] = report.subscriptions.to_json()
     dialect = postgresql if database.is_postgresql else sqlite
-    insert = dialect.insert(process_table).values(component=component, began_at=now, **values)
+    insert = dialect.insert(process_table).values(component=component_name, began_at=now, **values)
     changes = {name: insert.excluded[name] for name in values if name != "id"}
     database.write(insert.on_conflict_do_update(index_elements=["id"], set_=changes))
 
 
-def mark_consumers_inactive(database: Database, component: str) -> None:
+def mark_consumers_inactive(database: Database, component_name: str) -> None:
     """Mark all consumers as not active, because a consumer that has died cannot do that itself."""
     update = process_table.update().where(
-        _process_table_columns.component == component,
+        _process_table_columns.component == component_name,
         _process_table_columns.role == ROLE_CONSUMER,
         _process_table_columns.is_active,
     )
@@ -228,13 +234,13 @@ def mark_consumers_inactive(database: Database, component: str) -> None:
 
 
 def read_last_taken_queue_token(
-    database: Database, component: str, names: Sequence[str]
+    database: Database, component_name: str, names: Sequence[str]
 ) -> str | None:
     """Return the name of the token (a lock in the broker) that the latest consumer took."""
     query = select_filtered_by_component(process_table, _process_table_columns.token).where(
         _process_table_columns.token.in_(names)
     )
-    return next((row.token for row in database.read(query, {"component": component})), None)
+    return next((row.token for row in database.read(query, {"component": component_name})), None)
 
 
 def record_taken_queue_token(
@@ -247,14 +253,18 @@ def record_taken_queue_token(
 
 
 def record_hung_command(
-    database: Database, component: str, process_id: UUID, command_id: UUID, stack: str | None = None
+    database: Database,
+    component_name: str,
+    process_id: UUID,
+    command_id: UUID,
+    stack: str | None = None,
 ) -> None:
     """Record the command whose handler hangs, just before the process is terminated."""
     if not database.is_postgresql:
-        path = _status_file_path(database, component, "hung")
+        path = _status_file_path(database, component_name, "hung")
         _write_status_file(path, f"{command_id}\n", os.O_APPEND)
         record = json.dumps([str(process_id), str(command_id), time(), stack])
-        path = _status_file_path(database, component, "timeouts")
+        path = _status_file_path(database, component_name, "timeouts")
         mode = os.O_APPEND if _read_timeouts_file(path) else os.O_TRUNC
         _write_status_file(path, f"{record}\n", mode)
         return
@@ -262,18 +272,18 @@ def record_hung_command(
     database.write(update.values(hung_command=command_id, hung_stack=stack, seen_at=database.now()))
 
 
-def read_hung_commands(database: Database, component: str) -> set[UUID]:
+def read_hung_commands(database: Database, component_name: str) -> set[UUID]:
     """Return the ids of the commands whose handlers have hung recently."""
     if not database.is_postgresql:
-        return _read_hung_commands_file(_status_file_path(database, component, "hung"))
+        return _read_hung_commands_file(_status_file_path(database, component_name, "hung"))
     query = select_filtered_by_component(process_table, _process_table_columns.hung_command).where(
         _process_table_columns.hung_command.is_not(None),
         _process_table_columns.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
     )
-    return {row.hung_command for row in database.read(query, {"component": component})}
+    return {row.hung_command for row in database.read(query, {"component": component_name})}
 
 
-def read_handler_timeouts(database: Database, component: str) -> dict[UUID, HandlerTimeouts]:
+def read_handler_timeouts(database: Database, component_name: str) -> dict[UUID, HandlerTimeouts]:
     """Return the recent timeouts of handlers, by the id of the command."""
     if database.is_postgresql:
         columns = _process_table_columns
@@ -283,17 +293,17 @@ def read_handler_timeouts(database: Database, component: str) -> dict[UUID, Hand
             .where(columns.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR)
             .order_by(columns.seen_at)
         )
-        rows = database.read(query, {"component": component})
+        rows = database.read(query, {"component": component_name})
         stacks = [(row.hung_command, row.hung_stack) for row in rows]
     else:
-        records = _read_timeouts_file(_status_file_path(database, component, "timeouts"))
+        records = _read_timeouts_file(_status_file_path(database, component_name, "timeouts"))
         stacks = [(record.command_id, record.stack) for record in records]
     counts = Counter(command_id for command_id, _ in stacks)
     return {each: HandlerTimeouts(counts[each], stack) for each, stack in stacks}
 
 
 def list_processes(
-    database: Database, component: str, within: float = LIST_ENDED_PROCESSES_SECONDS
+    database: Database, component_name: str, within: float = LIST_ENDED_PROCESSES_SECONDS
 ) -> list[ProcessStatus]:
     """Return the processes that have reported in the last `within` seconds, by role and name."""
     now = database.now()
@@ -307,13 +317,15 @@ def list_processes(
             _process_table_columns.began_at,
         )
     )
-    rows = {row.id: row._asdict() for row in database.read(query, {"component": component})}
+    rows = {row.id: row._asdict() for row in database.read(query, {"component": component_name})}
     if not database.is_postgresql:
         # The file is missing, is being written, or belongs to a process that is no longer listed.
         with suppress(OSError, ValueError, KeyError):
-            _merge_stuck_process_status_file(rows, _status_file_path(database, component, "stuck"))
-            _merge_command_file(rows, _status_file_path(database, component, "command"))
-        for record in _read_timeouts_file(_status_file_path(database, component, "timeouts")):
+            _merge_stuck_process_status_file(
+                rows, _status_file_path(database, component_name, "stuck")
+            )
+            _merge_command_file(rows, _status_file_path(database, component_name, "command"))
+        for record in _read_timeouts_file(_status_file_path(database, component_name, "timeouts")):
             if record.process_id in rows:
                 rows[record.process_id].update(hung_command=record.command_id, seen_at=record.at)
     by_start_time = sorted(rows.values(), key=lambda row: row["began_at"])
@@ -360,9 +372,9 @@ def _merge_command_file(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
         row.update(details_by_command.get(str(row["command"]), {}))
 
 
-def _status_file_path(database: Database, component: str, suffix: str) -> Path:
+def _status_file_path(database: Database, component_name: str, suffix: str) -> Path:
     """Return the path of a status file beside the SQLite database."""
-    return Path(f"{database.url.database}.{component}.{suffix}")
+    return Path(f"{database.url.database}.{component_name}.{suffix}")
 
 
 def _write_status_file(path: Path, text: str, truncate_or_append_flag: int) -> None:

@@ -95,9 +95,9 @@ class WaitingCounts(NamedTuple):
     by_state: Counter[WaitState]
 
 
-def count_waiting_commands(database: Database, component: str) -> WaitingCounts:
+def count_waiting_commands(database: Database, component_name: str) -> WaitingCounts:
     """Count the commands that wait for a consumer."""
-    parameters = count_parameters(component) | {"now": database.now()}
+    parameters = count_parameters(component_name) | {"now": database.now()}
     counts = _count_deadlines(database, parameters)
     for reason, state, count, body_bytes in database.read(_SELECT_UNDATED, parameters):
         counts.by_reason[reason] += count
@@ -123,13 +123,13 @@ def _count_deadlines(database: Database, parameters: dict[str, Any]) -> WaitingC
 
 
 def count_by_state(
-    database: Database, component: str, counts: WaitingCounts
+    database: Database, component_name: str, counts: WaitingCounts
 ) -> dict[WaitState, int]:
     """Divide the counted commands among the states. This reads an index of the due deadlines."""
     by_state = counts.by_state.copy()
     deadlines = counts.by_reason.total() - by_state.total()
     if deadlines:
-        parameters = count_parameters(component) | {"now": database.now()}
+        parameters = count_parameters(component_name) | {"now": database.now()}
         ((due,),) = database.read(_SELECT_DUE_DEADLINE_COUNT, parameters)
         due = min(due, deadlines)  # It is a moment newer, and the states must still add up.
         by_state[WaitState.DUE] += due
@@ -137,15 +137,17 @@ def count_by_state(
     return {state: by_state[state] for state in WaitState}
 
 
-def read_overdue_seconds(database: Database, component: str) -> float | None:
+def read_overdue_seconds(database: Database, component_name: str) -> float | None:
     """Return how long the next command for a consumer is overdue; None if nothing waits."""
-    ((due_at,),) = database.read(_SELECT_FIRST_DUE_TIME, {"component": component})
+    ((due_at,),) = database.read(_SELECT_FIRST_DUE_TIME, {"component": component_name})
     return overdue_seconds(due_at, database.now()) if due_at else None
 
 
-def read_longest_wait_seconds(database: Database, component: str) -> float | None:
+def read_longest_wait_seconds(database: Database, component_name: str) -> float | None:
     """Return the seconds that the oldest command has waited. Deadlines and tasks do not count."""
-    ((recorded_at, attempt_times),) = database.read(_SELECT_EARLIEST_WAIT, {"component": component})
+    ((recorded_at, attempt_times),) = database.read(
+        _SELECT_EARLIEST_WAIT, {"component": component_name}
+    )
     if recorded_at is None:
         return None
     return (database.now() - start_of_wait(recorded_at, attempt_times)).total_seconds()
@@ -226,10 +228,10 @@ class FailingCommands(NamedTuple):
         return sum(self.count_by_type.values())
 
 
-def read_failing_commands(database: Database, component: str) -> FailingCommands:
+def read_failing_commands(database: Database, component_name: str) -> FailingCommands:
     """Summarize the failing commands of a component. May raise `PersistenceError`."""
     minute_ago = place_at(database.now() - timedelta(minutes=1))
-    parameters = count_parameters(component) | {"minute": minute_ago}
+    parameters = count_parameters(component_name) | {"minute": minute_ago}
     types = database.read(_SELECT_FAILED_BY_TYPE, parameters)
     if not types:
         return FailingCommands({})

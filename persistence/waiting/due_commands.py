@@ -59,9 +59,9 @@ class DueRowEnqueueResult(NamedTuple):
 class DueCommands:
     """Finds and reads a component's due waiting commands. Methods may raise `PersistenceError`."""
 
-    def __init__(self, database: Database, component: str) -> None:
+    def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component_name
         self._earliest_due_at = ScanStart(EARLIEST_TIME)
         self._sweep_start = _LOWEST_UUID
 
@@ -78,7 +78,7 @@ class DueCommands:
         skipped_row_ids: Collection[int] = (),
     ) -> list[BatchCandidateRow]:
         """Return the waiting commands that have been due longest, except skipped lists and rows."""
-        parameters = {"own": self._component, "now": now, "limit": limit}
+        parameters = {"own": self._component_name, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
         results = self._earliest_due_at.scan(
             lambda since: self._query_outside_transaction(
@@ -105,7 +105,7 @@ class DueCommands:
     ) -> dict[UUID, list[BatchCandidateRow]]:
         """Return the first waiting commands of each of these wait lists, in their order."""
         statement = _select_first_rows_of_wait_lists(self._database.is_postgresql)
-        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        parameters = wait_lists.wait_list_query_parameters(self._component_name, keys, now)
         return _group_candidates_by_wait_list(
             self._query_outside_transaction(statement, rows_per_list=rows_per_list, **parameters)
         )
@@ -123,7 +123,7 @@ class DueCommands:
         Afterwards only the first row of such a list is due. So a long list neither hides other
         lists in the index of due rows, nor is it read again and again while it is blocked.
         """
-        parameters = wait_lists.wait_list_query_parameters(self._component, keys, now)
+        parameters = wait_lists.wait_list_query_parameters(self._component_name, keys, now)
         statement = _select_first_due_scheduled_ids(self._database.is_postgresql)
         ids_by_key: dict[UUID, list[int]] = defaultdict(list)
         for row_id, key in self._query_outside_transaction(
@@ -150,7 +150,7 @@ class DueCommands:
             transaction.execute(
                 _APPEND_DUE_ROWS_TO_WAIT_LISTS, {"ids": movable_ids, "last_place": last_place}
             )
-            wait_lists.make_wait_list_heads_due(transaction, self._component, movable)
+            wait_lists.make_wait_list_heads_due(transaction, self._component_name, movable)
             transaction.commit()
         blocked_keys = {key for key, ids in ids_by_key.items() if movable[key] != ids}
         return DueRowEnqueueResult(len(movable_ids), blocked_keys)
@@ -162,13 +162,13 @@ class DueCommands:
         another transaction is adding at that moment, and skips a row that is locked.
         """
         results = self._query_outside_transaction(
-            _SELECT_WAIT_LIST_KEYS, own=self._component, start=self._sweep_start
+            _SELECT_WAIT_LIST_KEYS, own=self._component_name, start=self._sweep_start
         )
         keys = [key for (key,) in results]
         self._sweep_start = max(keys) if len(keys) == WAIT_LISTS_PER_STALL_CHECK else _LOWEST_UUID
         if keys:
             with translate_driver_errors(), Transaction(self._database) as transaction:
-                wait_lists.make_wait_list_heads_due(transaction, self._component, keys)
+                wait_lists.make_wait_list_heads_due(transaction, self._component_name, keys)
                 transaction.commit()
 
     def _query_outside_transaction(
@@ -176,7 +176,9 @@ class DueCommands:
     ) -> Sequence[Any]:
         """Run a query outside any transaction, which saves two round trips."""
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
-            return connection.execute(statement, {"component": self._component, **parameters}).all()
+            return connection.execute(
+                statement, {"component": self._component_name, **parameters}
+            ).all()
 
 
 def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:

@@ -34,11 +34,11 @@ def describe_found_commands(database: Database, pages: Pages) -> Iterator[FoundC
 
 
 def is_task_passing(
-    database: Database, component: str, check: Callable[[StoredCommand], bool]
+    database: Database, component_name: str, check: Callable[[StoredCommand], bool]
 ) -> sa.ColumnElement[bool]:
     """Read all tasks, and build the condition that a row is one whose message passes a check."""
     # Avoid the index on this column: with it, the rows would be sorted for every page.
-    is_own = retries.c.component.concat("") == component
+    is_own = retries.c.component.concat("") == component_name
     query = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(is_own, IS_TASK)
     row_ids = []
     for page in read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):

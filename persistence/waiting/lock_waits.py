@@ -61,14 +61,14 @@ class LockBlockedWaitList(NamedTuple):
 
 
 def find_blocked_wait_lists(
-    database: Database, component: str, find_aggregate: AggregateFinder | None = None
+    database: Database, component_name: str, find_aggregate: AggregateFinder | None = None
 ) -> list[LockBlockedWaitList]:
     """Return the wait lists that are blocked by a database lock, the longest first.
 
     The table has only a hash of an integer or text id, so `find_aggregate` reads such an id from
     one command of the list.
     """
-    rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component})
+    rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component_name})
     aggregates: dict[UUID, AggregateReference | None] = {}
     if find_aggregate:
         row_ids = [row_id for key, *_, row_id in rows if row_id and may_be_hashed_id(key)]

@@ -151,7 +151,7 @@ class WaitingCommands:
 
     Attributes:
         database: The component's database.
-        component: The component's name.
+        component_name: The component's name.
         type: If given, only commands of this message type are read.
         within: If given, only commands that began to wait at most this long ago are read.
         aggregates: If given, only the commands of these aggregates are read.
@@ -159,7 +159,7 @@ class WaitingCommands:
     """
 
     database: Database
-    component: str
+    component_name: str
     type: str | None = None
     within: timedelta | None = None
     aggregates: Sequence[AggregateReference] | None = None
@@ -290,7 +290,7 @@ class WaitingCommands:
     def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
         query = select(retries.c.command_id).where(
-            retries.c.component == self.component, MAY_HAVE_RUN_CONDITION
+            retries.c.component == self.component_name, MAY_HAVE_RUN_CONDITION
         )
         return {row.command_id for row in self.database.read(query)}.intersection(command_ids)
 
@@ -303,13 +303,13 @@ class WaitingCommands:
 
     def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Split command ids, in order, into batches whose bodies fit into memory together."""
-        is_own = retries.c.component == self.component
+        is_own = retries.c.component == self.component_name
         return paging.batch_ids_by_body_size(
             self.database, command_ids, retries.c.command_id, is_own
         )
 
     def _has_tasks(self) -> bool:
-        query = select(retries.c.id).where(retries.c.component == self.component, IS_TASK)
+        query = select(retries.c.id).where(retries.c.component == self.component_name, IS_TASK)
         return bool(self.database.read(query.order_by(retries.c.task_type).limit(1)))
 
     def _row_ids_mentioning(self, text: str) -> Iterator[int]:
@@ -333,11 +333,11 @@ class WaitingCommands:
     def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
         """Select columns of the waiting commands, joined with their inbox entries."""
         query = join_awaited(select(*columns), retries)
-        component: ColumnElement[str] = retries.c.component
+        component_column: ColumnElement[str] = retries.c.component
         if self.aggregates is not None:
             # The indexes of the wait lists find few rows; that of the due times would read all.
-            component = component.concat("")
-        query = query.where(component == self.component)
+            component_column = component_column.concat("")
+        query = query.where(component_column == self.component_name)
         if self.type is not None:
             query = query.where(self.type == MESSAGE_TYPE)
         if self.within is not None:
@@ -348,7 +348,7 @@ class WaitingCommands:
         if self.only_failed:
             query = query.where(has_failed(self.database.now()))
         if self.aggregates is not None:
-            query = query.where(is_command_of(self.database, self.component, self.aggregates))
+            query = query.where(is_command_of(self.database, self.component_name, self.aggregates))
         return query
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
@@ -412,7 +412,7 @@ class WaitingCommands:
             is_postgresql=self.database.is_postgresql,
         )
         now = self.database.now()
-        parameters = wait_lists.wait_list_query_parameters(self.component, list_keys, now)
+        parameters = wait_lists.wait_list_query_parameters(self.component_name, list_keys, now)
         rows = self.database.read(query, parameters | {"rows_per_list": 1})
         return {row.line: row.command_id for row in rows}
 
@@ -442,13 +442,13 @@ def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
 
 
 def is_command_of(
-    database: Database, component: str, aggregates: Sequence[AggregateReference]
+    database: Database, component_name: str, aggregates: Sequence[AggregateReference]
 ) -> ColumnElement[bool]:
     """Build the condition that a waiting command is for one of these aggregates. It is indexed."""
-    is_listed = _is_in_wait_lists(component, [aggregate.key for aggregate in aggregates])
+    is_listed = _is_in_wait_lists(component_name, [aggregate.key for aggregate in aggregates])
     conditions = []
     for aggregate in aggregates:
-        condition = _is_in_wait_lists(component, [aggregate.key])
+        condition = _is_in_wait_lists(component_name, [aggregate.key])
         # The key of any other id than a UUID includes the kind.
         if aggregate.owns_type and isinstance(aggregate.id, UUID):
             rows = database.read(select(MESSAGE_TYPE).where(condition).distinct())
@@ -459,10 +459,12 @@ def is_command_of(
     return is_listed & or_(false(), *conditions)
 
 
-def _is_in_wait_lists(component: str, keys: Sequence[UUID]) -> ColumnElement[bool]:
+def _is_in_wait_lists(component_name: str, keys: Sequence[UUID]) -> ColumnElement[bool]:
     # With `line IN keys OR joins IN keys`, SQLite would read all rows of the component.
     listed = retries.alias("listed")
-    in_line = select(listed.c.id).where(listed.c.component == component, listed.c.line.in_(keys))
+    in_line = select(listed.c.id).where(
+        listed.c.component == component_name, listed.c.line.in_(keys)
+    )
     dated = select(listed.c.id).where(listed.c.joins.in_(keys))
     return retries.c.id.in_(in_line.union_all(dated))
 
@@ -483,18 +485,18 @@ def group_of_pending_tasks(task_type: str) -> str:
     return _hash_waiting_cause(task_type, Reason.TASK, None, _Progress.PENDING.value)
 
 
-def walk_waiting_messages(database: Database, component: str) -> Iterator[StoredCommand]:
+def walk_waiting_messages(database: Database, component_name: str) -> Iterator[StoredCommand]:
     """Yield the messages of all waiting commands, with bounded memory."""
     columns = retries.c.id, retries.c.body, retries.c.properties
-    query = select(*columns).where(retries.c.component == component)
+    query = select(*columns).where(retries.c.component == component_name)
     for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
         yield from (StoredCommand(row.body, row.properties) for row in page)
 
 
-def has_task_among(database: Database, component: str, command_ids: Select[Any]) -> bool:
+def has_task_among(database: Database, component_name: str, command_ids: Select[Any]) -> bool:
     """Tell whether a waiting task has one of the ids that a subquery selects."""
     query = select(retries.c.id).where(
-        retries.c.component == component, retries.c.command_id.in_(command_ids), IS_TASK
+        retries.c.component == component_name, retries.c.command_id.in_(command_ids), IS_TASK
     )
     return bool(database.read(query.limit(1)))
 

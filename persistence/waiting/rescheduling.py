@@ -57,7 +57,7 @@ class _Move(NamedTuple):
 
 
 def reschedule(
-    database: Database, component: str, command_ids: Sequence[UUID], to: datetime | None = None
+    database: Database, component_name: str, command_ids: Sequence[UUID], to: datetime | None = None
 ) -> set[UUID]:
     """Make waiting commands due at the given time, or now. Return the changed commands' ids.
 
@@ -74,28 +74,28 @@ def reschedule(
         is_movable |= HAS_DUE_TIME
     else:
         is_movable |= retries.c.reason.in_((Reason.ATTEMPT, Reason.DATE))
-    moves = _plan_moves(_read_by_ids(database, component, command_ids, is_movable), new_time)
+    moves = _plan_moves(_read_by_ids(database, component_name, command_ids, is_movable), new_time)
     if new_time == now:  # A command that is due already keeps its time.
         moves = [move._replace(new_time=min(move.old_time, move.new_time)) for move in moves]
     moved_ids: set[UUID] = set()
     for start in range(0, len(moves), COMMANDS_PER_RESCHEDULE_TRANSACTION):
         batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
-        moved_ids |= _move_in_one_transaction(database, component, batch, is_movable)
+        moved_ids |= _move_in_one_transaction(database, component_name, batch, is_movable)
     return moved_ids
 
 
-def count_planned(database: Database, component: str, command_ids: Sequence[UUID]) -> int:
+def count_planned(database: Database, component_name: str, command_ids: Sequence[UUID]) -> int:
     """Count those of the ids whose commands only wait for a date that has not come."""
     is_planned = state_at(database.now()) == WaitState.PLANNED
-    return sum(1 for _ in _read_by_ids(database, component, command_ids, is_planned))
+    return sum(1 for _ in _read_by_ids(database, component_name, command_ids, is_planned))
 
 
 def _move_in_one_transaction(
-    database: Database, component: str, moves: Sequence[_Move], is_movable: ColumnElement[bool]
+    database: Database, component_name: str, moves: Sequence[_Move], is_movable: ColumnElement[bool]
 ) -> set[UUID]:
     """Move those commands that are still movable and not locked, and return their ids."""
     time_by_id = {move.command_id: move.new_time for move in moves}
-    lock_rows = _select_by_ids(component, is_movable).with_for_update(skip_locked=True)
+    lock_rows = _select_by_ids(component_name, is_movable).with_for_update(skip_locked=True)
     with translate_driver_errors(), database.engine.begin() as connection:
         rows = connection.execute(lock_rows, {"ids": list(time_by_id)}).all()
         command_moves = []
@@ -110,29 +110,32 @@ def _move_in_one_transaction(
                 command_moves.append(parameters | {"new_place": place})
         if command_moves:
             connection.execute(_MOVE_COMMAND, command_moves)
-            notify_consumer_of_due_command(connection, component)
+            notify_consumer_of_due_command(connection, component_name)
         if task_moves:
             connection.execute(_MOVE_TASK, task_moves)
-            notify_task_processes(connection, component)
+            notify_task_processes(connection, component_name)
     return {row.command_id for row in rows}
 
 
 def _read_by_ids(
-    database: Database, component: str, command_ids: Sequence[UUID], condition: ColumnElement[bool]
+    database: Database,
+    component_name: str,
+    command_ids: Sequence[UUID],
+    condition: ColumnElement[bool],
 ) -> Iterator[Any]:
     """Yield the rows of those of these waiting commands that meet a condition."""
-    query = _select_by_ids(component, condition)
+    query = _select_by_ids(component_name, condition)
     for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
         ids = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
         yield from database.read(query, {"ids": ids})
 
 
-def _select_by_ids(component: str, condition: ColumnElement[bool]) -> Select[Any]:
+def _select_by_ids(component_name: str, condition: ColumnElement[bool]) -> Select[Any]:
     """Select the waiting commands in the parameter `ids` that meet a condition."""
     time = NEXT_TIME.label("time")
     columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
     return select(*columns).where(
-        retries.c.component == component,
+        retries.c.component == component_name,
         is_awaited(retries),
         ColumnInListCondition(retries.c.command_id),
         condition,

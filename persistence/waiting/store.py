@@ -47,14 +47,14 @@ NOTIFY_IF_DUE_WITHIN = timedelta(seconds=1)  # The consumer's polling finds late
 MAX_REPLY_ADDRESSES = 10  # for one command, besides that of its first sender
 
 
-def due_command_notify_channel(component: str) -> str:
+def due_command_notify_channel(component_name: str) -> str:
     """Return the name of the NOTIFY channel that tells the consumer that a command is due."""
-    return f"{component}.waiting"
+    return f"{component_name}.waiting"
 
 
-def due_task_notify_channel(component: str) -> str:
+def due_task_notify_channel(component_name: str) -> str:
     """Return the name of the NOTIFY channel that tells the task processes that a task is due."""
-    return f"{component}.tasks"
+    return f"{component_name}.tasks"
 
 
 class RowLockResult(NamedTuple):
@@ -69,8 +69,8 @@ class WaitingCommandStore(InsertBuffer):
 
     _table = retries
 
-    def __init__(self, transaction: Transaction, component: str) -> None:
-        super().__init__(transaction, component)
+    def __init__(self, transaction: Transaction, component_name: str) -> None:
+        super().__init__(transaction, component_name)
         self._postponements: list[dict[str, Any]] = []
         self._settled: set[UUID] = set()
         self._earliest_task_due_at = NEVER_DUE_TIMESTAMP
@@ -130,7 +130,7 @@ class WaitingCommandStore(InsertBuffer):
 
     def _add(self, command: NewWaitingCommand, wait: WaitKind, reason: Reason, place: int) -> None:
         row = encode_row(command, wait, reason, place)
-        row["component"] = self._component
+        row["component"] = self._component_name
         self._rows.append(row)
         self._added_command_ids.add(command.command_id)
 
@@ -151,7 +151,7 @@ class WaitingCommandStore(InsertBuffer):
         if new := self._unwritten_row(command_id, attempt):
             values = [new.get(column.name) for column in WAITING_COMMAND_COLUMNS]
             return decode_row(values), StoredCommand(new["body"], new["properties"])
-        parameters = {"component": self._component, "command": command_id, "attempt": attempt}
+        parameters = {"component": self._component_name, "command": command_id, "attempt": attempt}
         for row in self._transaction.read(
             _SELECT_WAITING_ATTEMPT_FOR_UPDATE if lock else _SELECT_WAITING_ATTEMPT, parameters
         ):
@@ -163,7 +163,7 @@ class WaitingCommandStore(InsertBuffer):
     ) -> set[UUID]:
         """Return which of these keys have a wait list. The same query loads inbox entries."""
         query = select_keys_with_wait_list(self._transaction.is_postgresql)
-        parameters = wait_list_query_parameters(self._component, keys, now)
+        parameters = wait_list_query_parameters(self._component_name, keys, now)
         return inbox.read_together_with(command_ids, query, parameters)
 
     def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValues | None:
@@ -188,7 +188,7 @@ class WaitingCommandStore(InsertBuffer):
 
     def lock_commands(self, command_ids: Collection[UUID]) -> set[UUID]:
         """Lock waiting commands by command id without blocking; return those that others hold."""
-        parameters = {"own": self._component, "ids": list(command_ids)}
+        parameters = {"own": self._component_name, "ids": list(command_ids)}
         rows = self._transaction.read(_SELECT_ROW_IDS_OF_COMMANDS, parameters)
         held_by_others = self.lock([row.id for row in rows]).held_by_others
         return {row.command_id for row in rows if row.id in held_by_others}
@@ -236,7 +236,7 @@ class WaitingCommandStore(InsertBuffer):
         """The DELETE statement for finished waiting commands, which runs before the inserts."""
         if not self._settled:
             return []
-        parameters = {"own": self._component, "ids": list(self._settled)}
+        parameters = {"own": self._component_name, "ids": list(self._settled)}
         return [
             WriteStatement(
                 _DELETE_SETTLED_WAITING_COMMANDS, parameters, self._mark_wait_lists_to_advance
@@ -255,27 +255,31 @@ class WaitingCommandStore(InsertBuffer):
         """Make the next command of each shortened wait list due; notify who has work now."""
         transaction = self._transaction
         if self._shortened_lines:
-            make_wait_list_heads_due(transaction, self._component, self._shortened_lines)
+            make_wait_list_heads_due(transaction, self._component_name, self._shortened_lines)
         due_at = self.next_due_at
         if due_at is None:
             return
         soon = transaction.database.now() + NOTIFY_IF_DUE_WITHIN
         if due_at <= soon:
-            notify_consumer_of_due_command(transaction.connection, self._component)
+            notify_consumer_of_due_command(transaction.connection, self._component_name)
         if self._earliest_task_due_at <= soon:
-            notify_task_processes(transaction.connection, self._component)
+            notify_task_processes(transaction.connection, self._component_name)
 
 
-def notify_consumer_of_due_command(connection: sa.Connection, component: str) -> None:
+def notify_consumer_of_due_command(connection: sa.Connection, component_name: str) -> None:
     """Send a PostgreSQL NOTIFY to the consumer that a command is due. Do nothing on SQLite."""
     if connection.dialect.name == "postgresql":
-        connection.execute(_PG_NOTIFY_STATEMENT, {"channel": due_command_notify_channel(component)})
+        connection.execute(
+            _PG_NOTIFY_STATEMENT, {"channel": due_command_notify_channel(component_name)}
+        )
 
 
-def notify_task_processes(connection: sa.Connection, component: str) -> None:
+def notify_task_processes(connection: sa.Connection, component_name: str) -> None:
     """Send a PostgreSQL NOTIFY to the task processes that a task is due. Do nothing on SQLite."""
     if connection.dialect.name == "postgresql":
-        connection.execute(_PG_NOTIFY_STATEMENT, {"channel": due_task_notify_channel(component)})
+        connection.execute(
+            _PG_NOTIFY_STATEMENT, {"channel": due_task_notify_channel(component_name)}
+        )
 
 
 _PG_NOTIFY_STATEMENT = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))

@@ -69,9 +69,9 @@ class ClaimedTask(NamedTuple):
 class TaskClaimer:
     """Finds and claims the due tasks of a component. Methods may raise `PersistenceError`."""
 
-    def __init__(self, database: Database, component: str) -> None:
+    def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
-        self._component = component
+        self._component_name = component_name
 
     def next_due_times(self, types: Sequence[str], *, with_suspects: bool) -> dict[str, datetime]:
         """Return the earliest due time of each of these types that has a task. Only reads."""
@@ -127,15 +127,15 @@ class TaskClaimer:
 
     def _execute(self, statement: sa.Executable, parameters: dict[str, Any]) -> Sequence[Any]:
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
-            return connection.execute(statement, {"own": self._component, **parameters}).all()
+            return connection.execute(statement, {"own": self._component_name, **parameters}).all()
 
 
 class TaskRows:
     """Locks and updates the rows of tasks in one transaction."""
 
-    def __init__(self, transaction: Transaction, component: str) -> None:
+    def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction
-        self._component = component
+        self._component_name = component_name
 
     def lock(self, command_ids: Collection[UUID]) -> tuple[dict[UUID, WaitingCommand], set[UUID]]:
         """Lock the rows of tasks without blocking.
@@ -144,7 +144,7 @@ class TaskRows:
             The locked tasks by id, and the ids of those that another transaction has locked. A
             task whose row is gone is in neither.
         """
-        parameters = {"own": self._component, "ids": list(command_ids)}
+        parameters = {"own": self._component_name, "ids": list(command_ids)}
         rows = self._transaction.read(_LOCK_TASKS, parameters)
         locked = {row.command_id: decode_row(row) for row in rows}
         missing = [command_id for command_id in command_ids if command_id not in locked]

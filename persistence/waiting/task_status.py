@@ -109,10 +109,10 @@ class TaskTypeStatus:
         }
 
 
-def read_task_status(database: Database, component: str) -> list[TaskTypeStatus]:
+def read_task_status(database: Database, component_name: str) -> list[TaskTypeStatus]:
     """Count the tasks of each type that has any, sorted by type. May raise `PersistenceError`."""
     now = database.now()
-    parameters = {"component": component, "now": now, "max_rows": MAX_EXAMINED_TASKS}
+    parameters = {"component": component_name, "now": now, "max_rows": MAX_EXAMINED_TASKS}
     statuses = []
     for totals in database.read(_SELECT_TOTALS_BY_TYPE, parameters):
         type_parameters = parameters | {"type": totals.task_type}

@@ -36,10 +36,10 @@ _IS_OWN_ROW = sa.func.coalesce(
 
 
 def wait_list_query_parameters(
-    component: str, keys: Iterable[UUID], now: datetime
+    component_name: str, keys: Iterable[UUID], now: datetime
 ) -> dict[str, Any]:
     """Return the bind parameters of every wait list query: component, aggregate ids and time."""
-    return {"own": component, "list_keys": orjson.dumps(list(keys)).decode(), "now": now}
+    return {"own": component_name, "list_keys": orjson.dumps(list(keys)).decode(), "now": now}
 
 
 def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
@@ -136,10 +136,10 @@ def select_first_rows_per_wait_list(
 
 
 def make_wait_list_heads_due(
-    transaction: Transaction, component: str, keys: Iterable[UUID]
+    transaction: Transaction, component_name: str, keys: Iterable[UUID]
 ) -> None:
     """Make the first command of each wait list due now, if it only waited for earlier commands."""
-    parameters = wait_list_query_parameters(component, keys, transaction.database.now())
+    parameters = wait_list_query_parameters(component_name, keys, transaction.database.now())
     statement = _build_update_making_heads_due(transaction.is_postgresql)
     transaction.execute(statement, parameters | {"rows_per_list": 1})
 
@@ -206,13 +206,13 @@ class WaitListHead(NamedTuple):
 
 def read_wait_list_heads(
     transaction: Transaction,
-    component: str,
+    component_name: str,
     keys: Iterable[UUID],
     ignored_row_ids: Iterable[int],
     now: datetime,
 ) -> dict[UUID, WaitListHead]:
     """Return the first waiting command of each of these wait lists, apart from ignored rows."""
-    parameters = wait_list_query_parameters(component, keys, now)
+    parameters = wait_list_query_parameters(component_name, keys, now)
     parameters |= {"ignored": list(ignored_row_ids), "rows_per_list": 1}
     results = transaction.read(_select_wait_list_heads(transaction.is_postgresql), parameters)
     rows_by_key: dict[Any, list[WaitingCommand]] = defaultdict(list)

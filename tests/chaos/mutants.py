@@ -83,7 +83,7 @@ def publish_before_commit() -> None:
 
     def leak(self: Any) -> None:
         write(self)
-        if self._component:  # else it only asks whether the database takes something
+        if self._component_name:  # else it only asks whether the database takes something
             parameters = pika.URLParameters(os.environ["AMQP_URL"])
             with pika.BlockingConnection(parameters) as connection:
                 for row in self.outbox._rows:
@@ -206,7 +206,7 @@ def follow_ups_after_commit() -> None:
         if self not in unstored:
             return
         sleep(0.3)  # Widens the gap, so that a few faults are enough to hit it.
-        with UnitOfWork(self._database, self._component) as second_unit:
+        with UnitOfWork(self._database, self._component_name) as second_unit:
             for component, follow_up in unstored.pop(self):
                 store_follow_up(second_unit, component, follow_up)
             commit(second_unit)

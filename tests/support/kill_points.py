@@ -64,7 +64,8 @@ def arm(point: str, fuse: _Fuse) -> None:
             arguments = (list(arguments[0]),)
             if not arguments[0]:
                 return method(self, *arguments)
-        if owner is UnitOfWork and not self._component:  # it only asks the database something
+        # Without a name, it only asks the database something.
+        if owner is UnitOfWork and not self._component_name:
             return method(self, *arguments, **keywords)
         if when == "before":
             fuse.arrive()

@@ -45,15 +45,19 @@ class HandoverIncident(NamedTuple):
     reason: str = ""
 
 
-def list_incidents(database: Database, component: str, since: datetime) -> list[HandoverIncident]:
+def list_incidents(
+    database: Database, component_name: str, since: datetime
+) -> list[HandoverIncident]:
     """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
-    recent_processes = list_processes(database, component, (database.now() - since).total_seconds())
-    work = read_work_status(database, component)
+    recent_processes = list_processes(
+        database, component_name, (database.now() - since).total_seconds()
+    )
+    work = read_work_status(database, component_name)
     locked_since = min((wait_list.since for wait_list in work.locked), default=None)
     process_incidents = list_process_incidents(recent_processes, since, locked_since)
     incidents = [HandoverIncident(*each) for each in process_incidents]
 
-    groups = DeadLetterGroups(database, component)
+    groups = DeadLetterGroups(database, component_name)
     for recent in groups.largest(MAX_HANDOVER_ROWS_PER_QUERY, DeadLetterSelection(since=since)):
         whole_group = groups.find(recent.id)
         is_new = whole_group is not None and whole_group.first_at >= since
@@ -61,11 +65,11 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         details = f", {recent.kind} {recent.type or ''}".rstrip()
         incidents.append(_dead_letter_group_to_incident(recent, kind, details))
 
-    incidents += _failing_command_incidents(work, WaitingCommands(database, component))
+    incidents += _failing_command_incidents(work, WaitingCommands(database, component_name))
     incidents += _failing_task_incidents(work)
     incidents += _unbound_exchange_incidents(recent_processes)
 
-    audit_log = AuditLogReader(database, component, since=since)
+    audit_log = AuditLogReader(database, component_name, since=since)
     for entry in audit_log.newest(MAX_HANDOVER_ROWS_PER_QUERY, excluded_action=AUDIT_ACTION_READ):
         incidents.append(_audit_entry_to_incident(entry))
 
@@ -79,7 +83,7 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
 
 
 def list_next_runs(
-    database: Database, component: str, schedules: Sequence[Schedule]
+    database: Database, component_name: str, schedules: Sequence[Schedule]
 ) -> list[HandoverIncident]:
     """Return an entry for the next run of each schedule, the earliest first."""
     entries = [
@@ -89,7 +93,7 @@ def list_next_runs(
             what=describe_next_run(status),
             page="/waiting#schedules",
         )
-        for status in read_schedule_status(database, component, schedules)
+        for status in read_schedule_status(database, component_name, schedules)
     ]
     return sorted(entries)
 

@@ -46,13 +46,13 @@ class ScheduleStatus:
 
 
 def read_schedule_status(
-    database: Database, component: str, schedules: Sequence[Schedule]
+    database: Database, component_name: str, schedules: Sequence[Schedule]
 ) -> list[ScheduleStatus]:
     """Look up the next run of each schedule. May raise `PersistenceError`."""
     statuses = []
     for schedule, run in next_runs(schedules, database.now()):
-        waiting_run = WaitingCommands(database, component).find(run.command_id)
-        command = CommandReader(database, component).find(run.command_id)
+        waiting_run = WaitingCommands(database, component_name).find(run.command_id)
+        command = CommandReader(database, component_name).find(run.command_id)
         if waiting_run:
             state = RunState.WAITING
         elif command:

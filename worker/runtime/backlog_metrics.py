@@ -31,7 +31,7 @@ class BacklogMetrics(Collector):
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         check_database: Callable[[], str | None],
         task_types: Iterable[str] = (),
     ) -> None:
@@ -39,12 +39,12 @@ class BacklogMetrics(Collector):
 
         Args:
             database: A database handle that is used only for these queries.
-            component: The name of the component.
+            component_name: The name of the component.
             check_database: Returns a description of any other database problem, or None.
             task_types: The types of tasks whose gauges are 0 while no such task is stored.
         """
         self._database = database
-        self._component = component
+        self._component_name = component_name
         self._check_database = check_database
         self._empty_task_statuses = {name: TaskTypeStatus(name) for name in task_types}
         self._query_lock = Lock()
@@ -136,7 +136,7 @@ class BacklogMetrics(Collector):
         if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
             return None, False
         try:
-            return read_backlog(self._database, self._component), True
+            return read_backlog(self._database, self._component_name), True
         except StatementTimeout:
             # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
             # being vacuumed. That must not trigger an alert.

@@ -70,13 +70,13 @@ class Metrics(Collector):
     Every known combination of labels is exported from the start, with the value 0.
     """
 
-    def __init__(self, component: str = "component", types: Collection[str] = ()) -> None:
+    def __init__(self, component_name: str = "component", types: Collection[str] = ()) -> None:
         """Create a process's Prometheus metrics, with a label for each command type in `types`."""
         self._inner_registry = CollectorRegistry()  # `collect` adds the component label to these.
         self.registry = CollectorRegistry()
         self.registry.register(self)
         self.summary = ThroughputSummary()
-        self._common_labels = {"component": component}
+        self._common_labels = {"component": component_name}
         self._callback_metrics: list[_CallbackMetric] = []
         self._command_types = frozenset(types)
         counter = self._create_counter

@@ -58,7 +58,7 @@ class Presence(Thread):
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         role: str,
         name: str,
         activity: Activity,
@@ -68,7 +68,7 @@ class Presence(Thread):
 
         Args:
             database: A database handle with one connection, used only by this object.
-            component: The name of the component.
+            component_name: The name of the component.
             role: The kind of process, consumer, relay or tasks.
             name: The name of the process in the log.
             activity: The main thread's current work.
@@ -76,7 +76,7 @@ class Presence(Thread):
         """
         super().__init__(name="presence", daemon=True)
         self._database = database
-        self._component = component
+        self._component_name = component_name
         self._activity = activity
         self._read_states = read_states
         self._process_identity = activity.process_id, role, name, socket.gethostname(), os.getpid()
@@ -115,7 +115,9 @@ class Presence(Thread):
         process_id = self._activity.process_id
         stack = format_main_thread_stack()
         self._write_before_exit(
-            lambda: record_hung_command(self._database, self._component, process_id, command, stack)
+            lambda: record_hung_command(
+                self._database, self._component_name, process_id, command, stack
+            )
         )
 
     def lower_crash_counts(self) -> None:
@@ -180,7 +182,7 @@ class Presence(Thread):
             uses_token=self._activity.uses_token,
             subscriptions=self._activity.describe_subscriptions(),
         )
-        store_status_report(self._database, self._component, status)
+        store_status_report(self._database, self._component_name, status)
         self._past_states += gaps
         self._last_report_at = now
 

@@ -210,7 +210,7 @@ def _build_span_links(message_headers: Iterable[Headers]) -> list[Link]:
     return [Link(context) for context in contexts if context.is_valid]
 
 
-def configure_tracing(component: str) -> Tracing:
+def configure_tracing(component_name: str) -> Tracing:
     """Set up tracing from the `OTEL_*` variables. Raises `SettingsError` if they cannot be used."""
     listed_names = [
         name.strip() for name in os.environ.get(_TRACES_EXPORTER_ENV_VAR, "").split(",")
@@ -226,7 +226,9 @@ def configure_tracing(component: str) -> Tracing:
         problem = "the SDK is missing; install the extra tracing"
         raise SettingsError(f"{_TRACES_EXPORTER_ENV_VAR}: {problem}.") from error
     # The SDK prefers arguments to environment variables. Merge those again, so that they win.
-    resource = Resource.create({"service.name": component}).merge(OTELResourceDetector().detect())
+    resource = Resource.create({"service.name": component_name}).merge(
+        OTELResourceDetector().detect()
+    )
     exporter_classes = [_load_span_exporter_class(name) for name in exporter_names]
     try:
         provider = TracerProvider(resource=resource, shutdown_on_exit=False)

@@ -159,7 +159,7 @@ def _change_selected_commands(
         request.require_confirmed_count(len(command_ids))
     planned_count = 0
     if len(requested_ids) != 1:
-        planned_count = count_planned(waiting.database, waiting.component, command_ids)
+        planned_count = count_planned(waiting.database, waiting.component_name, command_ids)
     unchanged_ids = change(command_ids, **filters) if command_ids else []
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.
