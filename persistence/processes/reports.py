@@ -23,21 +23,13 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.engine.queries import select_filtered_by_component
-from persistence.processes.conditions import PROCESS_CONDITION_NOT_REPORTING, describe_condition
+from persistence.processes.states import ProcessState, StatePeriod
 from persistence.tables import processes as process_table
 
 ROLE_CONSUMER = "consumer"
 ROLE_RELAY = "relay"
 ROLE_TASKS = "tasks"
 PROCESS_ROLES = (ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS)
-
-PROCESS_STATE_ACTIVE = "active"
-PROCESS_STATE_STANDBY = "standby"
-PROCESS_STATE_GONE = "gone"  # the process has stopped reporting without an orderly shutdown
-PROCESS_STATE_STOPPED = "stopped"  # the process has shut down in an orderly way
-# The states that the metrics count.
-PROCESS_STATES = (PROCESS_STATE_ACTIVE, PROCESS_STATE_STANDBY, PROCESS_STATE_GONE)
-
 
 STATUS_INTERVAL_SECONDS = 2.0  # seconds between two status reports of a process
 # After this many seconds without a report, a process may be frozen or dead.
@@ -106,25 +98,6 @@ class SubscriptionReport:
         )
 
 
-class ConditionPeriod(NamedTuple):
-    """A period in which a process was in one condition, such as active or without the broker.
-
-    Attributes:
-        what: The condition.
-        began: The start, in seconds before the latest status report.
-        ended: The end, in seconds before that report; None if the condition still holds.
-    """
-
-    what: str
-    began: float
-    ended: float | None = None
-
-    @property
-    def label(self) -> str:
-        """The condition in words for display, which can follow "is" or "has been"."""
-        return describe_condition(self.what)
-
-
 class HandlerTimeouts(NamedTuple):
     """How often the handler of one command has timed out, and its latest stack if known."""
 
@@ -147,7 +120,7 @@ class ProcessStatusReport:
         held: The number of messages that it has received and not yet acknowledged.
         busy: The fraction of its time that it spent on batches.
         waiting: The fraction of the busy time in which it used no CPU.
-        spans: Its present and recent conditions.
+        spans: Its present and recent states.
         command: The command in whose handler it is stuck, if any.
         has_stopped: Whether it has shut down in an orderly way.
         project_release: The package name and version of the project, if it has a package.
@@ -168,7 +141,7 @@ class ProcessStatusReport:
     held: int
     busy: float
     waiting: float
-    spans: list[ConditionPeriod]
+    spans: list[StatePeriod]
     command: UUID | None
     has_stopped: bool
     project_release: str | None = field(default=None, kw_only=True)
@@ -198,56 +171,62 @@ class ProcessStatus(ProcessStatusReport):
     is_replaced: bool = False
 
     @property
-    def state(self) -> str:
+    def state(self) -> ProcessState:
         """The state of the process: `active`, `standby`, `stopped` or `gone`."""
         if self.has_stopped:
-            return PROCESS_STATE_STOPPED
+            return ProcessState.STOPPED
         max_silent_seconds = (
             STATUS_OVERDUE_SECONDS if self.is_replaced else PROCESS_GONE_AFTER_SECONDS
         )
         if self.hung_command or self.silent > max_silent_seconds:
-            return PROCESS_STATE_GONE
-        return PROCESS_STATE_ACTIVE if self.is_active else PROCESS_STATE_STANDBY
+            return ProcessState.GONE
+        return ProcessState.ACTIVE if self.is_active else ProcessState.STANDBY
 
     @property
-    def trouble(self) -> ConditionPeriod | None:
+    def trouble(self) -> StatePeriod | None:
         """The problem that keeps the process from working, such as a lost broker, or None.
 
         Its `began` counts back from now.
         """
         if self.silent > STATUS_OVERDUE_SECONDS and not self.has_stopped:
-            return ConditionPeriod(PROCESS_CONDITION_NOT_REPORTING, self.silent)
+            return StatePeriod(ProcessState.NOT_REPORTING, self.silent)
         for span in self.spans:
-            if span.ended is None and span.what != PROCESS_STATE_ACTIVE:
-                return ConditionPeriod(span.what, span.began + self.silent)
+            if span.ended is None and span.state is not ProcessState.ACTIVE:
+                return StatePeriod(span.what, span.began + self.silent)
         return None
 
     def __str__(self) -> str:
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
-def store_status_report(database: Database, component: str, report: ProcessStatusReport) -> None:
+def store_status_report(
+    database: Database, component_name: str, report: ProcessStatusReport
+) -> None:
     """Insert or update the row of a process with its latest status report."""
     if report.command and not database.is_postgresql:
         content = json.dumps([str(report.id), str(report.command), report.spans, report.held])
-        _write_status_file(_status_file_path(database, component, "stuck"), content, os.O_TRUNC)
+        _write_status_file(
+            _status_file_path(database, component_name, "stuck"), content, os.O_TRUNC
+        )
         details = {name: getattr(report, name) for name in _COMMAND_DETAILS}
         content = json.dumps({str(report.command): details})
-        _write_status_file(_status_file_path(database, component, "command"), content, os.O_TRUNC)
+        _write_status_file(
+            _status_file_path(database, component_name, "command"), content, os.O_TRUNC
+        )
     now = database.now()
     values = vars(report) | {"spans": [list(span) for span in report.spans], "seen_at": now}
     if report.subscriptions:
         values["subscriptions"] = report.subscriptions.to_json()
     dialect = postgresql if database.is_postgresql else sqlite
-    insert = dialect.insert(process_table).values(component=component, began_at=now, **values)
+    insert = dialect.insert(process_table).values(component=component_name, began_at=now, **values)
     changes = {name: insert.excluded[name] for name in values if name != "id"}
     database.write(insert.on_conflict_do_update(index_elements=["id"], set_=changes))
 
 
-def mark_consumers_inactive(database: Database, component: str) -> None:
+def mark_consumers_inactive(database: Database, component_name: str) -> None:
     """Mark all consumers as not active, because a consumer that has died cannot do that itself."""
     update = process_table.update().where(
-        _process_table_columns.component == component,
+        _process_table_columns.component == component_name,
         _process_table_columns.role == ROLE_CONSUMER,
         _process_table_columns.is_active,
     )
@@ -255,13 +234,13 @@ def mark_consumers_inactive(database: Database, component: str) -> None:
 
 
 def read_last_taken_queue_token(
-    database: Database, component: str, names: Sequence[str]
+    database: Database, component_name: str, names: Sequence[str]
 ) -> str | None:
     """Return the name of the token (a lock in the broker) that the latest consumer took."""
     query = select_filtered_by_component(process_table, _process_table_columns.token).where(
         _process_table_columns.token.in_(names)
     )
-    return next((row.token for row in database.read(query, {"component": component})), None)
+    return next((row.token for row in database.read(query, {"component": component_name})), None)
 
 
 def record_taken_queue_token(
@@ -274,14 +253,18 @@ def record_taken_queue_token(
 
 
 def record_hung_command(
-    database: Database, component: str, process_id: UUID, command_id: UUID, stack: str | None = None
+    database: Database,
+    component_name: str,
+    process_id: UUID,
+    command_id: UUID,
+    stack: str | None = None,
 ) -> None:
     """Record the command whose handler hangs, just before the process is terminated."""
     if not database.is_postgresql:
-        path = _status_file_path(database, component, "hung")
+        path = _status_file_path(database, component_name, "hung")
         _write_status_file(path, f"{command_id}\n", os.O_APPEND)
         record = json.dumps([str(process_id), str(command_id), time(), stack])
-        path = _status_file_path(database, component, "timeouts")
+        path = _status_file_path(database, component_name, "timeouts")
         mode = os.O_APPEND if _read_timeouts_file(path) else os.O_TRUNC
         _write_status_file(path, f"{record}\n", mode)
         return
@@ -289,18 +272,18 @@ def record_hung_command(
     database.write(update.values(hung_command=command_id, hung_stack=stack, seen_at=database.now()))
 
 
-def read_hung_commands(database: Database, component: str) -> set[UUID]:
+def read_hung_commands(database: Database, component_name: str) -> set[UUID]:
     """Return the ids of the commands whose handlers have hung recently."""
     if not database.is_postgresql:
-        return _read_hung_commands_file(_status_file_path(database, component, "hung"))
+        return _read_hung_commands_file(_status_file_path(database, component_name, "hung"))
     query = select_filtered_by_component(process_table, _process_table_columns.hung_command).where(
         _process_table_columns.hung_command.is_not(None),
         _process_table_columns.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR,
     )
-    return {row.hung_command for row in database.read(query, {"component": component})}
+    return {row.hung_command for row in database.read(query, {"component": component_name})}
 
 
-def read_handler_timeouts(database: Database, component: str) -> dict[UUID, HandlerTimeouts]:
+def read_handler_timeouts(database: Database, component_name: str) -> dict[UUID, HandlerTimeouts]:
     """Return the recent timeouts of handlers, by the id of the command."""
     if database.is_postgresql:
         columns = _process_table_columns
@@ -310,17 +293,17 @@ def read_handler_timeouts(database: Database, component: str) -> dict[UUID, Hand
             .where(columns.seen_at > database.now() - REMEMBER_HUNG_COMMANDS_FOR)
             .order_by(columns.seen_at)
         )
-        rows = database.read(query, {"component": component})
+        rows = database.read(query, {"component": component_name})
         stacks = [(row.hung_command, row.hung_stack) for row in rows]
     else:
-        records = _read_timeouts_file(_status_file_path(database, component, "timeouts"))
+        records = _read_timeouts_file(_status_file_path(database, component_name, "timeouts"))
         stacks = [(record.command_id, record.stack) for record in records]
     counts = Counter(command_id for command_id, _ in stacks)
     return {each: HandlerTimeouts(counts[each], stack) for each, stack in stacks}
 
 
 def list_processes(
-    database: Database, component: str, within: float = LIST_ENDED_PROCESSES_SECONDS
+    database: Database, component_name: str, within: float = LIST_ENDED_PROCESSES_SECONDS
 ) -> list[ProcessStatus]:
     """Return the processes that have reported in the last `within` seconds, by role and name."""
     now = database.now()
@@ -334,13 +317,15 @@ def list_processes(
             _process_table_columns.began_at,
         )
     )
-    rows = {row.id: row._asdict() for row in database.read(query, {"component": component})}
+    rows = {row.id: row._asdict() for row in database.read(query, {"component": component_name})}
     if not database.is_postgresql:
         # The file is missing, is being written, or belongs to a process that is no longer listed.
         with suppress(OSError, ValueError, KeyError):
-            _merge_stuck_process_status_file(rows, _status_file_path(database, component, "stuck"))
-            _merge_command_file(rows, _status_file_path(database, component, "command"))
-        for record in _read_timeouts_file(_status_file_path(database, component, "timeouts")):
+            _merge_stuck_process_status_file(
+                rows, _status_file_path(database, component_name, "stuck")
+            )
+            _merge_command_file(rows, _status_file_path(database, component_name, "command"))
+        for record in _read_timeouts_file(_status_file_path(database, component_name, "timeouts")):
             if record.process_id in rows:
                 rows[record.process_id].update(hung_command=record.command_id, seen_at=record.at)
     by_start_time = sorted(rows.values(), key=lambda row: row["began_at"])
@@ -348,7 +333,7 @@ def list_processes(
     for row in rows.values():
         latest_start = latest_starts[row["host"], row["name"]]
         row["is_replaced"] = latest_start > max(row["seen_at"], row["began_at"])
-        row["spans"] = [ConditionPeriod(*span) for span in row["spans"]]
+        row["spans"] = [StatePeriod(*span) for span in row["spans"]]
         if row["subscriptions"]:
             row["subscriptions"] = SubscriptionReport.from_json(row["subscriptions"])
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())
@@ -387,9 +372,9 @@ def _merge_command_file(rows: dict[UUID, dict[str, Any]], path: Path) -> None:
         row.update(details_by_command.get(str(row["command"]), {}))
 
 
-def _status_file_path(database: Database, component: str, suffix: str) -> Path:
+def _status_file_path(database: Database, component_name: str, suffix: str) -> Path:
     """Return the path of a status file beside the SQLite database."""
-    return Path(f"{database.url.database}.{component}.{suffix}")
+    return Path(f"{database.url.database}.{component_name}.{suffix}")
 
 
 def _write_status_file(path: Path, text: str, truncate_or_append_flag: int) -> None:

@@ -10,11 +10,8 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.operations.audit import AUDIT_ACTION_READ, AuditEntry, AuditLogReader
 from persistence.operations.status import WorkStatus, read_work_status
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    ProcessStatus,
-    list_processes,
-)
+from persistence.processes.reports import ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule
@@ -48,15 +45,19 @@ class HandoverIncident(NamedTuple):
     reason: str = ""
 
 
-def list_incidents(database: Database, component: str, since: datetime) -> list[HandoverIncident]:
+def list_incidents(
+    database: Database, component_name: str, since: datetime
+) -> list[HandoverIncident]:
     """Return the dead-letter groups on hold, then the incidents since a time, the newest first."""
-    recent_processes = list_processes(database, component, (database.now() - since).total_seconds())
-    work = read_work_status(database, component)
+    recent_processes = list_processes(
+        database, component_name, (database.now() - since).total_seconds()
+    )
+    work = read_work_status(database, component_name)
     locked_since = min((wait_list.since for wait_list in work.locked), default=None)
     process_incidents = list_process_incidents(recent_processes, since, locked_since)
     incidents = [HandoverIncident(*each) for each in process_incidents]
 
-    groups = DeadLetterGroups(database, component)
+    groups = DeadLetterGroups(database, component_name)
     for recent in groups.largest(MAX_HANDOVER_ROWS_PER_QUERY, DeadLetterSelection(since=since)):
         whole_group = groups.find(recent.id)
         is_new = whole_group is not None and whole_group.first_at >= since
@@ -64,11 +65,11 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
         details = f", {recent.kind} {recent.type or ''}".rstrip()
         incidents.append(_dead_letter_group_to_incident(recent, kind, details))
 
-    incidents += _failing_command_incidents(work, WaitingCommands(database, component))
+    incidents += _failing_command_incidents(work, WaitingCommands(database, component_name))
     incidents += _failing_task_incidents(work)
     incidents += _unbound_exchange_incidents(recent_processes)
 
-    audit_log = AuditLogReader(database, component, since=since)
+    audit_log = AuditLogReader(database, component_name, since=since)
     for entry in audit_log.newest(MAX_HANDOVER_ROWS_PER_QUERY, excluded_action=AUDIT_ACTION_READ):
         incidents.append(_audit_entry_to_incident(entry))
 
@@ -82,7 +83,7 @@ def list_incidents(database: Database, component: str, since: datetime) -> list[
 
 
 def list_next_runs(
-    database: Database, component: str, schedules: Sequence[Schedule]
+    database: Database, component_name: str, schedules: Sequence[Schedule]
 ) -> list[HandoverIncident]:
     """Return an entry for the next run of each schedule, the earliest first."""
     entries = [
@@ -92,7 +93,7 @@ def list_next_runs(
             what=describe_next_run(status),
             page="/waiting#schedules",
         )
-        for status in read_schedule_status(database, component, schedules)
+        for status in read_schedule_status(database, component_name, schedules)
     ]
     return sorted(entries)
 
@@ -120,7 +121,7 @@ def _unbound_exchange_incidents(processes: Sequence[ProcessStatus]) -> Iterator[
     """Yield an entry for each exchange that an active consumer cannot bind to, as last reported."""
     reported_at_by_exchange: dict[str, datetime] = {}
     for process in processes:
-        if process.state == PROCESS_STATE_ACTIVE and process.subscriptions:
+        if process.state is ProcessState.ACTIVE and process.subscriptions:
             for exchange, _ in process.subscriptions.refused_bindings or ():
                 reported_at_by_exchange[exchange] = process.seen_at
     for exchange, reported_at in sorted(reported_at_by_exchange.items()):

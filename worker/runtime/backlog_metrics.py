@@ -12,7 +12,8 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTE
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementTimeout
 from persistence.operations.status import Backlog, read_backlog
-from persistence.processes.reports import PROCESS_ROLES, PROCESS_STATES
+from persistence.processes.reports import PROCESS_ROLES
+from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.runtime.metrics import build_metric_family
@@ -30,7 +31,7 @@ class BacklogMetrics(Collector):
     def __init__(
         self,
         database: Database,
-        component: str,
+        component_name: str,
         check_database: Callable[[], str | None],
         task_types: Iterable[str] = (),
     ) -> None:
@@ -38,12 +39,12 @@ class BacklogMetrics(Collector):
 
         Args:
             database: A database handle that is used only for these queries.
-            component: The name of the component.
+            component_name: The name of the component.
             check_database: Returns a description of any other database problem, or None.
             task_types: The types of tasks whose gauges are 0 while no such task is stored.
         """
         self._database = database
-        self._component = component
+        self._component_name = component_name
         self._check_database = check_database
         self._empty_task_statuses = {name: TaskTypeStatus(name) for name in task_types}
         self._query_lock = Lock()
@@ -95,7 +96,8 @@ class BacklogMetrics(Collector):
             no_letters | backlog.not_on_hold,
             "kind",
         )
-        process_counts = dict.fromkeys(product(PROCESS_ROLES, PROCESS_STATES), 0)
+        states = (ProcessState.ACTIVE, ProcessState.STANDBY, ProcessState.GONE)
+        process_counts = dict.fromkeys(product(PROCESS_ROLES, states), 0)
         process_counts |= Counter((process.role, process.state) for process in backlog.processes)
         yield build_metric_family(
             "processes",
@@ -134,7 +136,7 @@ class BacklogMetrics(Collector):
         if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
             return None, False
         try:
-            return read_backlog(self._database, self._component), True
+            return read_backlog(self._database, self._component_name), True
         except StatementTimeout:
             # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
             # being vacuumed. That must not trigger an alert.

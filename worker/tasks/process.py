@@ -10,17 +10,16 @@ from time import monotonic
 
 from persistence.engine import errors
 from persistence.engine.database import Database
-from persistence.processes.conditions import NOT_READY_CANNOT_WRITE
+from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
-from worker.runtime.health import Health
+from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import Pause
-from worker.runtime.schema_check import require_schema
 from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner
@@ -176,12 +175,12 @@ class TaskProcess:
             if not self._stop:
                 seconds = min(seconds, self._starter.start_due_tasks())
         except errors.PersistenceError as error:  # The results stay in memory.
-            self._health.not_ready_reason = f"{NOT_READY_CANNOT_WRITE}: {error}"
+            self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
             self._retry_database.record_failure(error)
             self._reporter.note_load(len(self._result_buffer.tasks))
             self._pause(self._retry_database.next_delay())
             return 0.0
-        self._health.not_ready_reason = None
+        self._health.clear_problem()
         self._retry_database.record_recovery()
         self._reporter.note_load(len(self._result_buffer.tasks))
         return seconds

@@ -5,12 +5,8 @@ from collections.abc import Sequence
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.processes.reports import (
-    PROCESS_STATE_ACTIVE,
-    EventArrivals,
-    ProcessStatus,
-    list_processes,
-)
+from persistence.processes.reports import EventArrivals, ProcessStatus, list_processes
+from persistence.processes.states import ProcessState
 from worker.amqp.bindings import Binding
 from worker.amqp.topology import DeclarationStatus
 from worker.definition.subscription import Subscription
@@ -18,10 +14,10 @@ from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     FINDING_OK,
     PROCESSES_CHECK_SUBJECT,
-    SUBSCRIPTIONS_PAGE,
     TOPOLOGY_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    Topic,
 )
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.operations.doctor.queues import explain_missing_queue_or_exchange
@@ -42,7 +38,7 @@ def check_subscriptions(
 ) -> FindingIterator:
     """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
     for finding in _check_queue_and_exchanges(status, processes, bindings, settings):
-        yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
+        yield finding if finding.state == FINDING_OK else finding.about(Topic.SUBSCRIPTIONS)
 
 
 def _check_queue_and_exchanges(
@@ -77,7 +73,11 @@ def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
     is_refused_by_exchange: dict[str, bool] = {}
     for process in processes:
         report = process.subscriptions
-        if process.state != PROCESS_STATE_ACTIVE or not report or report.refused_bindings is None:
+        if (
+            process.state is not ProcessState.ACTIVE
+            or not report
+            or report.refused_bindings is None
+        ):
             continue
         for arrivals in report.arrivals:
             is_refused_by_exchange.setdefault(arrivals.exchange, False)
@@ -215,5 +215,4 @@ def warn_of_other_versions(
             f" {' or '.join(map(str, versions))}. Other versions are dropped; the latest arrived"
             f" {format_duration(max(0.0, now - other_at))} ago.",
             f"Ask the publisher for the schema-version of {name!r}, and subscribe to that version.",
-            page=SUBSCRIPTIONS_PAGE,
-        )
+        ).about(Topic.SUBSCRIPTIONS)

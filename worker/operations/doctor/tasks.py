@@ -8,7 +8,8 @@ from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
-from persistence.processes.reports import PROCESS_STATE_GONE, ROLE_TASKS, ProcessStatus
+from persistence.processes.reports import ROLE_TASKS, ProcessStatus
+from persistence.processes.states import ProcessState
 from persistence.waiting.reader import group_of_pending_tasks
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.definition.task_handler import TaskHandlerClass
@@ -17,6 +18,7 @@ from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
+    Topic,
     build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
@@ -27,7 +29,6 @@ from worker.runtime.units import format_count_with_noun, format_duration
 MAX_TASK_DELAY_SECONDS = 60
 # A short burst may fill all threads. It is reported once a task has waited for this long.
 MAX_WAIT_FOR_THREAD_SECONDS = 5
-TASKS_PAGE = "/waiting#tasks"
 
 
 def check_tasks(
@@ -54,7 +55,7 @@ def check_tasks(
     running = [
         process
         for process in work.processes
-        if process.role == ROLE_TASKS and process.state != PROCESS_STATE_GONE
+        if process.role == ROLE_TASKS and process.state is not ProcessState.GONE
     ]
     healthy_count = sum(process.trouble is None for process in running)
     if not healthy_count:
@@ -99,9 +100,8 @@ def _explain_missing_process(
     return PROCESSES_CHECK_SUBJECT.wrong(
         f"{problem} {_describe_due_tasks(statuses)}.",
         remedy,
-        page=TASKS_PAGE,
         affected_commands=due_count,
-    )
+    ).about(Topic.TASKS)
 
 
 def _check_threads(
@@ -123,9 +123,8 @@ def _check_threads(
             f"The tasks of {name} are not being started. {_describe_due_tasks(statuses)}.",
             f"Check that the task processes run a release that has {name}. Check their log for"
             " attempts that timed out and still occupy a thread.",
-            page=TASKS_PAGE,
             affected_commands=due_count,
-        )
+        ).about(Topic.TASKS)
         return
     else:
         return
