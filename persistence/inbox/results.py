@@ -11,6 +11,7 @@ CommandResult = Literal[InboxStatus, "duplicate", "dead", "ignored"]
 APPLIED: Final = "applied"
 REJECTED: Final = "rejected"
 FAILED: Final = "failed"
+# Any waiting command has this status, also before its first attempt.
 RETRYING: Final = "retrying"
 DUPLICATE: Final = "duplicate"
 DEAD: Final = "dead"

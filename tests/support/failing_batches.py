@@ -81,10 +81,12 @@ class FailingBatchLoop:
         self.loop = parts.loop
         self.loop._early_end_seconds = 0.0  # `TooSlow` is our own timeout, however soon it comes.
 
-    def deliver(self, body: dict[str, str], *, maybe_poison: bool = False, **more: Any) -> None:
+    def deliver(
+        self, body: dict[str, str], *, is_suspected_poison: bool = False, **more: Any
+    ) -> None:
         tag = len(self.tags) + 1
         kind = UPDATE if "value" in body else CREATE
-        self.intake.waiting.append(Delivery(tag, maybe_poison, message(kind, body, **more)))
+        self.intake.waiting.append(Delivery(tag, is_suspected_poison, message(kind, body, **more)))
         self.tags[UUID(body["command_id"])] = tag
 
     def settle(self, count: int, objection: Objection, steps: int = 200) -> Counter[str]:

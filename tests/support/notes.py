@@ -114,9 +114,11 @@ class Notes:
     def apply(self, *batch: DecodedMessage) -> Counter[str]:
         return self.processor.apply(batch).counts
 
-    def deliver(self, *items: DecodedMessage, maybe_poison: bool = False) -> None:
+    def deliver(self, *items: DecodedMessage, is_suspected_poison: bool = False) -> None:
         """Put messages into the queue."""
-        deliveries = [Delivery(tag, maybe_poison, item.message) for tag, item in enumerate(items)]
+        deliveries = [
+            Delivery(tag, is_suspected_poison, item.message) for tag, item in enumerate(items)
+        ]
         self.parts.intake.waiting.extend(deliveries)
 
     def run(self) -> Counter[str]:

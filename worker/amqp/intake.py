@@ -28,7 +28,8 @@ class Delivery(NamedTuple):
     """A received message, with the delivery tag that acknowledges it on its channel."""
 
     tag: int
-    maybe_poison: bool  # whether it was redelivered so often that it may be crashing consumers
+    # Whether it was redelivered so often that it may be crashing consumers.
+    is_suspected_poison: bool
     message: ReceivedMessage
     arrived: float = 0.0  # monotonic time
 
@@ -156,18 +157,18 @@ class Intake:
             return
         message = message_from_pika(properties, body, self._priority_headers)
         message = self._add_origin(message, method)
-        maybe_poison = False
+        is_suspected_poison = False
         if method.redelivered:
             # A quorum queue counts redeliveries in `x-delivery-count`. Versions that also send
             # `x-acquired-count` count only failed deliveries there, so a missing header means 0.
             # Without any count, every redelivered message is suspect.
             default_count = 0 if "x-acquired-count" in message.headers else None
             count = message.headers.get("x-delivery-count", default_count)
-            maybe_poison = (
+            is_suspected_poison = (
                 not isinstance(count, int) or count >= REDELIVERIES_UNTIL_SUSPECTED_POISON
             )
         self.unacknowledged_bytes += message.size
-        delivery = Delivery(method.delivery_tag, maybe_poison, message, monotonic())
+        delivery = Delivery(method.delivery_tag, is_suspected_poison, message, monotonic())
         self._unacknowledged[delivery.tag] = delivery
         self._not_yet_taken.append(delivery)
 

@@ -69,7 +69,7 @@ class Batcher:
         self._from_queue = PendingCommands(sizer, slow_command_ids)
         self._from_waiting = PendingCommands(waiting_sizer, slow_command_ids)
         self._blocked_duplicates = BlockedDuplicates()
-        self._failed_source: PendingCommands | None = None
+        self._recovering: PendingCommands | None = None
         self._waiting_lead_seconds = 0.0  # how much more time they have had than the queue
         self._tried = recovery.RecoveryState()
         self.batch_for_dry_run: MessageBatch = ()
@@ -118,18 +118,18 @@ class Batcher:
         self._scheduler.begin()
         self._from_queue.extend(self._blocked_duplicates.take_due())
         policy = self._locks.policy()
-        source = self._choose_source(policy)
-        if source is None:
+        pending = self._choose_pending(policy)
+        if pending is None:
             return BatchResult()
-        # For each command that joins a wait list, the scheduler owes that list two rows. They count
-        # as time of the queue.
-        is_time_of_waiting = source is self._from_waiting and not self._scheduler.owes_rows
+        # Wait lists that have just grown are served before new commands, or they would never empty.
+        # That counts as time of the queue.
+        is_time_of_waiting = pending is self._from_waiting and not self._scheduler.owes_rows
         started_at = monotonic()
         result = BatchResult()
         try:
-            batch = self._take_new(policy) if source is self._from_queue else self._take_waiting()
+            batch = self._take_new(policy) if pending is self._from_queue else self._take_waiting()
             if batch:
-                result = self._apply(source, batch, policy)
+                result = self._apply(pending, batch, policy)
         finally:  # A failure counts too, or a source that keeps failing would keep its turn.
             seconds = monotonic() - started_at
             if not result:  # But a timeout must not give the other source a long turn.
@@ -139,7 +139,7 @@ class Batcher:
 
     # Choosing the next batch
 
-    def _choose_source(self, policy: LockPolicy) -> PendingCommands | None:
+    def _choose_pending(self, policy: LockPolicy) -> PendingCommands | None:
         queue_has_work = self._queue_has_work(policy)
         waiting_has_work = bool(self._from_waiting) or self._scheduler.seconds_until_work == 0
         if not (queue_has_work and waiting_has_work):
@@ -147,8 +147,8 @@ class Batcher:
             if queue_has_work:
                 return self._from_queue
             return self._from_waiting if waiting_has_work else None
-        if self._failed_source:  # A recovery is not interrupted while it has commands left.
-            return self._failed_source
+        if self._recovering:  # A recovery is not interrupted while it has commands left.
+            return self._recovering
         if self._scheduler.owes_rows or self._waiting_lead_seconds < 0:
             return self._from_waiting
         return self._from_queue
@@ -192,7 +192,7 @@ class Batcher:
     # Running it
 
     def _apply(
-        self, source: PendingCommands, batch: MessageBatch, policy: LockPolicy
+        self, pending: PendingCommands, batch: MessageBatch, policy: LockPolicy
     ) -> BatchResult:
         started_at = monotonic()
         try:
@@ -201,10 +201,10 @@ class Batcher:
             else:
                 result = self._processor.apply(batch, policy)
         except PersistenceError as error:
-            return self._recover(source, batch, policy, error, monotonic() - started_at)
+            return self._recover(pending, batch, policy, error, monotonic() - started_at)
         if result:
-            source.sizer.note_duration(len(result.settled), monotonic() - started_at)
-        self._acknowledge(source, result)
+            pending.sizer.note_duration(len(result.settled), monotonic() - started_at)
+        self._finish(pending, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
@@ -221,23 +221,23 @@ class Batcher:
         wait = decisions.wait_as_suspected_poison(self._component.database.now())
         return self._processor.defer(batch, wait)
 
-    def _acknowledge(self, source: PendingCommands, result: BatchResult) -> None:
+    def _finish(self, pending: PendingCommands, result: BatchResult) -> None:
         """Acknowledge a committed batch's messages; update the scheduler and the known locks."""
-        if source is self._from_queue:
+        if pending is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
             self._blocked_duplicates.add(result.blocked_duplicates)
-        source.put_back(result.unfinished)
+        pending.put_back(result.unfinished)
         self._scheduler.note_result(result)
         if result.met_long_lock:
             self._locks.note_long_lock()
-        self._failed_source = None
+        self._recovering = None
         self.batch_for_dry_run = ()
 
     # When it fails
 
     def _recover(
         self,
-        source: PendingCommands,
+        pending: PendingCommands,
         batch: MessageBatch,
         policy: LockPolicy,
         error: PersistenceError,
@@ -246,45 +246,45 @@ class Batcher:
         failed = recovery.FailedBatch(
             error,
             size=len(batch),
-            has_waiting_commands=source is self._from_waiting,
+            has_waiting_commands=pending is self._from_waiting,
             waited_for_locks=policy.waits,
             ended_before_deadline=seconds < self._early_end_seconds,
         )
         decision, self._tried = recovery.decide(failed, self._tried)
-        self._failed_source = source
+        self._recovering = pending
         if isinstance(error, LockTimeout):
             # No batch waits for locks while this one keeps being met.
             self._locks.note_long_lock()
         match decision:
             case recovery.Defer():
-                return self._defer(source, batch, decision.error)
+                return self._defer(pending, batch, decision.error)
             case recovery.FailCommand():
-                return self._fail_attempt(source, batch, decision.error)
+                return self._fail_attempt(pending, batch, decision.error)
             case recovery.Outage():
-                source.put_back(batch)
+                pending.put_back(batch)
                 self._raise_outage(decision.error, batch if decision.needs_dry_run else ())
             case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
-                source.put_back(batch)
+                pending.put_back(batch)
                 self._skip_locked_table(kind, error)
             case recovery.Repeat():
-                source.put_back(batch)
+                pending.put_back(batch)
             case recovery.Split(was_too_slow=True):
-                source.put_back(batch)
-                source.sizer.split_into_parts(len(batch), seconds)
+                pending.put_back(batch)
+                pending.sizer.split_into_parts(len(batch), seconds)
             case recovery.Split():
-                source.put_back(batch)
-                source.sizer.halve(len(batch))
+                pending.put_back(batch)
+                pending.sizer.halve(len(batch))
         return BatchResult()
 
     def _skip_locked_table(self, kind: str, error: PersistenceError) -> None:
         self._locks.note_locked_table(kind)
         # The lock may last, and the other source may not need the table.
-        self._failed_source = None
+        self._recovering = None
         if self.is_blocked_by_locked_tables:
             self._raise_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
     def _defer(
-        self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
+        self, pending: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         database = self._component.database
         try:
@@ -296,26 +296,26 @@ class Batcher:
             )
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
-            source.put_back(batch)
+            pending.put_back(batch)
             self._raise_outage(DatabaseUnavailable(str(second_error)), batch)
-        self._acknowledge(source, result)
+        self._finish(pending, result)
         self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
         )
         return result
 
     def _fail_attempt(
-        self, source: PendingCommands, batch: MessageBatch, error: PersistenceError
+        self, pending: PendingCommands, batch: MessageBatch, error: PersistenceError
     ) -> BatchResult:
         if isinstance(error, StatementTimeout):
-            source.note_slow_command(batch[0])
+            pending.note_slow_command(batch[0])
         try:
             result = self._processor.fail_attempt(batch, error)
         except PersistenceError as second_error:
-            source.put_back(batch)  # Not even the failure can be stored, so the message is kept.
+            pending.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
             self._raise_outage(DatabaseUnavailable(reason), batch)
-        self._acknowledge(source, result)
+        self._finish(pending, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )

@@ -88,7 +88,7 @@ class Consumer:
         self._subscriptions: Subscriptions | None = None  # while active, if the component has any
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
         self._dead_letter_queue = DeadLetterQueue(
-            settings, self._processor, connect_for_dead_letters, self._new_delivery_source
+            settings, self._processor, connect_for_dead_letters, self._new_deliveries
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)
@@ -117,7 +117,7 @@ class Consumer:
         try:
             with broker:
                 self._become_active(broker)
-                with self._subscription(broker) as intake:
+                with self._open_intake(broker) as intake:
                     self._consume_and_drain(broker, intake)
         except BrokerUnavailable as error:
             self._retry_broker.record_failure(error)
@@ -152,15 +152,15 @@ class Consumer:
 
     def _consume_and_drain(self, broker: Broker, intake: Intake) -> None:
         scheduler = self._new_scheduler()
-        commands = self._new_batcher(intake, scheduler)
+        batcher = self._new_batcher(intake, scheduler)
         try:
             with self._reading_subscribed_events(broker, scheduler):
                 listener = DueListener(broker, self._lock, scheduler.wake_up)
                 with closing(listener):
-                    self._consume(broker, intake, commands, scheduler, listener)
-                self._drain(intake, commands)
+                    self._consume(broker, intake, batcher, scheduler, listener)
+                self._drain(intake, batcher)
         except StopRequested:
-            if commands.unsettled or self._dead_letter_queue.unsettled:
+            if batcher.unsettled or self._dead_letter_queue.unsettled:
                 log.info("what was not settled goes back to the queue")
             raise
 
@@ -168,7 +168,7 @@ class Consumer:
         self,
         broker: Broker,
         intake: Intake,
-        commands: Batcher,
+        batcher: Batcher,
         scheduler: Scheduler,
         listener: DueListener,
     ) -> None:
@@ -177,13 +177,13 @@ class Consumer:
         log.info("consuming", queue=self._settings.command_queue)
         while not self._stop:
             listener.read()
-            self._wait_for_work(broker, intake, commands)
-            self._run_batch(commands)
+            self._wait_for_work(broker, intake, batcher)
+            self._run_batch(batcher)
             # Events must not outrun wait lists.
             if self._subscriptions and not scheduler.owes_rows:
                 self._run_batch(self._subscriptions)
             self._run_batch(self._dead_letter_queue)
-            self._set_not_ready_if_tables_locked(commands)
+            self._set_not_ready_if_tables_locked(batcher)
         self._health.set_serving(False)
 
     def _run_batch(self, source: BatchSource) -> bool:
@@ -227,18 +227,19 @@ class Consumer:
         self._senders.count(command for command, _ in result.settled)
         log.debug("batch", commands=len(result.settled), seconds=round(seconds, 4), **result.counts)
 
-    def _wait_for_work(self, broker: Broker, intake: Intake, commands: Batcher) -> None:
+    def _wait_for_work(self, broker: Broker, intake: Intake, batcher: Batcher) -> None:
         """Wait for a message or a due command, then read all messages that have arrived.
 
         So batches grow with the load, and no command waits for a batch to fill.
         """
         message_count = len(intake)
-        seconds = min(commands.seconds_until_work, self._dead_letter_queue.seconds_until_work)
+        seconds = min(batcher.seconds_until_work, self._dead_letter_queue.seconds_until_work)
         if self._subscriptions:
             seconds = min(seconds, self._subscriptions.seconds_until_work)
         if self._is_buffer_full(intake):
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
             seconds = min(seconds, READ_INTERVAL_WHEN_FULL_SECONDS)
+        # This polls the broker, as `_open_intake` has arranged. Deliveries collect in `intake`.
         self._pause.wait_for_data(seconds)
         while (
             message_count < len(intake) < self._sizer.size
@@ -253,21 +254,21 @@ class Consumer:
             return True
         return intake.unacknowledged_bytes >= MAX_BATCH_BYTES
 
-    def _set_not_ready_if_tables_locked(self, commands: Batcher) -> None:
+    def _set_not_ready_if_tables_locked(self, batcher: Batcher) -> None:
         if self._database_outage.seconds:  # An outage reports its own reason.
             return
-        if commands.is_blocked_by_locked_tables:
+        if batcher.is_blocked_by_locked_tables:
             self._health.report_problem(ProcessState.TABLE_LOCKED)
         else:
             self._health.clear_problem()
 
-    def _drain(self, intake: Intake, commands: Batcher) -> None:
+    def _drain(self, intake: Intake, batcher: Batcher) -> None:
         """At shutdown, stop taking messages and finish the commands that were already delivered."""
         log.info("draining", commands=len(intake))
         self._dead_letter_queue.stop()
-        commands.stop()
+        batcher.stop()
         intake.stop(cancel=not self._settings.keeps_order)
-        sources: list[BatchSource] = [commands, self._dead_letter_queue]
+        sources: list[BatchSource] = [batcher, self._dead_letter_queue]
         if self._subscriptions:
             self._subscriptions.stop()
             sources.append(self._subscriptions)
@@ -302,7 +303,7 @@ class Consumer:
         )
 
     @contextmanager
-    def _subscription(self, broker: Broker) -> Iterator[Intake]:
+    def _open_intake(self, broker: Broker) -> Iterator[Intake]:
         """Subscribe to the command queue, and drop the connection when the block ends.
 
         After a cancel or an orderly close, RabbitMQ would serve the next consumer before it
@@ -360,7 +361,7 @@ class Consumer:
         return Scheduler(database, name, is_in_charge, planner.store_next_runs)
 
     def _new_batcher(self, intake: Intake, scheduler: Scheduler) -> Batcher:
-        deliveries = self._new_delivery_source(intake)
+        deliveries = self._new_deliveries(intake)
         return Batcher(
             self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks
         )
@@ -374,7 +375,7 @@ class Consumer:
             self._component, self._processor, deliveries, observer, sizer, self._known_locks
         )
 
-    def _new_delivery_source(self, intake: Intake) -> Deliveries:
+    def _new_deliveries(self, intake: Intake) -> Deliveries:
         return Deliveries(
             intake, self._decoder, self._health.activity, self._pause.keep_alive_if_due
         )

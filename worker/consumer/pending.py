@@ -193,12 +193,12 @@ class Deliveries:
         decoding it may be what ends its consumers.
         """
         deliveries = self._intake.take(limit)
-        suspects = [delivery for delivery in deliveries if delivery.maybe_poison]
+        suspects = [delivery for delivery in deliveries if delivery.is_suspected_poison]
         crashing_tags = self._find_crashing_tags(suspects) if suspects else set()
         items = [
             self._decoder.describe_crashing_message(delivery.message, delivery.tag)
             if delivery.tag in crashing_tags
-            else self._decoder.decode(delivery.message, delivery.tag, delivery.maybe_poison)
+            else self._decoder.decode(delivery.message, delivery.tag, delivery.is_suspected_poison)
             for delivery in deliveries
         ]
         if self._activity.previously_hung_commands:

@@ -56,9 +56,10 @@ class BatchResult:
     """What one transaction has done with a batch. It is true if any command was settled.
 
     Attributes:
-        settled: The commands that were settled, each with its result.
+        settled: The commands that need no further step now, each with its result. They have ended,
+            or are stored to wait. Their messages can be acknowledged.
         unfinished: The commands for which there was no time.
-        locked_rows: The waiting commands that were skipped because others have locked their rows.
+        skipped_rows: The waiting commands that were skipped because others have locked their rows.
         blocked_duplicates: Messages that were skipped because they ask for the outcome of a
             waiting command whose row others have locked.
         joined_ready_lists: How many commands have joined each wait list that was ready.
@@ -68,7 +69,7 @@ class BatchResult:
 
     settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
     unfinished: MessageBatch = ()
-    locked_rows: MessageBatch = ()
+    skipped_rows: MessageBatch = ()
     blocked_duplicates: MessageBatch = ()
     joined_ready_lists: Counter[UUID] = field(default_factory=Counter)
     next_due_at: datetime | None = None
@@ -114,13 +115,13 @@ class Processor:
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
-        with self._decode_under_crash_counts(batch) as decoded:
-            return self._run_handlers(decoded, lock_policy)
+        with self._decode_waiting_commands(batch) as decoded:
+            return self._run_with_savepoint_fallback(decoded, lock_policy)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
-        with self._decode_under_crash_counts(batch) as decoded:
-            return self._run_handlers(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
+        with self._decode_waiting_commands(batch) as decoded:
+            return self._run_with_savepoint_fallback(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
@@ -133,7 +134,7 @@ class Processor:
         ) -> Decision:
             return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
-        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._decode_waiting_commands(batch) as decoded, self._unit_of_work(batch) as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
@@ -148,7 +149,7 @@ class Processor:
             decision = decisions.decide_command(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
-        with self._decode_under_crash_counts(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._decode_waiting_commands(batch) as decoded, self._unit_of_work(batch) as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
@@ -171,7 +172,7 @@ class Processor:
 
     # The transaction
 
-    def _run_handlers(
+    def _run_with_savepoint_fallback(
         self, batch: MessageBatch, lock_policy: LockPolicy, *, is_dry_run: bool = False
     ) -> BatchResult:
         """Run the transaction with the handlers, and once more if it needs savepoints.
@@ -199,14 +200,18 @@ class Processor:
         lock_policy: LockPolicy | None = None,
         is_dry_run: bool = False,
     ) -> BatchResult:
-        """Settle a batch in a unit of work. If no handler will run, there is no `lock_policy`."""
+        """Settle a batch in a unit of work.
+
+        Ordinarily, `decide` is `decisions.decide_command`. The other operations run no handler,
+        and so pass no `lock_policy`.
+        """
         # 1. Lock and load the aggregates, then lock the rows of the waiting commands.
         dispatcher = self._component.handlers(unit, self._heartbeat)
         locked_by_others: Set[AggregateKindAndId] = frozenset()
         if lock_policy:
             locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
         started_at = monotonic()
-        batch, locked_rows = self._lock_waiting_rows(unit, batch)
+        batch, skipped_rows = self._lock_waiting_rows(unit, batch)
 
         # 2. Read the inbox and the wait lists, which now show what the locks' holders committed.
         now = unit.now()
@@ -238,7 +243,7 @@ class Processor:
         return BatchResult(
             settled,
             unfinished=batch[len(settled) :],
-            locked_rows=locked_rows,
+            skipped_rows=skipped_rows,
             blocked_duplicates=blocked_duplicates,
             joined_ready_lists=wait_lists.joined_ready_lists,
             next_due_at=unit.waiting.next_due_at,
@@ -380,10 +385,11 @@ class Processor:
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
 
     @contextmanager
-    def _decode_under_crash_counts(self, batch: MessageBatch) -> Iterator[MessageBatch]:
+    def _decode_waiting_commands(self, batch: MessageBatch) -> Iterator[MessageBatch]:
         """Raise the crash counts of waiting commands, decode them, and lower the counts at the end.
 
-        If the process dies in between, the increment stays and so records the crash.
+        If the process dies in between, the increment stays and so records the crash. New commands
+        pass unchanged: `Deliveries` has decoded them.
         """
         database = self._component.database
         rows = [item.row for item in batch if item.row]

@@ -48,10 +48,10 @@ from worker.runtime.logger import log
 
 
 class EncodedEvents(NamedTuple):
-    """The events of one command, the messages of each in all its versions, and the outcome."""
+    """The events of one command, with a message for each version of a schema; the outcome."""
 
     events: Sequence[SavedEvent]
-    versions: Sequence[Sequence[OutgoingMessage]]
+    messages: Sequence[Sequence[OutgoingMessage]]
     outcome: OutgoingMessage
 
 
@@ -73,7 +73,7 @@ class Recorder:
     def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
         """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
         self._reply(item, outcome)
-        return self._write_inbox_entry(item, results.APPLIED, outcome)
+        return self._record_inbox_entry(item, results.APPLIED, outcome)
 
     def record_rejected(
         self, item: DecodedMessage, rejection: DomainError, version: int | None
@@ -86,7 +86,7 @@ class Recorder:
             reason=to_storable_text(rejection),
         )
         outcome = self.encode_outcome(event, item.message, version)
-        return self._publish_outcome_and_write_inbox(item, results.REJECTED, outcome)
+        return self._record_outcome(item, results.REJECTED, outcome)
 
     def record_failed(
         self, item: DecodedMessage, dead_letter: DeadLetter, public_reason: str | None = None
@@ -113,7 +113,7 @@ class Recorder:
             else dead_letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE
         )
         if item.command_id and owns_id:
-            return self._publish_outcome_and_write_inbox(item, results.FAILED, outcome)
+            return self._record_outcome(item, results.FAILED, outcome)
         self._reply(item, outcome)
         return results.DEAD
 
@@ -121,7 +121,7 @@ class Recorder:
         self, item: DecodedMessage, attempt: CommandAttempt, error: str | None
     ) -> NewWaitingCommand:
         """Let the inbox await an attempt, and return the command that the caller must store."""
-        self._write_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
+        self._record_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
         message = item.message.to_stored_command(**encode_attempt(attempt))
         addresses = self._unit.waiting.reply_addresses(item.row) if item.row else ()
         return NewWaitingCommand(
@@ -171,15 +171,15 @@ class Recorder:
         properties = {**dead_letter.command.properties, AGGREGATE_KEY_PROPERTY: str(key)}
         return replace(dead_letter, command=replace(dead_letter.command, properties=properties))
 
-    def _publish_outcome_and_write_inbox(
+    def _record_outcome(
         self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
     ) -> CommandResult:
         if not self.is_internal(item):
             self._unit.outbox.add(outcome)
         self._reply(item, outcome)
-        return self._write_inbox_entry(item, status, outcome)
+        return self._record_inbox_entry(item, status, outcome)
 
-    def _write_inbox_entry(
+    def _record_inbox_entry(
         self,
         item: DecodedMessage,
         status: results.InboxStatus,
@@ -187,7 +187,7 @@ class Recorder:
         *,
         attempt_number: int | None = None,
     ) -> CommandResult:
-        """Write a command's status to the inbox, and delete its row among the waiting commands."""
+        """Record a command's status in the inbox, and delete its row among the waiting commands."""
         command_id = item.command_id
         assert command_id is not None
         entry = self._unit.inbox.get(command_id)
@@ -225,24 +225,24 @@ class Recorder:
     ) -> EncodedEvents:
         """Encode the events that a handler has saved, one of which is its command's outcome."""
         encoded = [self.encode_aggregate_event(saved, cause) for saved in events]
-        outcome_versions = encoded[[saved.event for saved in events].index(outcome_event)]
-        for outgoing in outcome_versions:
+        outcome_messages = encoded[[saved.event for saved in events].index(outcome_event)]
+        for outgoing in outcome_messages:
             outgoing.headers[wire.NEW_AGGREGATE_VERSION_HEADER] = new_version
-        # A reply has the oldest version, which all subscribers can read.
-        return EncodedEvents(events, encoded, outcome_versions[0])
+        # A reply has the oldest schema version, which all subscribers can read.
+        return EncodedEvents(events, encoded, outcome_messages[0])
 
-    def publish_events(self, encoded: EncodedEvents) -> OutgoingMessage:
+    def record_events(self, encoded: EncodedEvents) -> OutgoingMessage:
         """Add encoded events to the outbox, and return the outcome among them."""
-        for saved, versions in zip(encoded.events, encoded.versions, strict=True):
+        for saved, messages in zip(encoded.events, encoded.messages, strict=True):
             ordering_key = aggregate_uuid(saved.aggregate_type, saved.aggregate_id)
-            for outgoing in versions:
+            for outgoing in messages:
                 self._unit.outbox.add(outgoing, aggregate_id=ordering_key)
         return encoded.outcome
 
-    def publish_acceptance(
+    def record_acceptance(
         self, command: Command, message: ReceivedMessage, version: int | None
     ) -> OutgoingMessage:
-        """Return the outcome `CommandAccepted`, and publish it unless the command is internal."""
+        """Return the outcome `CommandAccepted`, which goes to the outbox unless it is internal."""
         event = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
         outcome = self.encode_outcome(event, message, version)
         if not isinstance(command, InternalCommand):

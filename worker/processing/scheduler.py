@@ -153,7 +153,7 @@ class Scheduler:
         if result.next_due_at:
             seconds = (result.next_due_at - self._database.now()).total_seconds()
             self._look_at = min(self._look_at, monotonic() + seconds)
-        for item in result.locked_rows:
+        for item in result.skipped_rows:
             assert item.row is not None
             log.debug("skipped a waiting command whose row is locked", row=item.row.id)
             self._skip_locked_list_briefly(item.row.list_key or item.row.id)

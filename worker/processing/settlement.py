@@ -191,9 +191,9 @@ class Settlement:
                 encoded = self._recorder.encode_events(events, outcome_event, message, version)
         except _NothingChanged:
             version = self._dispatcher.version(command)
-            outcome = self._recorder.publish_acceptance(command, message, version)
+            outcome = self._recorder.record_acceptance(command, message, version)
         else:
-            outcome = self._recorder.publish_events(encoded)
+            outcome = self._recorder.record_events(encoded)
         for follow_up in follow_ups:
             store_follow_up(unit, self._component, follow_up)
         return outcome
@@ -213,7 +213,7 @@ class Settlement:
                 follow_ups = self._encode_follow_ups(returned, run, message)
             for follow_up in follow_ups:
                 store_follow_up(self._unit, self._component, follow_up)
-        return self._recorder.publish_acceptance(run, message, version=None)
+        return self._recorder.record_acceptance(run, message, version=None)
 
     def _encode_follow_ups(
         self, returned: Sequence[FollowUp], command: Command, message: ReceivedMessage

@@ -10,7 +10,7 @@ from worker.amqp.wire import MAX_HEADERS_PER_MESSAGE, message_from_pika
 
 
 @pytest.mark.parametrize(
-    ("headers", "maybe_poison"),
+    ("headers", "is_suspected_poison"),
     [
         ({"x-acquired-count": 9}, False),  # 4.3: given back by hand, so often you like
         (
@@ -21,11 +21,11 @@ from worker.amqp.wire import MAX_HEADERS_PER_MESSAGE, message_from_pika
         ({}, True),  # a classic queue: nothing is counted
     ],
 )
-def test_only_failed_deliveries_are_a_sign_of_poison(headers, maybe_poison):
+def test_only_failed_deliveries_are_a_sign_of_poison(headers, is_suspected_poison):
     harness = IntakeHarness()
     harness.deliver(1, redelivered=True, **headers)
     (delivery,) = harness.intake.take(1)
-    assert delivery.maybe_poison is maybe_poison
+    assert delivery.is_suspected_poison is is_suspected_poison
 
 
 def test_the_count_is_read_of_a_message_with_too_many_headers():

@@ -88,10 +88,10 @@ def test_what_comes_after_a_stop_is_not_taken(harness, cancel):
     assert (("cancel", "tag") in harness.calls) is cancel
 
 
-@pytest.mark.parametrize(("count", "maybe_poison"), [(1, False), (2, True), ("1", True)])
-def test_one_return_to_the_queue_is_no_sign_of_poison(harness, count, maybe_poison):
+@pytest.mark.parametrize(("count", "is_suspected_poison"), [(1, False), (2, True), ("1", True)])
+def test_one_return_to_the_queue_is_no_sign_of_poison(harness, count, is_suspected_poison):
     harness.deliver(1, redelivered=True, **{"x-delivery-count": count})
-    assert harness.intake.take(1)[0].maybe_poison is maybe_poison
+    assert harness.intake.take(1)[0].is_suspected_poison is is_suspected_poison
 
 
 def acks(harness: IntakeHarness) -> list[tuple[str, Any]]:

@@ -38,7 +38,7 @@ def arrive(notes, way, type, body):
     item = notes.read(type, body, **properties)
     if way == "dead-letter queue":
         return notes.processor.fail([item]).counts
-    notes.deliver(item, maybe_poison=way == "suspected poison")
+    notes.deliver(item, is_suspected_poison=way == "suspected poison")
     return notes.run()
 
 

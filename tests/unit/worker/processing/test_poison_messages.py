@@ -34,7 +34,7 @@ def test_what_has_returned_twice_is_set_aside_in_its_order_before_anything_is_ap
     thing = uuid4()
     harness.settle(1, fine)
     for body in (create(thing), update(thing, "red"), update(thing, "blue")):
-        harness.deliver(body, maybe_poison=True)
+        harness.deliver(body, is_suspected_poison=True)
     harness.deliver(update(thing, "new"))
     harness.go_on(fine, steps=1)
     assert harness.reasons() == ["attempt", "turn", "turn"]
