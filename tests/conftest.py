@@ -1,6 +1,7 @@
 """Fixtures for servers and databases. A server starts only when a test needs it."""
 
 import gc
+import os
 import shutil
 import signal
 from collections.abc import Callable, Generator, Iterator
@@ -122,6 +123,14 @@ def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]
 def restore_masked_secrets(monkeypatch: pytest.MonkeyPatch) -> None:
     """Forget the passwords that a test has read, or they would be masked in later tests' output."""
     monkeypatch.setattr(masking, "_registered_secrets", dict(masking._registered_secrets))
+
+
+@pytest.fixture(autouse=True)
+def restore_project(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Remove `AGGREGATES` after a test, because importing or migrating a project sets it."""
+    if "AGGREGATES" not in os.environ:
+        monkeypatch.setenv("AGGREGATES", "")  # `monkeypatch` restores only what it has changed.
+        monkeypatch.delenv("AGGREGATES")
 
 
 @pytest.fixture(scope="session")
