@@ -65,10 +65,9 @@ class RelaySession(LockSession):
         return [OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:])) for row in rows]
 
     def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
+        parameters = {"component": self._component_name, **values}
         with self._translating_errors():
-            return self._connection.execute(
-                query, {"component": self._component_name, **values}
-            ).all()
+            return self._connection.execute(query, parameters).all()
 
     def _find_uncommitted_outbox_writers(self) -> set[str]:
         """Return the ids of the open transactions that have written to the outbox."""

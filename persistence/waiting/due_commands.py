@@ -175,10 +175,9 @@ class DueCommands:
         self, statement: sa.Executable, **parameters: object
     ) -> Sequence[Any]:
         """Run a query outside any transaction, which saves two round trips."""
+        parameters = {"component": self._component_name, **parameters}
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
-            return connection.execute(
-                statement, {"component": self._component_name, **parameters}
-            ).all()
+            return connection.execute(statement, parameters).all()
 
 
 def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:

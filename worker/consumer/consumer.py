@@ -11,9 +11,7 @@ from random import uniform
 from time import monotonic, thread_time
 
 from persistence.engine.errors import PersistenceError
-from persistence.processes.reports import (
-    mark_consumers_inactive,
-)
+from persistence.processes.reports import mark_consumers_inactive
 from persistence.processes.states import ProcessState
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker

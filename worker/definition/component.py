@@ -7,9 +7,7 @@ from types import ModuleType
 from typing import Any
 
 from domain.introspection import DefinitionError
-from domain.introspection.annotations import (
-    qualified_class_name,
-)
+from domain.introspection.annotations import qualified_class_name
 from domain.introspection.functions import called_function
 from domain.messages import Task
 from schemas.errors import CatalogueError

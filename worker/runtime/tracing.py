@@ -226,9 +226,8 @@ def configure_tracing(component_name: str) -> Tracing:
         problem = "the SDK is missing; install the extra tracing"
         raise SettingsError(f"{_TRACES_EXPORTER_ENV_VAR}: {problem}.") from error
     # The SDK prefers arguments to environment variables. Merge those again, so that they win.
-    resource = Resource.create({"service.name": component_name}).merge(
-        OTELResourceDetector().detect()
-    )
+    resource = Resource.create({"service.name": component_name})
+    resource = resource.merge(OTELResourceDetector().detect())
     exporter_classes = [_load_span_exporter_class(name) for name in exporter_names]
     try:
         provider = TracerProvider(resource=resource, shutdown_on_exit=False)

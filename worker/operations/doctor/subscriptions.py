@@ -73,11 +73,8 @@ def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
     is_refused_by_exchange: dict[str, bool] = {}
     for process in processes:
         report = process.subscriptions
-        if (
-            process.state is not ProcessState.ACTIVE
-            or not report
-            or report.refused_bindings is None
-        ):
+        is_active = process.state is ProcessState.ACTIVE
+        if not is_active or not report or report.refused_bindings is None:
             continue
         for arrivals in report.arrivals:
             is_refused_by_exchange.setdefault(arrivals.exchange, False)
