@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 from uuid import UUID
 
 from sqlalchemy import Table, text
@@ -43,6 +43,8 @@ from persistence.outbox.store import Outbox, relay_lock_and_channel_name
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.task_claims import TaskRows
 from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
+
+T = TypeVar("T")
 
 
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
@@ -92,7 +94,6 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: UnitOfWorkSession | None = None
         self.uses_savepoints = False
         self._is_written = False
-        self._combined_update: TableRows | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
         self._saved_events: list[SavedEvent] = []  # of the current command
         self.follow_ups: list[FollowUp] = []
@@ -288,18 +289,22 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             PersistenceError: A write failed.
         """
         self._is_written = True
-        for step in self._yield_batch_write_steps():
-            self._alive()
-            with _translate_write_errors():
-                step()
-
-    def _yield_batch_write_steps(self) -> Iterator[Callable[[], None]]:
-        """Yield functions that write the batch's changes to the database; call each in turn."""
-        yield self._combine_update_with_inbox_write
+        small_update = self._run_write_step(self._take_small_update)
         for identity_map in self._identity_maps.values():
-            yield identity_map.write
+            self._run_write_step(identity_map.write)  # all but the rows of `small_update`
         if self._session:
-            yield self._session.flush
+            self._run_write_step(self._session.flush)
+        self._write_buffers(small_update)
+        self._run_write_step(self.waiting.write_postponements)
+        self._run_write_step(self.waiting.advance_wait_lists)
+
+    def _run_write_step(self, step: Callable[[], T]) -> T:
+        self._alive()
+        with _translate_write_errors():
+            return step()
+
+    def _write_buffers(self, small_update: TableRows | None) -> None:
+        """Write the inbox, the outbox, waiting commands and dead letters, and the small UPDATE."""
         buffers = (self.inbox, self.outbox, self.waiting, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
         channel = relay_lock_and_channel_name(self._component_name)
@@ -309,16 +314,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             *self.waiting.changes,
             *inserts,
         ]
-        if update := self._combined_update:
-            for step in plan_writes(self._transaction, [update, *writes], channel, payload):
-                yield partial(self._run_write_step_or_repeat_batch, step, update.table)
+        if small_update:
+            for step in plan_writes(self._transaction, [small_update, *writes], channel, payload):
+                self._run_write_step(partial(self._run_combined_write, step, small_update.table))
         else:
-            yield from plan_writes(self._transaction, writes, channel, payload)
-        yield self.waiting.write_postponements
-        yield self.waiting.advance_wait_lists
+            for step in plan_writes(self._transaction, writes, channel, payload):
+                self._run_write_step(step)
 
-    def _combine_update_with_inbox_write(self) -> None:
-        """Save a round trip: let a small UPDATE of aggregates go with the inbox and the outbox.
+    def _take_small_update(self) -> TableRows | None:
+        """Take over a small UPDATE of aggregates, to send it with the inbox and save a round trip.
 
         This delays the UPDATE. So it is done only if the transaction has used no other type of
         aggregate and no session, whose writes might depend on it.
@@ -327,9 +331,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             identity_map for identity_map in self._identity_maps.values() if identity_map.is_used
         ]
         if len(used_maps) == 1 and self._session is None:
-            self._combined_update = used_maps[0].take_small_update()
+            return used_maps[0].take_small_update()
+        return None
 
-    def _run_write_step_or_repeat_batch(self, step: Callable[[], None], table: Table) -> None:
+    def _run_combined_write(self, step: Callable[[], None], table: Table) -> None:
         """Run a database write; if a table's PostgreSQL rule forbids it, have the batch redone."""
         try:
             step()

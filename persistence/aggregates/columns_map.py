@@ -100,11 +100,8 @@ class ColumnsMap(IdentityMap[D]):
         vars(dto)["version"] = version  # skips the ORM's change tracking
 
     def take_small_update(self) -> bulk.TableRows | None:
-        if len(
-            self._tracked
-        ) >= bulk.MIN_ROWS_FOR_COPY or not self._transaction.database.can_combine_writes(
-            self._table
-        ):
+        is_small = len(self._tracked) < bulk.MIN_ROWS_FOR_COPY
+        if not (is_small and self._transaction.database.can_combine_writes(self._table)):
             return None
         changed = [entry for entry in self._tracked.values() if entry.is_changed]
         only_updates = all(entry.dto is not None and entry.stored is not None for entry in changed)

@@ -86,6 +86,7 @@ class Inbox:
             self._state_when_read[command_id] = status, attempt
 
     def get(self, command_id: UUID | None) -> InboxEntry | None:
+        """Return an entry that this transaction has read or recorded, without a query."""
         return self._entries.get(command_id) if command_id else None
 
     def outcome(self, entry: InboxEntry) -> OutgoingMessage | None:

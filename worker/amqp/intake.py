@@ -108,7 +108,10 @@ class Intake:
         return taken
 
     def acknowledge(self, tags: Sequence[int]) -> None:
-        """Acknowledge deliveries to RabbitMQ by tag, with one `multiple` ack where possible."""
+        """Acknowledge deliveries by tag, with one `multiple` ack where possible.
+
+        The frames are buffered, and leave with the next `Broker.step`.
+        """
         if self._broker.lost:
             raise self._broker.lost
         tags = sorted(tags)

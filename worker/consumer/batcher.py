@@ -1,7 +1,8 @@
 """Forms each batch from the queue or the table of waiting commands, and acknowledges it.
 
-A batch has either new commands or waiting ones. While both sources have work, each gets half of the
-time. `recovery.py` decides what follows a failed batch, and this module carries that out.
+A batch has either new commands or *waiting* ones, which are rows of the table. While both sources
+have work, each gets half of the time. Commands of either kind are *pending* while they are in memory
+and not yet settled. `recovery.py` decides what follows a failed batch, and this module does that.
 """
 
 from time import monotonic
@@ -204,7 +205,7 @@ class Batcher:
             return self._recover(pending, batch, policy, error, monotonic() - started_at)
         if result:
             pending.sizer.note_duration(len(result.settled), monotonic() - started_at)
-        self._finish(pending, result)
+        self._acknowledge_and_note(pending, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )
@@ -221,7 +222,7 @@ class Batcher:
         wait = decisions.wait_as_suspected_poison(self._component.database.now())
         return self._processor.defer(batch, wait)
 
-    def _finish(self, pending: PendingCommands, result: BatchResult) -> None:
+    def _acknowledge_and_note(self, pending: PendingCommands, result: BatchResult) -> None:
         """Acknowledge a committed batch's messages; update the scheduler and the known locks."""
         if pending is self._from_queue:
             self._deliveries.acknowledge([item for item, _ in result.settled])
@@ -298,7 +299,7 @@ class Batcher:
         except PersistenceError as second_error:
             pending.put_back(batch)
             self._raise_outage(DatabaseUnavailable(str(second_error)), batch)
-        self._finish(pending, result)
+        self._acknowledge_and_note(pending, result)
         self._tried = recovery.after_deferral(
             self._tried, has_pending_commands=self._has_pending_commands
         )
@@ -315,7 +316,7 @@ class Batcher:
             pending.put_back(batch)  # Not even the failure can be stored, so the message is kept.
             reason = f"a refused command cannot be stored: {second_error}"
             self._raise_outage(DatabaseUnavailable(reason), batch)
-        self._finish(pending, result)
+        self._acknowledge_and_note(pending, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands
         )

@@ -177,7 +177,7 @@ class Consumer:
             listener.read()
             self._wait_for_work(broker, intake, batcher)
             self._run_batch(batcher)
-            # Events must not outrun wait lists.
+            # Wait lists that have just grown are served before foreign events can add to them.
             if self._subscriptions and not scheduler.owes_rows:
                 self._run_batch(self._subscriptions)
             self._run_batch(self._dead_letter_queue)
@@ -237,7 +237,7 @@ class Consumer:
         if self._is_buffer_full(intake):
             # The held commands may be blocked for long. Keep reading, slowly, so that others pass.
             seconds = min(seconds, READ_INTERVAL_WHEN_FULL_SECONDS)
-        # This polls the broker, as `_open_intake` has arranged. Deliveries collect in `intake`.
+        # This runs `_poll_broker`, in which pika passes each delivery to `intake`.
         self._pause.wait_for_data(seconds)
         while (
             message_count < len(intake) < self._sizer.size
@@ -245,6 +245,14 @@ class Consumer:
         ):
             message_count = len(intake)
             broker.step(0)
+
+    def _poll_broker(self, broker: Broker, intake: Intake, seconds: float) -> None:
+        """Send and receive on all connections. Every pause does this while the queue is read."""
+        self._dead_letter_queue.serve(broker)
+        if self._is_buffer_full(intake):  # One I/O loop reads all connections.
+            intake.read_once_and_sleep(seconds)
+        else:
+            intake.wait(seconds)
 
     def _is_buffer_full(self, intake: Intake) -> bool:
         """Tell whether so many bytes of commands or events are held that reading must slow down."""
@@ -315,17 +323,9 @@ class Consumer:
                 settings.prefetch_count,
                 settings.correlation_headers,
             )
-
-            def serve_connections(seconds: float) -> None:
-                self._dead_letter_queue.serve(broker)
-                if self._is_buffer_full(intake):  # One I/O loop reads all connections.
-                    intake.read_once_and_sleep(seconds)
-                else:
-                    intake.wait(seconds)
-
             with (
                 self._health.activity.subscribed(intake),
-                self._pause.polling_connection(serve_connections),
+                self._pause.polling_connection(partial(self._poll_broker, broker, intake)),
                 closing(self._dead_letter_queue),
             ):
                 yield intake

@@ -6,7 +6,7 @@ Begin with `Processor._run_transaction`, which has the five steps of that transa
 import gc
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence, Set
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property, partial
@@ -47,6 +47,7 @@ from worker.runtime.logger import log
 
 SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
+_NO_SPAN = nullcontext()
 
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
@@ -115,12 +116,12 @@ class Processor:
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
-        with self._decode_waiting_commands(batch) as decoded:
+        with self._counting_crashes(batch) as decoded:
             return self._run_with_savepoint_fallback(decoded, lock_policy)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
-        with self._decode_waiting_commands(batch) as decoded:
+        with self._counting_crashes(batch) as decoded:
             return self._run_with_savepoint_fallback(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
@@ -134,7 +135,7 @@ class Processor:
         ) -> Decision:
             return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
-        with self._decode_waiting_commands(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._counting_crashes(batch) as decoded, self._unit_of_work(batch) as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
@@ -149,7 +150,7 @@ class Processor:
             decision = decisions.decide_command(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
-        with self._decode_waiting_commands(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._counting_crashes(batch) as decoded, self._unit_of_work(batch) as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
@@ -203,12 +204,13 @@ class Processor:
         """Settle a batch in a unit of work.
 
         Ordinarily, `decide` is `decisions.decide_command`. The other operations run no handler,
-        and so pass no `lock_policy`.
+        so they pass no `lock_policy`, and lock no aggregate.
         """
+        dispatcher = self._component.handlers(unit, self._heartbeat)  # new for each transaction
+
         # 1. Lock and load the aggregates, then lock the rows of the waiting commands.
-        dispatcher = self._component.handlers(unit, self._heartbeat)
         locked_by_others: Set[AggregateKindAndId] = frozenset()
-        if lock_policy:
+        if lock_policy is not None:
             locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
         started_at = monotonic()
         batch, skipped_rows = self._lock_waiting_rows(unit, batch)
@@ -221,13 +223,17 @@ class Processor:
         # 3. Decide about each command and carry that out, as far as the batch's time allows.
         settlement = Settlement(unit, self._component, dispatcher, wait_lists, now, self._activity)
         context = self._context(now)
-
-        def settle(item: DecodedMessage) -> CommandResult:
-            entry = unit.inbox.get(item.command_id)
-            decision = decide(item, entry, wait_lists.state_of(item), context)
-            return settlement.carry_out(item, entry, decision)
-
-        settled = self._settle_until_deadline(batch, settle)
+        is_logged = log.is_enabled_for(DEBUG)
+        settled: list[tuple[DecodedMessage, CommandResult]] = []
+        with self._activity.running_commands(partial(self._describe_running_command, batch)):
+            for item in self._until_deadline(batch):
+                with self._command_span(item):
+                    entry = unit.inbox.get(item.command_id)
+                    decision = decide(item, entry, wait_lists.state_of(item), context)
+                    result = settlement.carry_out(item, entry, decision)  # may call the handler
+                settled.append((item, result))
+                if is_logged:
+                    self._log_settled(item, result)
         settlement.check_follow_up_ids()
 
         # 4. Write the aggregates, the inbox, the outbox, waiting commands and dead letters.
@@ -314,9 +320,10 @@ class Processor:
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
         rows = [item.row for item in batch if item.row]
         keys_with_list = {row.list_key for row in rows if row.list_key}
-        keys_with_list |= unit.waiting.find_lists_and_read_inbox(
-            keys - keys_with_list, now, unit.inbox, command_ids
-        )
+        # One round trip finds the other lists, and loads the entries into `unit.inbox`.
+        other_keys = keys - keys_with_list
+        found = unit.waiting.find_lists_and_read_inbox(other_keys, now, unit.inbox, command_ids)
+        keys_with_list |= found
         row_ids = [row.id for row in rows]
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         return WaitLists(self._component, unit.waiting, heads, locked_by_others, now)
@@ -330,34 +337,25 @@ class Processor:
             self._component.codec.internal_command_types,
         )
 
-    def _settle_until_deadline(
-        self, batch: MessageBatch, settle: Callable[[DecodedMessage], CommandResult]
-    ) -> list[tuple[DecodedMessage, CommandResult]]:
-        """Process a batch's commands in order until its time limit; return each with its result."""
-        settled: list[tuple[DecodedMessage, CommandResult]] = []
+    def _until_deadline(self, batch: MessageBatch) -> Iterator[DecodedMessage]:
+        """Yield a batch's commands until its time is up, and show other threads which one runs."""
         deadline = monotonic() + self._max_seconds
+        for item in batch:
+            self._heartbeat()
+            self._activity.begin_command(item.command_id)
+            yield item
+            if monotonic() > deadline:
+                return
+
+    def _command_span(self, item: DecodedMessage) -> AbstractContextManager[object]:
         tracing = self._component.tracing
-        is_logged = log.is_enabled_for(DEBUG)
-        with self._activity.running_commands(partial(self._describe_running_command, batch)):
-            for item in batch:
-                self._heartbeat()
-                self._activity.begin_command(item.command_id)
-                if tracing.is_enabled:
-                    queue = self._settings.command_queue
-                    with tracing.command_span(queue, item.message.headers, item.message.message_id):
-                        command_result = settle(item)
-                else:  # Even an empty span takes time.
-                    command_result = settle(item)
-                settled.append((item, command_result))
-                if is_logged:
-                    log.debug(
-                        **command_log_line(
-                            self._component, item, "command settled", ending=command_result
-                        )
-                    )
-                if monotonic() > deadline:
-                    break
-        return settled
+        if not tracing.is_enabled:  # Even an empty span takes time.
+            return _NO_SPAN
+        queue = self._settings.command_queue
+        return tracing.command_span(queue, item.message.headers, item.message.message_id)
+
+    def _log_settled(self, item: DecodedMessage, result: CommandResult) -> None:
+        log.debug(**command_log_line(self._component, item, "command settled", ending=result))
 
     def _describe_running_command(self, batch: MessageBatch) -> CommandDetails:
         """Return the type and the aggregate of the running command. Another thread calls this."""
@@ -385,7 +383,7 @@ class Processor:
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
 
     @contextmanager
-    def _decode_waiting_commands(self, batch: MessageBatch) -> Iterator[MessageBatch]:
+    def _counting_crashes(self, batch: MessageBatch) -> Iterator[MessageBatch]:
         """Raise the crash counts of waiting commands, decode them, and lower the counts at the end.
 
         If the process dies in between, the increment stays and so records the crash. New commands

@@ -4,7 +4,7 @@ A batch is one transaction, and none of the messages of a failed one is acknowle
 is safe even if only the answer to its commit was lost: the inbox then knows its commands.
 
 Only errors of the database come here. An exception in a handler fails one command, not the batch;
-`processor.py` undoes that command, if need be by running the batch again with savepoints. In that
+`UnitOfWork.command` undoes it, or else `processor.py` runs the batch again with savepoints. In that
 mode, a value that the database refuses also fails its command directly.
 
 | Error                                           | First time | Then, several | Then, alone |
@@ -40,8 +40,6 @@ aggregate whose table is locked, or if the scheduler cannot read the table of wa
 
 In an outage the consumer keeps its messages and tries again with a backoff. After five minutes, or
 when it loses the lock of the active consumer, it leaves the queue, and RabbitMQ requeues them.
-
-`batcher.py` carries out these decisions.
 """
 
 from dataclasses import dataclass, replace

@@ -177,6 +177,7 @@ class Settlement:
         follow_ups: Sequence[EncodedFollowUp] = ()
         try:
             with unit.command(), self._guard:  # undone if anything in the block raises
+                # The project's handler runs here. Its first event is the command's outcome.
                 outcome_event = self._dispatcher.handle(command)[0]
                 version = self._dispatcher.version(command)
                 if unit.follow_ups:
