@@ -1,8 +1,10 @@
 """Forms each batch from the queue or the table of waiting commands, and acknowledges it.
 
 A batch has either new commands or *waiting* ones, which are rows of the table. While both sources
-have work, each gets half of the time. Commands of either kind are *pending* while they are in memory
-and not yet settled. `recovery.py` decides what follows a failed batch, and this module does that.
+have work, each gets half of the time. Commands of either kind are *pending* while they are in
+memory and not yet settled.
+
+`recovery.py` decides what follows a failed batch, and this module carries that out.
 """
 
 from time import monotonic

@@ -123,7 +123,7 @@ class DeadLetterQueue:
     def stop(self) -> None:
         """Stop consuming the dead-letter queue; delivered messages may still be stored."""
         with self._connection.handling_loss():
-            if self._intake is not None:
+            if self._intake:
                 self._intake.stop()
         self._connection.stop()
 
