@@ -132,7 +132,7 @@ def test_the_commands_of_another_component_are_not_seen(scenario):
     received = scenario.failed()
     other = WaitingCommands(scenario.database, "another")
     assert (other.due_next(10), other.ids()) == ([], [])
-    assert reschedule(other.database, other.component, [received.command_id]) == set()
+    assert reschedule(other.database, other.component_name, [received.command_id]) == set()
 
 
 def test_a_hurried_command_is_due_at_once(scenario):
