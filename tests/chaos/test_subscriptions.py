@@ -15,9 +15,9 @@ from tests.chaos.subscriptions.scene import Moment
 from tests.support.foreign import ReceivedMessage
 
 
-def run_mutant(mutant: str) -> Outcome:
+def run_mutant(mutant: str, *further_moments: Moment) -> Outcome:
     with private_broker() as amqp_url:
-        outcome = run(amqp_url, print, tuple(Moment), mutant)
+        outcome = run(amqp_url, print, (*Moment, *further_moments), mutant)
     print({harm.value: len(found) for harm, found in outcome.harm.items()})
     return outcome
 
@@ -29,7 +29,8 @@ def test_the_run_catches_a_mutant_that_acknowledges_before_the_commit(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LAST_BATCHES_FOLDER", str(tmp_path))
-    harm = run_mutant("ack_event_before_commit").harm
+    # A kill loses nothing if it comes before the events are taken, so there are more kills.
+    harm = run_mutant("ack_event_before_commit", Moment.RANDOM, Moment.RANDOM).harm
     lost = {*harm.get(Harm.NEVER_DISPATCHED, ()), *harm.get(Harm.NEVER_SHIPPED, ())}
     assert lost
     last_batches = [json.loads(file.read_text()) for file in tmp_path.glob("*.json")]
