@@ -7,6 +7,9 @@ Only the package of a table's subject builds SQL on it; tools/table_owners.py li
 from typing import Any
 
 import sqlalchemy as sa
+from sqlalchemy.ext.compiler import compiles
+from sqlalchemy.sql.compiler import SQLCompiler
+from sqlalchemy.sql.functions import FunctionElement
 
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.scalars import OrjsonColumnType, exact_text_type
@@ -30,6 +33,44 @@ def _table_with_component_primary_key(name: str, *parts: Any, **options: Any) ->
     return sa.Table(name, metadata, component, *parts, **options)
 
 
+def _partial_index_options(condition: str) -> dict[str, Any]:
+    """Return the options that restrict an index to the rows that meet a condition."""
+    return {f"{dialect}_where": sa.text(condition) for dialect in ("postgresql", "sqlite")}
+
+
+# The conditions of partial indexes. A query uses such an index only if it has this very condition,
+# without bound parameters.
+ENDED_COMMAND_SQL = "status <> 'retrying'"
+DEADLINE_SQL = "reason = 'date'"
+# The rows of `retries` that are neither deadlines nor tasks.
+UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
+# The dated rows whose date is only the time at which they have joined their list: commands that
+# wait for their turn, and replayed ones.
+JOINED_ROW_SQL = "joins IS NOT NULL AND (reason = 'turn' OR (reason = 'attempt' AND error IS NULL))"
+# A prime, so that the sample is not in step with commands that each store the same few rows.
+ROWS_PER_SAMPLED_ROW = 257
+SAMPLED_ROW_SQL = f"id % {ROWS_PER_SAMPLED_ROW} = 0"
+
+
+class IndexedType(FunctionElement[str]):
+    """The `type` in a column of AMQP properties, or an empty text. It has no bound parameter."""
+
+    type = sa.Text()
+    inherit_cache = True
+
+
+@compiles(IndexedType)
+def _compile_type_for_sqlite(element: IndexedType, compiler: SQLCompiler, **options: Any) -> str:
+    return f"coalesce(json_extract({compiler.process(element.clauses, **options)}, '$.type'), '')"
+
+
+@compiles(IndexedType, "postgresql")
+def _compile_type_for_postgresql(
+    element: IndexedType, compiler: SQLCompiler, **options: Any
+) -> str:
+    return f"coalesce({compiler.process(element.clauses, **options)} ->> 'type', '')"
+
+
 # One row for each processed command, so that a duplicate is answered and not applied again.
 inbox = _table_with_component_primary_key(
     "inbox",
@@ -46,21 +87,13 @@ inbox = _table_with_component_primary_key(
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
+    # The oldest rows may all be those of deadlines, which the purge must not read.
+    sa.Index(
+        "ix_inbox_ended", "component", "recorded_at", **_partial_index_options(ENDED_COMMAND_SQL)
+    ),
     info=_BINARY_COPY_TABLE_MARKER,
 )
 
-
-def _partial_index_options(condition: str) -> dict[str, Any]:
-    """Return the options that restrict an index to the rows that meet a condition."""
-    return {f"{dialect}_where": sa.text(condition) for dialect in ("postgresql", "sqlite")}
-
-
-# The rows of `retries` that are neither deadlines nor tasks. A query uses their partial index only
-# if it has this very condition, without bound parameters.
-UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
-# The same for the dated rows whose date is only the time at which they have joined their list:
-# commands that wait for their turn, and replayed ones.
-JOINED_ROW_SQL = "joins IS NOT NULL AND (reason = 'turn' OR (reason = 'attempt' AND error IS NULL))"
 
 # Messages that were committed and not yet published. The relay deletes a row after the confirm.
 outbox = _table_with_serial_id(
@@ -138,7 +171,17 @@ retries = _table_with_serial_id(
         "id",
         **_partial_index_options("task_type IS NOT NULL"),
     ),
-    sa.Index("ix_retries_undated", "component", **_partial_index_options(UNDATED_COMMAND_SQL)),
+    sa.Index(
+        "ix_retries_claimed", "component", **_partial_index_options("task_began_at IS NOT NULL")
+    ),
+    sa.Index(
+        "ix_retries_undated_order",
+        "component",
+        "due_at",
+        "id",
+        **_partial_index_options(UNDATED_COMMAND_SQL),
+    ),
+    sa.Index("ix_retries_sample", "component", **_partial_index_options(SAMPLED_ROW_SQL)),
     sa.Index("ix_retries_due", "component", "due_at", "id"),
     sa.Index(None, "component", "command_id"),
     sa.Index(
@@ -158,6 +201,14 @@ retries = _table_with_serial_id(
     ),
     sa.Index("ix_retries_joined", "joins", "due_at", **_partial_index_options(JOINED_ROW_SQL)),
     sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
+)
+sa.Index(
+    "ix_retries_deadlines",
+    retries.c.component,
+    IndexedType(retries.c.properties),
+    retries.c.due_at,
+    retries.c.id,
+    **_partial_index_options(DEADLINE_SQL),
 )
 
 # Messages that could not be processed, kept until an operator replays or discards them. A new

@@ -64,6 +64,7 @@ class Database(AbstractContextManager["Database"]):
         self._deadline = deadline
         self._folder = _working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
+        self._is_read_only = read_only
         self._sqlite_begin_statement = "BEGIN" if read_only else "BEGIN IMMEDIATE"
         self._clock_synced_at = -inf
         self._clock_offset_seconds = 0.0  # the database's time minus `monotonic()`
@@ -116,7 +117,21 @@ class Database(AbstractContextManager["Database"]):
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
         """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
         with translate_driver_errors(), self.engine.connect() as connection:
-            return connection.execute(query, values).all()
+            try:
+                with translate_driver_errors():
+                    return connection.execute(query, values).all()
+            except errors.DatabaseTimeout as error:
+                # A busy server may be too late even with the error of its own timeout.
+                if self._is_read_only and self._accepts_sessions():
+                    raise errors.StatementTimeout(str(error)) from None
+                raise
+
+    def _accepts_sessions(self) -> bool:
+        try:
+            self.open_session().close()
+        except psycopg.Error:
+            return False
+        return True
 
     def write(self, statement: sa.Executable, values: Any = None) -> int:
         """Execute and commit a statement, and return its row count. Raises `PersistenceError`."""

@@ -112,6 +112,9 @@ class MigrationMissing(UnsuitableDatabase):
     """The code defines tables or columns that no migration creates."""
 
 
+# The database works, but a query has taken too long, or has waited for a lock in vain.
+SLOW_QUERY_ERRORS = (StatementTimeout, TransactionConflict)
+
 # Prefixes of SQLSTATEs and of SQLite's error names, by exception class. The longest matching prefix
 # decides; without a match, the class is `StatementRefused`. The consumer's reaction to each class
 # is described in worker/processing/recovery.py.

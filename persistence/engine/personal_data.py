@@ -45,8 +45,11 @@ class PersonalData:
         self, database: Database, component_name: str, condition: sa.ColumnElement[bool]
     ) -> Pages:
         """Yield the keys of the rows that meet a condition."""
-        query: sa.Select[Any] = sa.select().where(condition)
-        return self._read(database, component_name, query, IDS_PER_PAGE)
+        # In the WHERE clause, a rare condition would let one query read the whole table.
+        query = sa.select(condition.label("is_match"))
+        for page in self._read(database, component_name, query, IDS_PER_PAGE):
+            if matches := [row for row in page if row.is_match]:
+                yield matches
 
     def _read(
         self, database: Database, component_name: str, query: sa.Select[Any], size: int

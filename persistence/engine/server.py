@@ -60,6 +60,24 @@ def read_postgres_server_settings(database: Database) -> dict[str, str]:
     return dict(map(tuple, database.read(query, {"names": names})))
 
 
+def read_oldest_snapshot(database: Database) -> str | None:
+    """Return the id of the oldest transaction whose deleted rows PostgreSQL must keep, if any.
+
+    A session, a standby or a replication slot may hold it. Every user may see this much of them.
+    """
+    query = sa.text("""
+        SELECT CAST(horizon AS text) FROM (
+            SELECT backend_xmin AS horizon FROM pg_stat_activity
+            WHERE datname = current_database() OR datname IS NULL
+            UNION ALL SELECT xmin FROM pg_replication_slots
+        ) AS holders
+        WHERE age(horizon) > 0 ORDER BY age(horizon) DESC LIMIT 1
+    """)
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        horizon: str | None = connection.scalar(query)
+    return horizon
+
+
 def long_transactions(database: Database) -> Sequence[Any]:
     """Return a description and the age in seconds of the oldest transactions that block VACUUM.
 

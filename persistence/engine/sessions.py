@@ -46,6 +46,8 @@ _REQUIRED_SESSION_SETTINGS = {
     "array_nulls": "on",
     "standard_conforming_strings": "on",
     "transform_null_equals": "off",
+    # Compiling takes far longer than a query that only seems expensive, because a table is large.
+    "jit": "off",
     # Do not end a working session, and do end one whose client has disappeared.
     "exit_on_error": "off",
     "transaction_timeout": "0",

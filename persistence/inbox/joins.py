@@ -7,9 +7,7 @@ import sqlalchemy as sa
 from persistence.inbox.results import RETRYING
 from persistence.tables import inbox
 
-# The columns that a query may select after one of these joins.
-INBOX_STATUS = inbox.c.status
-INBOX_RECORDED_AT = inbox.c.recorded_at
+INBOX_STATUS = inbox.c.status  # A query may select it after `join_ended`.
 
 
 def awaits_attempt(attempts: sa.Table) -> sa.ColumnElement[bool]:
@@ -32,11 +30,6 @@ def awaited_since(attempts: sa.Table) -> sa.ColumnElement[Any]:
     """Build the subquery for the time at which the attempt of a row was recorded."""
     query = sa.select(inbox.c.recorded_at).where(awaits_attempt(attempts))
     return query.correlate(attempts).scalar_subquery()
-
-
-def join_awaited(query: sa.Select[Any], attempts: sa.Table) -> sa.Select[Any]:
-    """Restrict a query to the rows whose attempts are awaited."""
-    return query.join_from(attempts, inbox, awaits_attempt(attempts))
 
 
 def join_ended(query: sa.Select[Any], command_id: sa.ColumnElement[Any]) -> sa.Select[Any]:

@@ -11,14 +11,15 @@ from persistence.engine.personal_data import ErasableData
 from persistence.engine.purge_rules import PurgeRule
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import is_outcome_of
-from persistence.inbox.results import FAILED, RETRYING
+from persistence.inbox.results import FAILED
+from persistence.inbox.status import HAS_ENDED
 from persistence.tables import inbox
 
 # Beyond this difference, one of two clocks must be wrong.
 MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
 _FINISHED_COMMAND_CONDITION = sa.and_(
     inbox.c.component == sa.bindparam("own"),
-    inbox.c.status != RETRYING,
+    HAS_ENDED,
     inbox.c.recorded_at >= sa.bindparam("since", EARLIEST_TIME),
 )
 # The times of the oldest finished command and of the newest row in the inbox.

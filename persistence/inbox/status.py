@@ -9,9 +9,10 @@ import sqlalchemy as sa
 
 from domain.ids import derive_command_id
 from persistence.engine.database import Database
+from persistence.engine.paging import prevent_index_use_on_sqlite
 from persistence.engine.queries import TimeSeries, select_filtered_by_component, select_in_one_row
 from persistence.inbox.results import APPLIED, RETRYING
-from persistence.tables import inbox
+from persistence.tables import ENDED_COMMAND_SQL, inbox
 
 SCHEDULED = "scheduled"  # replaces the status `retrying` of a task, or of a deadline
 # Derived command ids end with a marker. It spares the look-up for deadlines, which can be many.
@@ -20,33 +21,49 @@ _IS_UNTRIED_FOLLOW_UP_CONDITION = (inbox.c.attempt == 1) & sa.cast(
     inbox.c.command_id, sa.Text
 ).endswith(_DERIVED_ID_ENDING)
 
-_HAS_ENDED = inbox.c.status != RETRYING
-_select_first_time = select_filtered_by_component(inbox, sa.func.min(inbox.c.recorded_at))
-_select_last_time = select_filtered_by_component(inbox, sa.func.max(inbox.c.recorded_at))
-_SELECT_TIME_SPAN = select_in_one_row(_select_first_time.where(_HAS_ENDED), _select_last_time)
+HAS_ENDED: sa.ColumnElement[bool] = sa.literal_column(f"({ENDED_COMMAND_SQL})")  # It has an index.
+_select_times_of_ended = select_filtered_by_component(inbox, inbox.c.recorded_at).where(HAS_ENDED)
 
 
 def read_inbox_time_span(
     database: Database, component_name: str
 ) -> tuple[datetime | None, datetime | None]:
     """Return when the oldest ended command, and the newest of all, were recorded."""
-    ((oldest, newest),) = database.read(_SELECT_TIME_SPAN, {"component": component_name})
-    return oldest, newest
+    oldest = _select_times_of_ended.order_by(inbox.c.recorded_at).limit(1)
+    component = prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component)
+    times = sa.select(inbox.c.recorded_at).where(component == component_name)
+    newest = times.order_by(inbox.c.recorded_at.desc()).limit(1)
+    query = select_in_one_row(oldest, newest)
+    ((oldest_time, newest_time),) = database.read(query, {"component": component_name})
+    return oldest_time, newest_time
 
 
 def read_last_applied_at(database: Database, component_name: str) -> datetime | None:
-    query = _select_last_time.where(inbox.c.status == APPLIED)
-    applied_at: datetime | None = database.read(query, {"component": component_name})[0][0]
-    return applied_at
+    applied = _select_times_of_ended.where(inbox.c.status == APPLIED)
+    query = applied.order_by(inbox.c.recorded_at.desc()).limit(1)
+    rows = database.read(query, {"component": component_name})
+    return rows[0].recorded_at if rows else None
+
+
+def read_ids_waiting_since(
+    database: Database, component_name: str, start: datetime, limit: int
+) -> list[UUID]:
+    """Return the ids of up to `limit` commands whose present wait has begun at `start` or later."""
+    is_own = (
+        prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component) == component_name
+    )
+    query = sa.select(inbox.c.command_id).where(is_own, inbox.c.recorded_at >= start, ~HAS_ENDED)
+    rows = database.read(query.order_by(inbox.c.recorded_at.desc()).limit(limit))
+    return [row.command_id for row in rows]
 
 
 def ended_ids_among(
     database: Database, component_name: str, command_ids: Sequence[UUID]
 ) -> list[UUID]:
-    query = select_filtered_by_component(inbox, inbox.c.command_id).where(
-        inbox.c.command_id.in_(command_ids), _HAS_ENDED
-    )
-    return [row.command_id for row in database.read(query, {"component": component_name})]
+    query = select_filtered_by_component(inbox, inbox.c.command_id, inbox.c.status)
+    query = query.where(inbox.c.command_id.in_(command_ids))
+    rows = database.read(query, {"component": component_name})
+    return [row.command_id for row in rows if row.status != RETRYING]
 
 
 def command_series(select_deadline_or_task: sa.Select[Any]) -> TimeSeries:
@@ -54,7 +71,7 @@ def command_series(select_deadline_or_task: sa.Select[Any]) -> TimeSeries:
     # The offset makes PostgreSQL look up each key, instead of reading all waiting commands.
     is_deadline_or_task = sa.exists(select_deadline_or_task.correlate(inbox).offset(0))
     status = sa.case(
-        (_HAS_ENDED, inbox.c.status),
+        (HAS_ENDED, inbox.c.status),
         (_IS_UNTRIED_FOLLOW_UP_CONDITION, SCHEDULED),
         (is_deadline_or_task, SCHEDULED),
         else_=inbox.c.status,

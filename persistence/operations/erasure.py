@@ -26,10 +26,9 @@ from persistence.stored_messages import StoredCommand
 from persistence.waiting.erasure import (
     WAITING_PERSONAL_DATA,
     FoundCommand,
+    RowsOfAggregate,
     describe_found_commands,
-    is_task_passing,
 )
-from persistence.waiting.reader import is_command_of
 
 # Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
 PENDING_MESSAGE_TABLES = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
@@ -135,7 +134,7 @@ class AggregateDataEraser(PersonalDataEraser):
         self._search = _AggregateParameterSearch(aggregate)
         self._aggregate = aggregate
         self._table = table
-        self._is_task_naming = is_task_naming
+        self._waiting = RowsOfAggregate(read_database, component_name, aggregate, is_task_naming)
         self._letters = SelectedDeadLetters(read_database, component_name, letters)
 
     def count_in_aggregate_tables(self) -> Counter[str]:
@@ -147,17 +146,13 @@ class AggregateDataEraser(PersonalDataEraser):
     def _matching_pages(self, table: PersonalData) -> Pages:
         if table in (AUDIT_PERSONAL_DATA, OPERATION_PERSONAL_DATA):
             return super()._matching_pages(table)
+        if table is WAITING_PERSONAL_DATA:
+            return self._waiting.pages()
         return table.where(
             self._read_database, self._component_name, self._is_row_of_aggregate(table)
         )
 
     def _is_row_of_aggregate(self, table: PersonalData) -> sa.ColumnElement[bool]:
-        if table is WAITING_PERSONAL_DATA:
-            scope = self._read_database, self._component_name
-            is_command = is_command_of(*scope, [self._aggregate])
-            if self._is_task_naming is None:
-                return is_command
-            return is_command | is_task_passing(*scope, self._is_task_naming)
         if table is OUTBOX_PERSONAL_DATA:
             return is_unsent_message_of(self._aggregate)
         if table is DEAD_LETTER_PERSONAL_DATA:

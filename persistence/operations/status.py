@@ -42,7 +42,6 @@ from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
     FailingCommands,
     WaitingCounts,
-    count_by_state,
     count_waiting_commands,
     read_failing_commands,
     read_overdue_seconds,
@@ -65,6 +64,7 @@ class Backlog:
         oldest_event: The age of the oldest unsent event.
         waiting: The number of all waiting commands, by the reason for waiting.
         waiting_bytes: The total size of their bodies, by the reason for waiting.
+        is_estimate: Whether the number of planned commands or tasks in these is estimated.
         retries: The number of waiting commands, except tasks and those that wait for a date.
         overdue: How long the next waiting command, other than a task, has been due.
         tasks: The unfinished tasks of each type that has any.
@@ -79,6 +79,7 @@ class Backlog:
     oldest_event: float | None
     waiting: dict[str, int]
     waiting_bytes: dict[str, int]
+    is_estimate: bool
     retries: int
     overdue: float | None
     tasks: Sequence[TaskTypeStatus]
@@ -179,6 +180,7 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
         oldest_event=unsent.oldest_event,
         waiting=waiting,
         waiting_bytes=waiting_bytes,
+        is_estimate=commands.is_estimate or any(status.is_estimate for status in tasks),
         retries=commands.by_reason.total() - waiting[Reason.DATE],
         overdue=read_overdue_seconds(database, component_name),
         tasks=tasks,
@@ -216,7 +218,7 @@ def read_work_status(
     first_command_at, last_command_at = read_inbox_time_span(database, component_name)
     return WorkStatus(
         **vars(backlog),
-        commands=count_by_state(database, component_name, commands),
+        commands={state: commands.by_state[state] for state in WaitState},
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,

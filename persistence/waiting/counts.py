@@ -1,8 +1,9 @@
 """Counts the waiting commands by reason, state and failure, without reading all deadlines."""
 
 from collections import Counter
+from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import sqlalchemy as sa
 
@@ -10,13 +11,13 @@ from persistence.engine.database import Database
 from persistence.engine.queries import (
     MAX_ROWS_PARAMETER,
     count_parameters,
-    select_counted_rows,
     select_filtered_by_component,
 )
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
-from persistence.waiting.encoding import ATTEMPT_TIMES, IS_TASK, IS_UNDATED, LIST_KEY, MESSAGE_TYPE
+from persistence.waiting.agendas import Part, read_agendas, undated_part
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_UNDATED, LIST_KEY, MESSAGE_TYPE
 from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.states import (
     IS_FAILING_COMMAND,
@@ -25,55 +26,39 @@ from persistence.waiting.states import (
     start_of_wait,
     state_at,
 )
-from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
+from persistence.waiting.wait_lists import NOW_BIND_PARAMETER, limit_hidden_from_planner
 
-MAX_MEASURED_DEADLINES = 10_000  # the size of the bodies of further ones is extrapolated
+MAX_MEASURED_DEADLINES = 10_000  # The size of the bodies of further due ones is extrapolated.
 
 SELECT_AWAITED_DEADLINE_OR_TASK = sa.select(retries.c.id).where(
     awaits_attempt(retries), retries.c.reason.in_((Reason.DATE, Reason.TASK))
 )
 
-_select_rows = select_counted_rows(
-    retries,
-    retries.c.reason,
-    state_at(NOW_BIND_PARAMETER).label("state"),
-    sa.func.length(retries.c.body).label("body_size"),
-)
-_undated = _select_rows.where(IS_UNDATED).subquery()
-_SELECT_UNDATED = sa.select(
-    _undated.c.reason, _undated.c.state, sa.func.count(), sa.func.sum(_undated.c.body_size)
-).group_by(_undated.c.reason, _undated.c.state)
-
-
-def _count(*conditions: sa.ColumnElement[bool]) -> sa.ScalarSelect[int]:
-    query = select_filtered_by_component(retries, sa.func.count()).where(*conditions)
-    return query.correlate(None).scalar_subquery()
-
-
-def _select_count_without(
-    others: sa.ColumnElement[int], *conditions: sa.ColumnElement[bool]
-) -> sa.Select[Any]:
-    rows = select_filtered_by_component(retries, retries.c.component).where(*conditions)
-    counted = rows.limit(others + MAX_ROWS_PARAMETER).subquery()
-    return sa.select(sa.func.count() - others).select_from(counted)
-
-
-# There may be millions of deadlines, and no index has their reason. Reading their rows takes
-# seconds, so they are counted as the difference of counts that indexes answer. `IS TRUE` keeps the
-# count of the undated rows on their own index.
+# Reading the rows of a million due deadlines takes seconds. So they are counted as the difference
+# of two counts that indexes answer.
 _HAS_PASSED = retries.c.due_at <= NOW_BIND_PARAMETER
-_SELECT_DEADLINE_COUNT = _select_count_without(_count(IS_UNDATED) + _count(IS_TASK))
-_SELECT_DUE_DEADLINE_COUNT = _select_count_without(
-    _count(IS_UNDATED, _HAS_PASSED.is_(sa.true())), _HAS_PASSED
+_due_undated_count = (
+    select_filtered_by_component(retries, sa.func.count())
+    .where(IS_UNDATED, _HAS_PASSED.is_(sa.true()))
+    .correlate(None)
+    .scalar_subquery()
 )
-_deadlines = (
-    _select_rows.where(retries.c.reason == Reason.DATE).order_by(retries.c.due_at).subquery()
+_due_rows = (
+    select_filtered_by_component(retries, retries.c.due_at)
+    .where(_HAS_PASSED)
+    .order_by(retries.c.due_at)
+    .limit(_due_undated_count + MAX_ROWS_PARAMETER)
+    .subquery()
 )
-_SELECT_DEADLINE_SAMPLE = sa.select(
-    sa.func.count().label("rows"),
-    sa.func.sum(_deadlines.c.body_size).label("body_bytes"),
-    sa.func.count().filter(_deadlines.c.state == WaitState.RETRYING).label("retrying"),
+_SELECT_DUE_DEADLINE_COUNT = sa.select(sa.func.count() - _due_undated_count).select_from(_due_rows)
+_measured_deadlines = (
+    select_filtered_by_component(retries, sa.func.length(retries.c.body).label("body_size"))
+    .where(_HAS_PASSED, retries.c.reason == Reason.DATE)
+    .order_by(retries.c.due_at)
+    .limit(limit_hidden_from_planner("limit"))
+    .subquery()
 )
+_SELECT_MEAN_DUE_DEADLINE_SIZE = sa.select(sa.func.avg(_measured_deadlines.c.body_size))
 _SELECT_FIRST_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at))
 _SELECT_EARLIEST_WAIT = select_filtered_by_component(
     retries, sa.func.min(awaited_since(retries)), sa.func.min(ATTEMPT_TIMES)
@@ -81,60 +66,61 @@ _SELECT_EARLIEST_WAIT = select_filtered_by_component(
 
 
 class WaitingCounts(NamedTuple):
-    """The commands that wait for a consumer. `read_task_status` counts the tasks.
+    """The commands that wait for a consumer.
 
     Attributes:
         by_reason: Their number, by the reason for waiting.
         bytes_by_reason: The size of their bodies.
-        by_state: The number of those whose rows have told their state: all but the deadlines that
-            are planned or due.
+        by_state: Their number in each state.
+        is_estimate: Whether the number of planned ones is estimated.
     """
 
     by_reason: Counter[str]
     bytes_by_reason: Counter[str]
     by_state: Counter[WaitState]
+    is_estimate: bool = False
+
+    def add(self, reason: str, state: WaitState, count: int, body_bytes: int) -> None:
+        self.by_reason[reason] += count
+        self.by_state[state] += count
+        self.bytes_by_reason[reason] += body_bytes
 
 
 def count_waiting_commands(database: Database, component_name: str) -> WaitingCounts:
-    """Count the commands that wait for a consumer."""
-    parameters = count_parameters(component_name) | {"now": database.now()}
-    counts = _count_deadlines(database, parameters)
-    for reason, state, count, body_bytes in database.read(_SELECT_UNDATED, parameters):
-        counts.by_reason[reason] += count
-        counts.by_state[WaitState(state)] += count
-        counts.bytes_by_reason[reason] += int(body_bytes)
-    return counts
+    """Count the commands that wait for a consumer. `read_task_status` counts the tasks."""
+    now = database.now()
+    agendas = list(read_agendas(database, component_name, Reason.DATE, now))
+    parts = [part for agenda in agendas for part in agenda.upcoming + agenda.sample]
+    counts = _count_parts(database, [undated_part(component_name), *parts], now)
+    if agendas:
+        _add_due_deadlines(counts, database, component_name, now)
+    return counts._replace(is_estimate=any(agenda.is_long for agenda in agendas))
 
 
-def _count_deadlines(database: Database, parameters: dict[str, Any]) -> WaitingCounts:
+def _count_parts(database: Database, parts: Iterable[Part], now: datetime) -> WaitingCounts:
     counts = WaitingCounts(Counter(), Counter(), Counter())
-    ((total,),) = database.read(_SELECT_DEADLINE_COUNT, parameters)
-    if total <= 0:
-        return counts
-    sample_size = min(total, MAX_MEASURED_DEADLINES)
-    (sample,) = database.read(_SELECT_DEADLINE_SAMPLE, parameters | {"max_rows": sample_size})
-    if not sample.rows:
-        return counts  # The last one has ended between the two queries.
-    counts.by_reason[Reason.DATE] = total
-    counts.bytes_by_reason[Reason.DATE] = int(sample.body_bytes) * total // sample.rows
-    # A run of a schedule keeps this reason after it has crashed its process.
-    counts.by_state[WaitState.RETRYING] = sample.retrying
+    for part in parts:
+        body_size = sa.func.length(retries.c.body).label("body_size")
+        rows = part.select_counted(retries.c.reason, state_at(now).label("state"), body_size)
+        query = sa.select(
+            rows.c.reason, rows.c.state, sa.func.count(), sa.func.sum(rows.c.body_size)
+        )
+        for reason, state, count, body_bytes in database.read(
+            query.group_by(rows.c.reason, rows.c.state)
+        ):
+            counts.add(reason, WaitState(state), count * part.weight, int(body_bytes) * part.weight)
     return counts
 
 
-def count_by_state(
-    database: Database, component_name: str, counts: WaitingCounts
-) -> dict[WaitState, int]:
-    """Divide the counted commands among the states. This reads an index of the due deadlines."""
-    by_state = counts.by_state.copy()
-    deadlines = counts.by_reason.total() - by_state.total()
-    if deadlines:
-        parameters = count_parameters(component_name) | {"now": database.now()}
-        ((due,),) = database.read(_SELECT_DUE_DEADLINE_COUNT, parameters)
-        due = min(due, deadlines)  # It is a moment newer, and the states must still add up.
-        by_state[WaitState.DUE] += due
-        by_state[WaitState.PLANNED] += deadlines - due
-    return {state: by_state[state] for state in WaitState}
+def _add_due_deadlines(
+    counts: WaitingCounts, database: Database, component_name: str, now: datetime
+) -> None:
+    parameters = count_parameters(component_name) | {"now": now}
+    ((count,),) = database.read(_SELECT_DUE_DEADLINE_COUNT, parameters)
+    if count > 0:
+        parameters["limit"] = min(count, MAX_MEASURED_DEADLINES)
+        ((mean_size,),) = database.read(_SELECT_MEAN_DUE_DEADLINE_SIZE, parameters)
+        counts.add(Reason.DATE, WaitState.DUE, count, round(count * (mean_size or 0)))
 
 
 def read_overdue_seconds(database: Database, component_name: str) -> float | None:

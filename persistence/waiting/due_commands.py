@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
-from datetime import datetime, timedelta
+from datetime import datetime
 from functools import cache
 from itertools import takewhile
 from typing import Any, NamedTuple
@@ -13,11 +13,11 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.marks import EARLIEST_TIME, ScanStart
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
+from persistence.waiting.due_scan import DueScan, Position, starts_at
 from persistence.waiting.encoding import (
     LIST_KEY,
     NEVER_DUE_TIMESTAMP,
@@ -32,8 +32,6 @@ from persistence.waiting.wait_lists import (
     select_ids_in_wait_list,
 )
 
-# A transaction commits within this time after it has chosen when a row is due.
-MAX_EXPECTED_COMMIT_DELAY = timedelta(seconds=10)
 WAIT_LISTS_PER_STALL_CHECK = 500
 _LOWEST_UUID = UUID(int=0)
 
@@ -62,7 +60,7 @@ class DueCommands:
     def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._component_name = component_name
-        self._earliest_due_at = ScanStart(EARLIEST_TIME)
+        self._scan = DueScan(database)
         self._sweep_start = _LOWEST_UUID
 
     def continue_places(self) -> None:
@@ -80,14 +78,12 @@ class DueCommands:
         """Return the waiting commands that have been due longest, except skipped lists and rows."""
         parameters = {"own": self._component_name, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
-        results = self._earliest_due_at.scan(
-            lambda since: self._query_outside_transaction(
-                _SELECT_DUE_COMMANDS, since=since, **parameters
-            )
-        )
+        with self._scan.reading(now) as start_of:
+            parameters |= start_of().as_parameters()
+            results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
         if not (skipped_keys or skipped_row_ids):
-            earliest = results[0].due_at if results else now
-            self._earliest_due_at.value = earliest - MAX_EXPECTED_COMMIT_DELAY
+            first = Position(results[0].due_at, results[0].id) if results else None
+            self._scan.note_first(first, now)
         return [
             BatchCandidateRow(decode_row(result), result[-2], bool(result[-1]))
             for result in results
@@ -222,7 +218,7 @@ _wait_list_has_other_rows = sa.case(
 _SELECT_DUE_COMMANDS = (
     select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _wait_list_has_other_rows)
     .where(
-        retries.c.due_at >= sa.bindparam("since", type_=Timestamp),
+        starts_at(retries.c.due_at),
         retries.c.due_at <= NOW_BIND_PARAMETER,
     )
     .where(sa.or_(LIST_KEY.is_(None), ~ColumnInListCondition(LIST_KEY, "skipped_keys")))

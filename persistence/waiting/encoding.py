@@ -18,7 +18,13 @@ import sqlalchemy as sa
 
 from persistence.config.masking import mask_secrets
 from persistence.engine.bulk import RowValues
-from persistence.tables import UNDATED_COMMAND_SQL, retries
+from persistence.tables import (
+    DEADLINE_SQL,
+    SAMPLED_ROW_SQL,
+    UNDATED_COMMAND_SQL,
+    IndexedType,
+    retries,
+)
 from persistence.waiting.kinds import (
     FROM_SENDER,
     CommandAttempt,
@@ -197,9 +203,14 @@ def _header(name: str) -> sa.ColumnElement[str]:
     return text
 
 
+# A partial index finds the rows of each of these five conditions.
 IS_TASK = retries.c.task_type.is_not(None)
-# It waits for a lock, its turn or another attempt. A partial index finds these rows.
+WAS_CLAIMED = retries.c.task_began_at.is_not(None)
+IS_DEADLINE: sa.ColumnElement[bool] = sa.literal_column(f"({DEADLINE_SQL})")
+# It waits for a lock, its turn or another attempt.
 IS_UNDATED: sa.ColumnElement[bool] = sa.literal_column(f"({UNDATED_COMMAND_SQL})")
+IS_SAMPLED: sa.ColumnElement[bool] = sa.literal_column(f"(retries.{SAMPLED_ROW_SQL})")
+
 IS_FOLLOW_UP = _header(CAUSE_HEADER).is_not(None)
 # A search for the name is much faster than parsing the JSON, and rules out most rows.
 _MAY_BE_REPLAYED = sa.cast(retries.c.properties, sa.Text).contains(REPLAY_ORIGIN_HEADER)
@@ -208,6 +219,7 @@ HAS_DUE_TIME = retries.c.due_at != NEVER_DUE_TIMESTAMP
 NEXT_TIME = sa.func.coalesce(retries.c.task_due_at, retries.c.due_at)
 LIST_KEY = sa.func.coalesce(retries.c.line, retries.c.joins)
 MESSAGE_TYPE = retries.c.properties["type"].as_string()
+DEADLINE_TYPE = IndexedType(retries.c.properties)  # the same, as the index of deadlines has it
 # The times of the failed attempts, in UTC and in ISO 8601, the first one first. NULL before any.
 # The inbox has only the time of the latest attempt.
 ATTEMPT_TIMES = sa.func.nullif(_header(RETRY_HISTORY_HEADER), "")

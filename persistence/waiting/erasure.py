@@ -1,20 +1,29 @@
 """Finds the waiting commands with personal data. `worker forget` cancels them."""
 
 from collections.abc import Callable, Iterator
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages
+from persistence.engine.paging import IDS_PER_PAGE
 from persistence.engine.personal_data import Pages, PersonalData
+from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
+from persistence.waiting.agendas import part_of_rows
 from persistence.waiting.encoding import IS_FOLLOW_UP, IS_TASK, MESSAGE_TYPE
-from persistence.waiting.reader import ROWS_WITH_BODY_PER_QUERY
+from persistence.waiting.reader import is_command_of
 
 WAITING_PERSONAL_DATA = PersonalData(retries)
+
+_KEY = retries.c.id.label("key_id")
+_SELECT_MESSAGE = sa.select(retries.c.body, retries.c.properties).where(
+    retries.c.id == sa.bindparam("id")
+)
 
 
 class FoundCommand(NamedTuple):
@@ -33,16 +42,62 @@ def describe_found_commands(database: Database, pages: Pages) -> Iterator[FoundC
         yield from map(FoundCommand._make, database.read(query.where(is_found)))
 
 
-def is_task_passing(
-    database: Database, component_name: str, check: Callable[[StoredCommand], bool]
-) -> sa.ColumnElement[bool]:
-    """Read all tasks, and build the condition that a row is one whose message passes a check."""
-    # Avoid the index on this column: with it, the rows would be sorted for every page.
-    is_own = retries.c.component.concat("") == component_name
-    query = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(is_own, IS_TASK)
-    row_ids = []
-    for page in read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
-        row_ids += [row.id for row in page if check(StoredCommand(row.body, row.properties))]
-    if not row_ids:
-        return sa.false()
-    return build_id_in_list_condition(database.engine.dialect, retries.c.id, row_ids)
+class RowsOfAggregate:
+    """Finds the waiting commands of one aggregate, and the tasks that name it.
+
+    Args:
+        database: The component's database.
+        component_name: The component's name.
+        aggregate: The aggregate.
+        is_task_naming: Tells whether a task names it. It is asked once for each task that has a
+            text like the id.
+    """
+
+    def __init__(
+        self,
+        database: Database,
+        component_name: str,
+        aggregate: AggregateReference,
+        is_task_naming: Callable[[StoredCommand], bool] | None,
+    ) -> None:
+        self._database = database
+        self._component_name = component_name
+        self._aggregate = aggregate
+        self._is_task_naming = is_task_naming
+        self._checked_ids: set[int] = set()
+        self._matching_ids: set[int] = set()
+
+    def pages(self) -> Pages:
+        """Yield the keys of the rows that exist now, as `WAITING_PERSONAL_DATA` would."""
+        database = self._database
+        is_command = is_command_of(database, self._component_name, [self._aggregate])
+        commands = part_of_rows(self._component_name, is_command)
+        rows = [*database.read(sa.select(_KEY).where(commands.condition)), *self._find_tasks()]
+        for start in range(0, len(rows), IDS_PER_PAGE):
+            yield rows[start : start + IDS_PER_PAGE]
+
+    def _find_tasks(self) -> list[Any]:
+        if self._is_task_naming is None:
+            return []
+        # In one query, because a task changes its position in the index with each attempt.
+        query = sa.select(_KEY).where(retries.c.component == self._component_name, IS_TASK)
+        tasks = self._database.read(query)
+        new_ids = [row_id for (row_id,) in tasks if row_id not in self._checked_ids]
+        for row_id in self._ids_with_id_text(new_ids):
+            for body, properties in self._database.read(_SELECT_MESSAGE, {"id": row_id}):
+                if self._is_task_naming(StoredCommand(body, properties)):
+                    self._matching_ids.add(row_id)
+        self._checked_ids.update(new_ids)
+        return [task for task in tasks if task.key_id in self._matching_ids]
+
+    def _ids_with_id_text(self, row_ids: list[int]) -> Iterator[int]:
+        """Yield those rows whose body may have the aggregate's id, without decoding any."""
+        aggregate_id = self._aggregate.id
+        # All ways to write a UUID have its first eight digits in one piece.
+        text = aggregate_id.hex[:8] if isinstance(aggregate_id, UUID) else str(aggregate_id)
+        search = ColumnTextSearch(text, [retries.c.body])
+        may_match = search.prefilter(self._database.engine.dialect)
+        query = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id), may_match)
+        for start in range(0, len(row_ids), IDS_PER_PAGE):
+            rows = self._database.read(query, {"ids": row_ids[start : start + IDS_PER_PAGE]})
+            yield from search.matching_ids(self._database, retries.c.id, [row.id for row in rows])

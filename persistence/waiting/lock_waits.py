@@ -13,6 +13,7 @@ from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
+from persistence.waiting.encoding import IS_UNDATED
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import MAX_LISTED_BODY_BYTES
 
@@ -21,7 +22,7 @@ MAX_LISTED_WAIT_LISTS = 1000
 
 _SELECT_KEYS_WAITING_FOR_LOCK = (
     select_filtered_by_component(retries, retries.c.line)
-    .where(retries.c.reason == Reason.LOCK)
+    .where(IS_UNDATED, retries.c.reason == Reason.LOCK)
     .correlate(None)
 )
 _ID_IF_BODY_IS_SMALL = sa.case(

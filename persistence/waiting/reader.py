@@ -1,37 +1,52 @@
 """Lists, searches and groups waiting commands, for operators."""
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from enum import StrEnum
-from functools import lru_cache
 from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, case, false, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine import paging
 from persistence.engine.database import Database
+from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.text_search import ColumnTextSearch
-from persistence.fingerprint import hash_dead_letter_cause
-from persistence.inbox.joins import INBOX_RECORDED_AT, join_awaited
+from persistence.inbox.joins import awaited_since, is_awaited
+from persistence.inbox.status import read_ids_waiting_since
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
+from persistence.waiting.agendas import (
+    Agenda,
+    Condition,
+    Part,
+    newest_part,
+    part_of_rows,
+    read_agendas,
+    undated_part,
+)
 from persistence.waiting.encoding import (
     ATTEMPT_TIMES,
     HAS_DUE_TIME,
-    IS_FOLLOW_UP,
     IS_TASK,
     LIST_KEY,
     MESSAGE_TYPE,
     NEXT_TIME,
     WAITING_COMMAND_COLUMNS,
     decode_row,
+)
+from persistence.waiting.groups import (
+    SHOWN_ERROR,
+    WaitingCommandGroup,
+    cause_columns,
+    group_of_planned,
+    hash_cause,
+    read_groups,
 )
 from persistence.waiting.kinds import Reason, WaitingCommand
 from persistence.waiting.states import (
@@ -45,27 +60,16 @@ from persistence.waiting.states import (
     state_at,
 )
 
-MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.
 MAX_LISTED_BODY_BYTES = 4096
 ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
-POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
+IDS_PER_QUERY = 1000
+# If at most this many commands began to wait in the period of a filter, the inbox lists them.
+MAX_RECENT_COMMANDS = 10_000
 
 _BODY_IF_SMALL_SQL_EXPRESSION = case(
     (func.length(retries.c.body) <= MAX_LISTED_BODY_BYTES, retries.c.body), else_=b""
 )
-# The stored error is the same for a poison message and for the commands that were queued behind it.
-_ERROR_SQL_EXPRESSION = case(
-    (IS_POISON_MESSAGE, POISON_MESSAGE_ERROR), else_=retries.c.error
-).label("error")
-
-
-class _Progress(StrEnum):
-    """What keeps groups apart. Unlike a `WaitState`, it stays while a command is retried."""
-
-    FAILED = "failed"  # It waits for another attempt.
-    PLANNED = "planned"  # It only waits for a date that has not come.
-    PENDING = "pending"  # Its first attempt is due, running or blocked.
 
 
 class WaitingCommandView(NamedTuple):
@@ -115,39 +119,18 @@ class WaitingCommandView(NamedTuple):
         return self.reason == Reason.TASK
 
 
-class WaitingCommandGroup(NamedTuple):
-    """A summary of the waiting commands that share a message type, a reason and a similar error.
+class _Sources(NamedTuple):
+    """Where the selected commands are: in some agendas, and in one part that is read whole."""
 
-    Commands that are only planned never share a group with others.
-
-    Attributes:
-        id: The hash of the cause.
-        type: The message type.
-        reason: Why the commands wait.
-        error: The most frequent wording of their error.
-        commands: The number of commands.
-        since: When the first of them began to wait.
-        follow_ups: How many of the commands are follow-ups.
-        due: How many of the commands have reached their due time. Running tasks do not count.
-        failed: How many of the commands have failed, and wait for another attempt.
-        planned: How many of the commands only wait for a date that has not come: all or none.
-    """
-
-    id: str
-    type: str | None
-    reason: str
-    error: str | None
-    commands: int
-    since: datetime
-    follow_ups: int = 0
-    due: int = 0
-    failed: int = 0
-    planned: int = 0
+    agendas: list[Agenda]
+    others: Part
 
 
 @dataclass(frozen=True)
 class WaitingCommands:
     """Read the waiting commands of one component.
+
+    Counts, groups and searches do not read all planned commands: see `agendas.py`.
 
     Attributes:
         database: The component's database.
@@ -165,141 +148,126 @@ class WaitingCommands:
     aggregates: Sequence[AggregateReference] | None = None
     only_failed: bool = False
 
-    def due_next(
-        self, limit: int, *, skip: int = 0, containing: str | None = None
-    ) -> list[WaitingCommandView]:
+    def due_next(self, limit: int, *, skip: int = 0) -> list[WaitingCommandView]:
         """Return the waiting commands that are due next, in order. Large bodies are left empty.
 
         Args:
             limit: The maximum number of commands.
             skip: The number of commands on earlier pages.
-            containing: Only commands that have this text in the body, or as their correlation id.
         """
-        # Only `due_at` has an index for this order, and it suffices while no task waits.
-        due_at = NEXT_TIME if self._has_tasks() else retries.c.due_at
-        query = self._select_commands(_BODY_IF_SMALL_SQL_EXPRESSION).order_by(due_at, retries.c.id)
-        if containing is None:
-            return self._fetch_waiting_commands(query.offset(skip).limit(limit))
-        row_ids = list(islice(self._row_ids_mentioning(containing), skip, skip + limit))
-        return self._fetch_waiting_commands(query.where(retries.c.id.in_(row_ids)))
+        now = self.database.now()
+        agendas, others = self._sources(now)
+        parts = self._examined(agendas) if self.only_failed else [each.whole for each in agendas]
+        positions: list[Any] = []
+        for part in self._filtered([*parts, others], now):
+            query = select(part.time, retries.c.id).where(part.condition)
+            query = query.order_by(part.time, retries.c.id)
+            query = query.limit(wait_lists.limit_hidden_from_planner("limit"))
+            positions += self.database.read(query, {"limit": skip + limit})
+        row_ids = dict.fromkeys(row_id for _, row_id in sorted(positions))
+        return self._fetch_in_order(list(islice(row_ids, skip, skip + limit)))
+
+    def search(self, text: str, limit: int) -> list[WaitingCommandView]:
+        """Return the next commands with this text in the body, or as correlation or aggregate id.
+
+        Of the planned ones, only those of that aggregate, the examined and the newest ones count.
+        """
+        now = self.database.now()
+        agendas, others = self._sources(now)
+        further = [newest_part(self.component_name)]
+        # These rows match without a look at their bodies, which may be large.
+        is_match = retries.c.properties["correlation_id"].as_string() == text
+        with suppress(ValueError):
+            is_match |= UUID(text) == LIST_KEY
+            is_listed = _is_in_wait_lists(self.component_name, [UUID(text)])
+            further.append(part_of_rows(self.component_name, is_listed))
+        parts = [*self._examined(agendas), others, *map(self._of_type, further)]
+        row_ids = self._row_ids_mentioning(text, self._filtered(parts, now), is_match)
+        return self._fetch_in_order(list(islice(row_ids, limit)))
 
     def count(self) -> int:
-        """Count the waiting commands."""
-        query = self._select_joined_with_inbox(func.count(retries.c.command_id.distinct()))
-        return int(self.database.read(query)[0][0])
+        """Count the waiting commands. The number of planned ones may be an estimate."""
+        return sum(counts.total() for counts in self.count_by_state().values())
 
     def count_by_state(self) -> dict[str | None, Counter[WaitState]]:
-        """Count the tasks of each type, and under None all other commands, in one reading."""
-        state = state_at(self.database.now()).label("state")
-        rows = self._select_joined_with_inbox(
-            retries.c.task_type, retries.c.command_id, state
-        ).subquery()
-        groups = rows.c.task_type, rows.c.state
-        query = select(*groups, func.count(rows.c.command_id.distinct())).group_by(*groups)
+        """Count the tasks of each type, and under None all other commands, as `count` does."""
+        now = self.database.now()
         counts: dict[str | None, Counter[WaitState]] = defaultdict(Counter)
-        for task_type, name, count in self.database.read(query):
-            counts[task_type][WaitState(name)] = count
+        for part in self._counted(self._sources(now), now):
+            columns = retries.c.task_type, retries.c.command_id, state_at(now).label("state")
+            rows = select(*columns).where(part.condition).subquery()
+            groups = rows.c.task_type, rows.c.state
+            query = select(*groups, func.count(rows.c.command_id.distinct())).group_by(*groups)
+            for task_type, name, count in self.database.read(query):
+                counts[task_type][WaitState(name)] += count * part.weight
         return dict(counts)
 
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause: problems first, and then by their number."""
         now = self.database.now()
-        is_due = now >= NEXT_TIME
-        commands = self._select_joined_with_inbox(
-            retries.c.command_id,
-            case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
-            case((is_due, retries.c.command_id)).label("due_id"),
-            INBOX_RECORDED_AT,
-            ATTEMPT_TIMES.label("attempt_times"),
-            *_cause_columns(now),
-        )
-        columns = commands.subquery().c
-        cause_columns = (columns.type, columns.reason, columns.error, columns.progress)
-        command_count = func.count(columns.command_id.distinct())
-        follow_up_count = func.count(columns.follow_up_id.distinct())
-        due_count = func.count(columns.due_id.distinct())
-        earliest_times = (func.min(columns.recorded_at), func.min(columns.attempt_times))
-        query = (
-            select(*cause_columns, command_count, follow_up_count, due_count, *earliest_times)
-            .group_by(*cause_columns)
-            .order_by(command_count.desc(), columns.error)
-            .limit(MAX_GROUPED_ERRORS)
-        )
-        causes: dict[str, WaitingCommandGroup] = {}
-        for row in self.database.read(query):
-            message_type, reason, error, progress, count, follow_ups, due, *times = row
-            failed = count if progress == _Progress.FAILED else 0
-            planned = count if progress == _Progress.PLANNED else 0
-            since = start_of_wait(*times)
-            cause_id = _hash_waiting_cause(message_type, reason, error, progress)
-            known = causes.get(cause_id)
-            if known is None:
-                causes[cause_id] = WaitingCommandGroup(
-                    cause_id,
-                    message_type,
-                    reason,
-                    error,
-                    count,
-                    since,
-                    follow_ups,
-                    due,
-                    failed,
-                    planned,
-                )
-            else:
-                causes[cause_id] = known._replace(
-                    commands=known.commands + count,
-                    since=min(known.since, since),
-                    follow_ups=known.follow_ups + follow_ups,
-                    due=known.due + due,
-                    failed=known.failed + failed,
-                    planned=known.planned + planned,
-                )
-        return sorted(causes.values(), key=_display_order)
+        sources = self._sources(now)
+        groups = read_groups(self.database, self._counted(sources, now), now)
+        estimated = {group_of_planned(agenda) for agenda in sources.agendas if agenda.is_long}
+        return [group._replace(is_estimate=group.id in estimated) for group in groups]
 
     def find(self, command_id: UUID) -> WaitingCommandView | None:
         """Return a waiting command with its whole body, or None if it is not waiting."""
-        query = self._select_commands(retries.c.body).where(retries.c.command_id == command_id)
-        return next(iter(self._fetch_waiting_commands(query.limit(1))), None)
+        is_own = retries.c.component == self.component_name
+        query = self._select_commands(retries.c.body)
+        query = query.where(is_own, retries.c.command_id == command_id)
+        return next(iter(self._fetch_waiting_commands(query.limit(1)).values()), None)
 
     def tasks_containing(self, text: str) -> Iterator[WaitingCommandView]:
-        """Yield the tasks that have a text in their bodies, with these bodies, the newest first."""
-        search = ColumnTextSearch(text, [retries.c.body])
-        candidates = self._select_joined_with_inbox(retries.c.id).where(
-            IS_TASK, search.prefilter(self.database.engine.dialect)
-        )
-        for page in paging.read_query_in_pages(
-            self.database, candidates, paging.IDS_PER_PAGE, retries.c.id, descending=True
-        ):
-            row_ids = list(search.matching_ids(self.database, retries.c.id, [r.id for r in page]))
-            for batch in paging.batch_ids_by_body_size(self.database, row_ids, retries.c.id):
-                query = self._select_commands(retries.c.body).where(retries.c.id.in_(batch))
-                yield from self._fetch_waiting_commands(query.order_by(retries.c.id.desc()))
+        """Yield the tasks that have a text in their bodies, with these bodies, the newest first.
+
+        Of the planned ones, only the examined and the newest ones count.
+        """
+        now = self.database.now()
+        agendas = read_agendas(self.database, self.component_name, Reason.TASK, now)
+        parts = [*self._examined(agendas), newest_part(self.component_name).where(IS_TASK)]
+        row_ids = sorted(self._row_ids_mentioning(text, parts, false()), reverse=True)
+        for batch in paging.batch_ids_by_body_size(self.database, row_ids, retries.c.id):
+            yield from self._fetch_in_order(batch, retries.c.body)
+
+    def has_unsearched_tasks(self) -> bool:
+        """Tell whether more tasks are planned than `tasks_containing` reads."""
+        agendas = read_agendas(self.database, self.component_name, Reason.TASK, self.database.now())
+        return any(agenda.is_long for agenda in agendas)
 
     def ids(self, cause: str | None = None) -> list[UUID]:
         """Return the ids of all waiting commands, or of those with one cause, the oldest first."""
-        cause_columns = _cause_columns(self.database.now())
-        query = self._select_joined_with_inbox(retries.c.command_id, *cause_columns)
-        command_ids = (
-            command_id
-            for command_id, *values in self.database.read(query.order_by(retries.c.id))
-            if cause is None or _hash_waiting_cause(*values) == cause
-        )
-        return list(dict.fromkeys(command_ids))
+        now = self.database.now()
+        agendas, others = self._sources(now)
+        columns = retries.c.id, retries.c.command_id, *cause_columns(now)
+        found: list[tuple[int, UUID]] = []
+        # A command moves from an agenda's rest to its beginning, and from there to a wait list.
+        for agenda in agendas:
+            if (
+                agenda.is_long
+                and not self.only_failed
+                and cause in (None, group_of_planned(agenda))
+            ):
+                found += self._read_ids_of_rest(agenda)
+        for part in self._filtered([*self._examined(agendas), others], now):
+            for row_id, command_id, *values in self.database.read(
+                select(*columns).where(part.condition)
+            ):
+                if cause is None or hash_cause(*values) == cause:
+                    found.append((row_id, command_id))
+        return list(dict.fromkeys(command_id for _, command_id in sorted(found)))
+
+    def ids_among(self, command_ids: Sequence[UUID]) -> list[UUID]:
+        """Return those of the ids whose commands wait, the oldest first."""
+        return self._ids_meeting(command_ids, *self._filters(self.database.now()))
 
     def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
-        query = select(retries.c.command_id).where(
-            retries.c.component == self.component_name, MAY_HAVE_RUN_CONDITION
-        )
-        return {row.command_id for row in self.database.read(query)}.intersection(command_ids)
+        return set(self._ids_meeting(command_ids, MAY_HAVE_RUN_CONDITION))
 
     def count_running_tasks(self, command_ids: Sequence[UUID]) -> int:
         """Count those of the ids that belong to tasks which a process is running."""
-        query = self._select_joined_with_inbox(retries.c.command_id).where(
-            is_running_task(self.database.now())
-        )
-        return len({row.command_id for row in self.database.read(query)}.intersection(command_ids))
+        is_running = is_running_task(self.database.now())
+        return len(self._ids_meeting(command_ids, is_running, is_awaited(retries)))
 
     def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Split command ids, in order, into batches whose bodies fit into memory together."""
@@ -308,48 +276,94 @@ class WaitingCommands:
             self.database, command_ids, retries.c.command_id, is_own
         )
 
-    def _has_tasks(self) -> bool:
-        query = select(retries.c.id).where(retries.c.component == self.component_name, IS_TASK)
-        return bool(self.database.read(query.order_by(retries.c.task_type).limit(1)))
-
-    def _row_ids_mentioning(self, text: str) -> Iterator[int]:
-        """Yield row ids of waiting commands with the text in their body or as correlation id."""
-        search = ColumnTextSearch(text, [retries.c.body])
-        # These rows match without a look at their bodies, which may be large.
-        is_known_match = retries.c.properties["correlation_id"].as_string() == text
-        with suppress(ValueError):
-            is_known_match |= UUID(text) == LIST_KEY
-        query = self._select_joined_with_inbox(
-            retries.c.id, retries.c.due_at, is_known_match.label("is_known_match")
-        )
-        query = query.where(or_(is_known_match, search.prefilter(self.database.engine.dialect)))
-        for page in paging.read_query_in_pages(
-            self.database, query, paging.IDS_PER_PAGE, retries.c.due_at, retries.c.id
-        ):
-            row_ids = [row.id for row in page if not row.is_known_match]
-            matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
-            yield from (row.id for row in page if row.is_known_match or row.id in matches)
-
-    def _select_joined_with_inbox(self, *columns: Any) -> Select[Any]:
-        """Select columns of the waiting commands, joined with their inbox entries."""
-        query = join_awaited(select(*columns), retries)
-        component_column: ColumnElement[str] = retries.c.component
+    def _sources(self, now: datetime) -> _Sources:
+        scope = self.database, self.component_name
         if self.aggregates is not None:
-            # The indexes of the wait lists find few rows; that of the due times would read all.
-            component_column = component_column.concat("")
-        query = query.where(component_column == self.component_name)
-        if self.type is not None:
-            query = query.where(self.type == MESSAGE_TYPE)
+            part = part_of_rows(self.component_name, is_command_of(*scope, self.aggregates))
+            return _Sources([], self._of_type(part))
         if self.within is not None:
-            start = (self.database.now() - self.within).astimezone(UTC)
-            start_text = start.isoformat(timespec="milliseconds")
-            attempt_times = func.coalesce(ATTEMPT_TIMES, start_text)
-            query = query.where(start <= INBOX_RECORDED_AT, attempt_times >= start_text)
-        if self.only_failed:
-            query = query.where(has_failed(self.database.now()))
-        if self.aggregates is not None:
-            query = query.where(is_command_of(self.database, self.component_name, self.aggregates))
-        return query
+            recent_ids = read_ids_waiting_since(*scope, now - self.within, MAX_RECENT_COMMANDS + 1)
+            if len(recent_ids) <= MAX_RECENT_COMMANDS:
+                return _Sources([], self._of_type(self._part_of_commands(recent_ids)))
+        agendas: list[Agenda] = []
+        for reason in (Reason.DATE, Reason.TASK):
+            if self.type is None:
+                agendas += read_agendas(*scope, reason, now)
+            else:
+                agendas.append(Agenda(*scope, reason, self.type, now))
+        return _Sources(agendas, self._of_type(undated_part(self.component_name)))
+
+    def _part_of_commands(self, command_ids: Sequence[UUID]) -> Part:
+        is_listed = ColumnInListCondition(retries.c.command_id).params(ids=command_ids)
+        is_own = retries.c.component == self.component_name
+        return Part(is_own & is_listed, NEXT_TIME)
+
+    def _of_type(self, part: Part) -> Part:
+        return part if self.type is None else part.where(self.type == MESSAGE_TYPE)
+
+    def _filters(self, now: datetime) -> list[Condition]:
+        """Return the conditions that no index helps with."""
+        conditions = [has_failed(now)] if self.only_failed else []
+        if self.within is None:
+            return [*conditions, is_awaited(retries)]
+        start = (now - self.within).astimezone(UTC)
+        start_text = start.isoformat(timespec="milliseconds")
+        attempt_times = func.coalesce(ATTEMPT_TIMES, start_text)
+        return [*conditions, awaited_since(retries) >= start, attempt_times >= start_text]
+
+    def _filtered(self, parts: Iterable[Part], now: datetime) -> list[Part]:
+        filters = self._filters(now)
+        return [part.where(*filters) for part in parts]
+
+    def _counted(self, sources: _Sources, now: datetime) -> list[Part]:
+        samples = [part for agenda in sources.agendas for part in agenda.sample]
+        return self._filtered([*self._examined(sources.agendas), *samples, sources.others], now)
+
+    def _examined(self, agendas: Iterable[Agenda]) -> list[Part]:
+        return [part for agenda in agendas for part in agenda.examined]
+
+    def _read_ids_of_rest(self, agenda: Agenda) -> Iterator[tuple[int, UUID]]:
+        """Yield the row id and the command id of each selected row, a page at a time."""
+        # As a column, the filter cannot make one query read more than a page.
+        is_selected = and_(*self._filters(agenda.now)).label("is_selected")
+        for row in agenda.read_rest(retries.c.command_id, is_selected):
+            if row.is_selected:
+                yield row.id, row.command_id
+
+    def _ids_meeting(self, command_ids: Sequence[UUID], *conditions: Condition) -> list[UUID]:
+        rows: list[Any] = []
+        for start in range(0, len(command_ids), IDS_PER_QUERY):
+            part = self._part_of_commands(command_ids[start : start + IDS_PER_QUERY])
+            query = select(retries.c.id, retries.c.command_id)
+            rows += self.database.read(query.where(part.where(*conditions).condition))
+        return list(dict.fromkeys(command_id for _, command_id in sorted(rows)))
+
+    def _row_ids_mentioning(
+        self, text: str, parts: Iterable[Part], is_match: Condition
+    ) -> Iterator[int]:
+        """Yield, by due time, the rows that meet `is_match` or have the text in their body."""
+        search = ColumnTextSearch(text, [retries.c.body])
+        may_match = is_match | search.prefilter(self.database.engine.dialect)
+        candidates: dict[int, Any] = {}
+        for part in parts:
+            query = select(part.time, retries.c.id, is_match.label("is_match"))
+            rows = self.database.read(query.where(part.where(may_match).condition))
+            candidates |= {row.id: row for row in rows}
+        ordered = sorted(candidates.values())
+        for start in range(0, len(ordered), IDS_PER_QUERY):
+            page = ordered[start : start + IDS_PER_QUERY]
+            row_ids = [row.id for row in page if not row.is_match]
+            matches = set(search.matching_ids(self.database, retries.c.id, row_ids))
+            yield from (row.id for row in page if row.is_match or row.id in matches)
+
+    def _fetch_in_order(
+        self, row_ids: list[int], body: ColumnElement[Any] = _BODY_IF_SMALL_SQL_EXPRESSION
+    ) -> list[WaitingCommandView]:
+        is_listed = paging.build_id_in_list_condition(
+            self.database.engine.dialect, retries.c.id, row_ids
+        )
+        commands = self._fetch_waiting_commands(self._select_commands(body).where(is_listed))
+        return [commands[row_id] for row_id in row_ids if row_id in commands]
 
     def _select_commands(self, body: ColumnElement[Any]) -> Select[Any]:
         """Build the SELECT for `_fetch_waiting_commands`, with the given body expression."""
@@ -357,14 +371,15 @@ class WaitingCommands:
         due_at = case((HAS_DUE_TIME, retries.c.due_at), else_=retries.c.task_due_at)
         # A dated row belongs to the wait list only from its date on.
         list_key = func.coalesce(retries.c.line, case((retries.c.due_at <= now, retries.c.joins)))
-        return self._select_joined_with_inbox(
+        query = select(
+            retries.c.id,
             retries.c.command_id,
             retries.c.attempt,
             retries.c.reason,
             due_at.label("next_at"),
-            INBOX_RECORDED_AT,
+            awaited_since(retries).label("recorded_at"),
             ATTEMPT_TIMES.label("attempt_times"),
-            _ERROR_SQL_EXPRESSION,
+            SHOWN_ERROR,
             case((IS_POISON_MESSAGE, retries.c.starts), else_=0).label("starts"),
             body.label("listed_body"),
             retries.c.properties,
@@ -373,15 +388,16 @@ class WaitingCommands:
             list_key.label("list_key"),
             state_at(now).label("state"),
         )
+        return query.where(is_awaited(retries))
 
-    def _fetch_waiting_commands(self, query: Select[Any]) -> list[WaitingCommandView]:
+    def _fetch_waiting_commands(self, query: Select[Any]) -> dict[int, WaitingCommandView]:
         rows = self.database.read(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
         now = self.database.now()
-        commands = []
+        commands = {}
         for row in rows:
             first_id = first_id_by_key.get(row.list_key)
-            command = WaitingCommandView(
+            commands[row.id] = WaitingCommandView(
                 id=row.command_id,
                 attempt=row.attempt,
                 reason=row.reason,
@@ -399,7 +415,6 @@ class WaitingCommands:
                 wait_state=WaitState(row.state),
                 overdue=overdue_seconds(row.next_at, now),
             )
-            commands.append(command)
         return commands
 
     def _first_commands_of(self, list_keys: set[UUID]) -> dict[UUID, UUID]:
@@ -415,30 +430,6 @@ class WaitingCommands:
         parameters = wait_lists.wait_list_query_parameters(self.component_name, list_keys, now)
         rows = self.database.read(query, parameters | {"rows_per_list": 1})
         return {row.line: row.command_id for row in rows}
-
-
-def _display_order(group: WaitingCommandGroup) -> tuple[bool, bool, int]:
-    """Return a sort key: groups with an error first, those that are only planned last."""
-    return bool(group.planned), not group.error, -group.commands
-
-
-def _progress_at(now: datetime) -> ColumnElement[str]:
-    return case(
-        (has_failed(now), _Progress.FAILED.value),
-        (state_at(now) == WaitState.PLANNED, _Progress.PLANNED.value),
-        else_=_Progress.PENDING.value,
-    )
-
-
-def _cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
-    """Return the columns whose values are the arguments of `_hash_waiting_cause`."""
-    message_type = MESSAGE_TYPE.label("type")
-    return (
-        message_type,
-        retries.c.reason,
-        _ERROR_SQL_EXPRESSION,
-        _progress_at(now).label("progress"),
-    )
 
 
 def is_command_of(
@@ -469,26 +460,11 @@ def _is_in_wait_lists(component_name: str, keys: Sequence[UUID]) -> ColumnElemen
     return retries.c.id.in_(in_line.union_all(dated))
 
 
-@lru_cache(MAX_GROUPED_ERRORS)
-def _hash_waiting_cause(
-    message_type: str | None, reason: str, error: str | None, progress: str
-) -> str:
-    """Return the hash that waiting commands with the same cause share."""
-    has_date = reason in (Reason.DATE, Reason.TASK)
-    if has_date and not error and progress != _Progress.PLANNED:
-        error = progress  # Nothing else tells these commands from those that are only planned.
-    return hash_dead_letter_cause(reason, message_type, error or "", None)
-
-
-def group_of_pending_tasks(task_type: str) -> str:
-    """Return the id of the group of those tasks of a type whose first attempt is due or running."""
-    return _hash_waiting_cause(task_type, Reason.TASK, None, _Progress.PENDING.value)
-
-
 def walk_waiting_messages(database: Database, component_name: str) -> Iterator[StoredCommand]:
     """Yield the messages of all waiting commands, with bounded memory."""
     columns = retries.c.id, retries.c.body, retries.c.properties
-    query = select(*columns).where(retries.c.component == component_name)
+    # Avoid the indexes on this column: with them, the rows would be sorted for every page.
+    query = select(*columns).where(retries.c.component.concat("") == component_name)
     for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
         yield from (StoredCommand(row.body, row.properties) for row in page)
 

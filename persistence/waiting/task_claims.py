@@ -6,7 +6,7 @@ A claim also raises the crash count, and any recorded result resets it.
 """
 
 from collections.abc import Collection, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID, uuid4
@@ -20,7 +20,8 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.encoding import IS_TASK, WAITING_COMMAND_COLUMNS, decode_row
+from persistence.waiting.due_scan import DueScan, Position, starts_at
+from persistence.waiting.encoding import WAITING_COMMAND_COLUMNS, WAS_CLAIMED, decode_row
 from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.wait_lists import (
@@ -72,13 +73,26 @@ class TaskClaimer:
     def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._component_name = component_name
+        self._scan = DueScan(database)
 
-    def next_due_times(self, types: Sequence[str], *, with_suspects: bool) -> dict[str, datetime]:
-        """Return the earliest due time of each of these types that has a task. Only reads."""
-        parameters: dict[str, Any] = {f"type_{index}": type_ for index, type_ in enumerate(types)}
-        parameters["crash_limit"] = _crash_limit(with_suspects)
-        (times,) = self._execute(_select_next_due_times(len(types)), parameters)
-        return {type_: time for type_, time in zip(types, times, strict=True) if time is not None}
+    def next_due_times(
+        self, types: Sequence[str], within: timedelta, *, with_suspects: bool
+    ) -> dict[str, datetime]:
+        """Return the earliest due time of each type that has a task due within this time."""
+        now = self._database.now()
+        parameters: dict[str, Any] = {
+            "until": now + within,
+            "crash_limit": _crash_limit(with_suspects),
+        }
+        with self._scan.reading(now) as start_of:
+            for index, task_type in enumerate(types):
+                parameters[f"type_{index}"] = task_type
+                parameters |= start_of(task_type).as_parameters(suffix=f"_{index}")
+            rows = self._execute(_select_first_tasks(len(types)), parameters)
+        first_by_type = {task_type: Position(time, row_id) for task_type, time, row_id in rows}
+        for task_type in types:
+            self._scan.note_first(first_by_type.get(task_type), now, task_type)
+        return {task_type: first.time for task_type, first in first_by_type.items()}
 
     def claim(
         self, task_type: str, limit: int, lease: Lease, *, with_suspects: bool
@@ -94,6 +108,7 @@ class TaskClaimer:
             "lease": lease.id,
             "lease_ends_at": lease.ends_at,
             "crash_limit": _crash_limit(with_suspects),
+            **self._scan.position(task_type).as_parameters(),
         }
         rows = self._execute(_build_claim_statement(self._database.is_postgresql), parameters)
         return [
@@ -186,14 +201,20 @@ _IS_BELOW_CRASH_LIMIT = retries.c.starts < sa.bindparam("crash_limit", type_=sa.
 
 
 @cache
-def _select_next_due_times(type_count: int) -> sa.Executable:
-    def earliest_due_time(index: int) -> sa.ColumnElement[Any]:
-        has_type = retries.c.task_type == sa.bindparam(f"type_{index}")
-        query = sa.select(retries.c.task_due_at).where(_IS_OWN_ROW, has_type, _IS_BELOW_CRASH_LIMIT)
-        first = query.order_by(retries.c.task_due_at).limit(sa.literal_column("1", sa.Integer))
-        return first.scalar_subquery()
+def _select_first_tasks(type_count: int) -> sa.Executable:
+    def select_first(index: int) -> sa.Select[Any]:
+        query = sa.select(retries.c.task_type, retries.c.task_due_at, retries.c.id).where(
+            _IS_OWN_ROW,
+            retries.c.task_type == sa.bindparam(f"type_{index}"),
+            starts_at(retries.c.task_due_at, suffix=f"_{index}"),
+            # The index keeps the lease ends of finished tasks for as long as a snapshot is held.
+            retries.c.task_due_at <= sa.bindparam("until", type_=Timestamp),
+            _IS_BELOW_CRASH_LIMIT,
+        )
+        query = query.order_by(retries.c.task_due_at, retries.c.id)
+        return sa.select(query.limit(sa.literal_column("1", sa.Integer)).subquery())
 
-    return sa.select(*map(earliest_due_time, range(type_count)))
+    return sa.union_all(*map(select_first, range(type_count)))
 
 
 @cache
@@ -201,7 +222,7 @@ def _build_claim_statement(is_postgresql: bool) -> sa.Executable:
     candidates = (
         sa.select(retries.c.id, retries.c.starts)
         .where(_IS_OWN_ROW, retries.c.task_type == sa.bindparam("type"), _IS_BELOW_CRASH_LIMIT)
-        .where(retries.c.task_due_at <= NOW_BIND_PARAMETER)
+        .where(starts_at(retries.c.task_due_at), retries.c.task_due_at <= NOW_BIND_PARAMETER)
         .order_by(retries.c.task_due_at, retries.c.id)
         .limit(limit_hidden_from_planner("limit"))
         .with_for_update(skip_locked=True)
@@ -230,7 +251,7 @@ def _build_release_statement(is_postgresql: bool) -> sa.Executable:
     # One locked row must not keep the others from being released before the process exits.
     leased_ids = (
         sa.select(retries.c.id)
-        .where(_IS_OWN_ROW, IS_TASK)
+        .where(_IS_OWN_ROW, WAS_CLAIMED)
         .where(ColumnInListCondition(retries.c.task_lease))
         .with_for_update(skip_locked=True)
     )

@@ -7,65 +7,15 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.queries import select_filtered_by_component
-from persistence.fingerprint import (
-    ERROR_SAMPLE_SIZE,
-    most_frequent_error,
-)
+from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
-from persistence.waiting.encoding import IS_TASK
+from persistence.waiting.agendas import Agenda, Part, read_agendas
+from persistence.waiting.kinds import Reason
 from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
-from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
+from persistence.waiting.wait_lists import limit_hidden_from_planner
 
-# An index counts all tasks and the due ones. Anything else is read from the rows themselves: from
-# this many due tasks of each type, and from as many that are not due. Later ones count as planned.
-MAX_EXAMINED_TASKS = 20_000
-
-_IS_DUE = retries.c.task_due_at <= NOW_BIND_PARAMETER
-_SELECT_TOTALS_BY_TYPE = (
-    select_filtered_by_component(
-        retries,
-        retries.c.task_type,
-        sa.func.count().label("total"),
-        sa.func.count().filter(_IS_DUE).label("due"),
-        sa.func.min(retries.c.task_due_at).label("first_due_at"),
-    )
-    .where(IS_TASK)
-    .group_by(retries.c.task_type)
-    .order_by(retries.c.task_type)
-)
-
-
-def _select_earliest_tasks(condition: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    """Build a query for the earliest `max_rows` tasks of one type that meet a condition."""
-    query = select_filtered_by_component(
-        retries,
-        state_at(NOW_BIND_PARAMETER).label("state"),
-        IS_FAILING_TASK.label("is_failing"),
-        retries.c.error,
-        retries.c.task_began_at,
-        sa.func.length(retries.c.body).label("body_size"),
-    ).where(retries.c.task_type == sa.bindparam("type"), condition)
-    earliest = query.order_by(retries.c.task_due_at).limit(
-        sa.bindparam("max_rows", type_=sa.Integer)
-    )
-    return sa.select(earliest.subquery())
-
-
-_examined = sa.union_all(
-    _select_earliest_tasks(~_IS_DUE), _select_earliest_tasks(_IS_DUE)
-).subquery()
-_SELECT_DETAILS = sa.select(
-    sa.func.count().label("examined"),
-    sa.func.count().filter(_examined.c.state == WaitState.RUNNING).label("running"),
-    sa.func.count().filter(_examined.c.state == WaitState.RETRYING).label("retrying"),
-    sa.func.count().filter(_examined.c.is_failing).label("failing"),
-    sa.func.min(sa.case((_examined.c.is_failing, _examined.c.task_began_at))).label(
-        "failing_since"
-    ),
-    sa.func.sum(_examined.c.body_size).label("body_bytes"),
-)
-_SELECT_ERRORS = sa.select(_examined.c.error).where(_examined.c.is_failing).limit(ERROR_SAMPLE_SIZE)
+# An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
+MAX_EXAMINED_DUE_TASKS = 20_000
 
 
 @dataclass(frozen=True)
@@ -84,6 +34,7 @@ class TaskTypeStatus:
         failing_since: The time of the earliest first attempt among these.
         error: Their most frequent error. It can contain text from message bodies.
         body_bytes: The size of all bodies; extrapolated if not all tasks were examined.
+        is_estimate: Whether `scheduled`, and so `total`, is estimated.
     """
 
     type: str
@@ -97,6 +48,7 @@ class TaskTypeStatus:
     failing_since: datetime | None = None
     error: str | None = None
     body_bytes: int = 0
+    is_estimate: bool = False
 
     @property
     def count_by_state(self) -> dict[WaitState, int]:
@@ -111,31 +63,65 @@ class TaskTypeStatus:
 
 def read_task_status(database: Database, component_name: str) -> list[TaskTypeStatus]:
     """Count the tasks of each type that has any, sorted by type. May raise `PersistenceError`."""
-    now = database.now()
-    parameters = {"component": component_name, "now": now, "max_rows": MAX_EXAMINED_TASKS}
-    statuses = []
-    for totals in database.read(_SELECT_TOTALS_BY_TYPE, parameters):
-        type_parameters = parameters | {"type": totals.task_type}
-        (details,) = database.read(_SELECT_DETAILS, type_parameters)
-        if not details.examined:
-            continue  # The last task has ended between the two queries.
-        error_rows = database.read(_SELECT_ERRORS, type_parameters) if details.failing else []
-        # The details are a moment newer than the totals, and the states must still add up.
-        not_due = totals.total - totals.due
-        running = min(details.running, not_due)
-        retrying = min(details.retrying, not_due - running)
-        status = TaskTypeStatus(
-            type=totals.task_type,
-            total=totals.total,
-            due=totals.due,
-            running=running,
-            retrying=retrying,
-            scheduled=not_due - running - retrying,
-            overdue=overdue_seconds(totals.first_due_at, now),
-            failing=details.failing,
-            failing_since=details.failing_since,
-            error=most_frequent_error([row.error for row in error_rows]),
-            body_bytes=int(details.body_bytes) * totals.total // details.examined,
+    agendas = read_agendas(database, component_name, Reason.TASK, database.now())
+    statuses = map(_read_status_of_type, agendas)
+    return [status for status in statuses if status.total]  # The last one may just have ended.
+
+
+def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
+    database = agenda.database
+    due_times = agenda.due.select_counted(retries.c.task_due_at)
+    count_due = sa.select(sa.func.count(), sa.func.min(due_times.c.task_due_at))
+    ((due, first_due_at),) = database.read(count_due)
+
+    tasks = _select_examined_tasks(agenda)
+    parameters = {"limit": MAX_EXAMINED_DUE_TASKS}
+    rows = database.read(_select_figures_by_state(tasks), parameters)
+    counts = {WaitState(row.state): int(row.tasks) for row in rows} | {WaitState.DUE: due}
+    failing = sum(row.failing for row in rows)
+    select_errors = sa.select(tasks.c.error).where(tasks.c.is_failing).limit(ERROR_SAMPLE_SIZE)
+    error_rows = database.read(select_errors, parameters) if failing else []
+    return TaskTypeStatus(
+        type=agenda.type,
+        total=sum(counts.values()),
+        due=due,
+        running=counts.get(WaitState.RUNNING, 0),
+        retrying=counts.get(WaitState.RETRYING, 0),
+        scheduled=counts.get(WaitState.PLANNED, 0),
+        overdue=overdue_seconds(first_due_at, agenda.now),
+        failing=failing,
+        failing_since=min(filter(None, (row.failing_since for row in rows)), default=None),
+        error=most_frequent_error([row.error for row in error_rows]),
+        body_bytes=sum(int(row.bytes) * counts[row.state] // int(row.tasks) for row in rows),
+        is_estimate=agenda.is_long,
+    )
+
+
+def _select_examined_tasks(agenda: Agenda) -> sa.Subquery:
+    """Build a subquery for the first due tasks, and for all that stand for those that are not."""
+
+    def columns(part: Part) -> tuple[Any, ...]:
+        return (
+            state_at(agenda.now).label("state"),
+            IS_FAILING_TASK.label("is_failing"),
+            retries.c.error,
+            retries.c.task_began_at,
+            sa.func.length(retries.c.body).label("body_size"),
+            sa.literal(part.weight).label("weight"),
         )
-        statuses.append(status)
-    return statuses
+
+    due = sa.select(*columns(agenda.due)).where(agenda.due.condition)
+    first_due = due.order_by(retries.c.task_due_at).limit(limit_hidden_from_planner("limit"))
+    not_due = [part.select_counted(*columns(part)) for part in agenda.upcoming + agenda.sample]
+    return sa.union_all(*map(sa.select, [first_due.subquery(), *not_due])).subquery()
+
+
+def _select_figures_by_state(tasks: sa.Subquery) -> sa.Select[Any]:
+    failing_since = sa.case((tasks.c.is_failing, tasks.c.task_began_at))
+    return sa.select(
+        tasks.c.state,
+        sa.func.sum(tasks.c.weight).label("tasks"),
+        sa.func.sum(sa.cast(tasks.c.body_size, sa.BigInteger) * tasks.c.weight).label("bytes"),
+        sa.func.count().filter(tasks.c.is_failing).label("failing"),
+        sa.func.min(failing_since).label("failing_since"),
+    ).group_by(tasks.c.state)

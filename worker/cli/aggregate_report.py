@@ -39,6 +39,8 @@ def print_aggregate_work(report: dict[str, Any]) -> None:
         notes.append(
             f"Shown: {len(report['waiting'])} of {report['waiting_count']:,} waiting commands."
         )
+    if report["has_unsearched_tasks"]:
+        notes.append("Too many tasks are planned to search them all. A planned one may be missing.")
     if report["lacks_task_process"]:
         notes.append(f"No task process is running. Start `{cli_program_name()} tasks`.")
     for note in notes:

@@ -33,6 +33,13 @@ _MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
     AggregateLoadError: "{}",
     errors.MappingError: "{}.",
     errors.StatementRefused: "The database refused the statement: {}.",
+    errors.StatementTimeout: (
+        "A query took too long: {}. Narrow the selection, or raise DATABASE_DEADLINE."
+    ),
+    errors.DatabaseTimeout: (
+        "The database did not answer in time: {}. Check its load, and the network."
+    ),
+    errors.TransactionConflict: "Another transaction was in the way: {}. Try again.",
     errors.PersistenceError: (
         "The database cannot be used: {}."
         " Check that DATABASE_URL is correct and the database is running."

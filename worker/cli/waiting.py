@@ -8,6 +8,7 @@ from uuid import UUID
 
 import click
 
+from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import count_planned
 from worker.cli import printing
@@ -27,7 +28,7 @@ from worker.operations import tasks, waiting
 from worker.operations.actions import OperatorActions
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.showing import escape_line
-from worker.runtime.units import format_count_with_noun
+from worker.runtime.units import format_count_with_noun, format_estimate
 
 _WAITING_COMMAND_LIST_COLUMNS = (
     "id",
@@ -114,10 +115,20 @@ def list_waiting_causes(
     if not printing.is_human_output():
         printing.print_items_as_table_or_json([cause._asdict() for cause in causes], (), empty_text)
         return
-    items = [{**cause._asdict(), "reason": waiting.explain_group_wait(cause)} for cause in causes]
+    items = [_group_for_terminal(cause) for cause in causes]
     printing.print_items_as_table_or_json(items, _WAIT_CAUSE_LIST_COLUMNS, empty_text)
     errors = [(f"{cause.id}  {cause.type or ''}", cause.error) for cause in causes if cause.error]
     print_section("Errors", errors)
+
+
+def _group_for_terminal(group: WaitingCommandGroup) -> dict[str, Any]:
+    item = {**group._asdict(), "reason": waiting.explain_group_wait(group)}
+    if group.is_estimate:
+        item["commands"] = format_estimate(group.commands, is_estimate=True)
+        item["follow_ups"] = group.follow_ups and format_estimate(
+            group.follow_ups, is_estimate=True
+        )
+    return item
 
 
 def list_schedules() -> None:

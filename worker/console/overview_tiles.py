@@ -13,8 +13,8 @@ from worker.component import Component
 from worker.console.samples import MetricsSample
 from worker.operations.doctor.findings import FINDING_WRONG, Topic
 from worker.operations.doctor.processes import describe_consumer_states
-from worker.operations.waiting import describe_states
-from worker.runtime.units import format_duration
+from worker.operations.waiting import describe_state, describe_states
+from worker.runtime.units import format_duration, format_estimate
 
 UNKNOWN = "unknown"
 MAX_NORMAL_DELAY_SECONDS = 60
@@ -101,7 +101,7 @@ def _waiting_tile(work: WorkStatus, oldest_seconds: float | None) -> Tile:
     is_overdue = overdue_seconds >= MAX_NORMAL_DELAY_SECONDS
     if overdue_seconds >= MIN_MENTIONED_DELAY_SECONDS:
         sentences.append(f"A command is overdue by {format_duration(overdue_seconds)}.")
-    if states := describe_states(work.commands):
+    if states := describe_states(work.commands, is_estimate=work.is_estimate):
         sentences.append(f"Waiting commands: {states}.")
     sentences.append("Tasks are not counted.")
     colour = _colour(
@@ -131,11 +131,16 @@ def _task_tile(work: WorkStatus | None, problems: Findings) -> Tile:
     is_late = any((status.overdue or 0) >= MAX_NORMAL_DELAY_SECONDS for status in work.tasks)
     colour = _colour(is_bad=bool(problems), is_warning=bool(failing) or is_late)
     states = [state for state in WaitState if state is not WaitState.BLOCKED]
-    detail = ", ".join(f"{counts[state]:,} {state}" for state in states)
-    return Tile("Tasks", _format_count(counts.total()), detail, colour, "/waiting#tasks")
+    is_estimate = any(status.is_estimate for status in work.tasks)
+    detail = ", ".join(describe_state(counts, state, is_estimate=is_estimate) for state in states)
+    total = counts.total()
+    value = format_estimate(total, is_estimate=True) if is_estimate else _format_count(total)
+    return Tile("Tasks", value, detail, colour, "/waiting#tasks")
 
 
 def _database_tile(sample: MetricsSample) -> Tile:
+    if sample.is_database_slow:
+        return Tile("Database", "slow", sample.database_error or "", "warm", "/doctor")
     if sample.database_error:
         return Tile("Database", "unavailable", sample.database_error, "bad")
     return Tile("Database", "connected", colour="good")

@@ -6,7 +6,7 @@ from time import monotonic
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.engine.queries import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
 from persistence.waiting.counts import read_longest_wait_seconds
@@ -77,6 +77,7 @@ class DatabaseProbe:
             finding = explain_database_error(self._database, error, report.queue_status)
             report.add_findings(DATABASE_CHECK_SUBJECT, [finding])
             sample.database_error = mask_secrets(str(error))
+            sample.is_database_slow = isinstance(error, SLOW_QUERY_ERRORS)
 
 
 class BrokerProbe:

@@ -28,6 +28,7 @@ class MetricsSample:
         oldest_waiting: The age of the oldest waiting command, in seconds.
         relay: Whether a relay is running.
         database_error: The reason why the database could not be read.
+        is_database_slow: Whether that was a query that took too long, or waited for a lock.
         queued: The number of ready messages in the command queue.
         held: The number of unacknowledged messages, according to the management API.
         consumers: The number of consumers of the command queue.
@@ -42,6 +43,7 @@ class MetricsSample:
     oldest_waiting: float | None = None
     relay: bool | None = None
     database_error: str | None = None
+    is_database_slow: bool = False
     queued: int | None = None
     held: int | None = None
     consumers: int | None = None

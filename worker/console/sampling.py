@@ -114,7 +114,7 @@ class MetricsSampler(Thread):
             for finding in report.findings
         }
         self.findings = report.findings
-        if not sample.database_error:
+        if not sample.database_error or sample.is_database_slow:
             self.database_down_since = None
         elif self.database_down_since is None:
             self.database_down_since = sample.at

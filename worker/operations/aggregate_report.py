@@ -52,7 +52,8 @@ def build_aggregate_report(
     component_name = component.settings.component_name
     wait_list = WaitingCommands(database, component_name, aggregates=[aggregate])
     waiting = wait_list.due_next(MAX_ITEMS_PER_REPORT_LIST)
-    tasks = _read_tasks(component, database, aggregate)
+    all_waiting = WaitingCommands(database, component_name)
+    tasks = _read_tasks(component, all_waiting, aggregate)
     commands = CommandReader(database, component_name)
     ended = commands.ended_commands_of([aggregate], MAX_ITEMS_PER_REPORT_LIST)
     reported = RunningCommands(database, component_name)
@@ -78,6 +79,7 @@ def build_aggregate_report(
         "waiting_count": wait_list.count(),
         "lock_holders": _describe_lock_holders(database, aggregate, waiting),
         "tasks": [describe_waiting_command(component, row) for row in tasks],
+        "has_unsearched_tasks": all_waiting.has_unsearched_tasks(),
         "lacks_task_process": bool(tasks) and not reported.has_live_process(ROLE_TASKS),
         "letters": _read_dead_letters(component, database, aggregate, searched_letters),
         "commands": [describe_command_status(component, command) for command in ended],
@@ -139,9 +141,8 @@ def _is_letter_of(
 
 
 def _read_tasks(
-    component: Component, database: Database, aggregate: AggregateReference
+    component: Component, waiting: WaitingCommands, aggregate: AggregateReference
 ) -> list[WaitingCommandView]:
-    waiting = WaitingCommands(database, component.settings.component_name)
     tasks = (
         task
         for task in waiting.tasks_containing(str(aggregate.id))

@@ -151,7 +151,7 @@ def _search_waiting_commands(
     component: Component, waiting_commands: WaitingCommands, text: str, uuid: UUID | None
 ) -> Iterator[CommandStatus]:
     """Yield the waiting commands that have this correlation id, aggregate id or text."""
-    for candidate in waiting_commands.due_next(MAX_ITEMS_PER_REPORT_LIST, containing=text):
+    for candidate in waiting_commands.search(text, MAX_ITEMS_PER_REPORT_LIST):
         if text == candidate.command.properties.get("correlation_id"):
             yield status_of_waiting_command(component, candidate)
             continue

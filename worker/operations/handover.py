@@ -1,6 +1,7 @@
 """List the recent incidents of a component, for the next person on call."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import NamedTuple
 from urllib.parse import urlencode
@@ -104,7 +105,7 @@ def _failing_command_incidents(
     """Yield one entry if commands are failing now, however long ago that began."""
     if not work.failing:
         return
-    causes = waiting.causes()
+    causes = replace(waiting, only_failed=True).causes()
     first_attempts = [cause.since for cause in causes if cause.reason == Reason.ATTEMPT]
     yield HandoverIncident(
         at=min(first_attempts, default=work.at),

@@ -12,6 +12,7 @@ from persistence.inbox.reader import (
 )
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
+from persistence.waiting.agendas import MAX_EXAMINED_PLANNED
 from persistence.waiting.reader import WaitingCommands
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import CAUSATION_HEADER
@@ -98,7 +99,8 @@ def explain_unknown_command_id(settings: Settings) -> str:
     return (
         "No command with this id is waiting, or has ended in the last"
         f" {settings.inbox_retention_days} days. No aggregate has this id, and the latest"
-        f" {MAX_SEARCHED_ROWS:,} outcomes and dead letters do not contain it. The command may still"
+        f" {MAX_SEARCHED_ROWS:,} outcomes and dead letters do not contain it, nor do the next"
+        f" {MAX_EXAMINED_PLANNED:,} planned commands of each type. The command may still"
         " be in the queue, ready or unacknowledged, or it was never published."
     )
 

@@ -11,8 +11,9 @@ from domain.exceptions import DomainError
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
 from persistence.waiting.encoding import decode_attempt
+from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.kinds import FromSchedule, Reason
-from persistence.waiting.reader import WaitingCommandGroup, WaitingCommands, WaitingCommandView
+from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -25,7 +26,7 @@ from worker.processing.inspection import (
     inspect_message,
 )
 from worker.processing.recorder import Recorder
-from worker.runtime.units import format_duration
+from worker.runtime.units import format_duration, format_estimate
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 SHORT_ID_LENGTH = 8
@@ -186,6 +187,19 @@ def cancel_commands_in_one_transaction(
     return cancelled_ids
 
 
-def describe_states(counts: Mapping[WaitState, int]) -> str:
-    """Return a phrase such as `3 due, 1 running`, which leaves out the states without a command."""
-    return ", ".join(f"{counts[state]:,} {state}" for state in WaitState if counts.get(state))
+def describe_states(counts: Mapping[WaitState, int], *, is_estimate: bool) -> str:
+    """Return a phrase such as `3 due, 1 running`, which leaves out the states without a command.
+
+    `is_estimate` tells whether the number of planned commands is estimated.
+    """
+    return ", ".join(
+        describe_state(counts, state, is_estimate=is_estimate)
+        for state in WaitState
+        if counts.get(state)
+    )
+
+
+def describe_state(counts: Mapping[WaitState, int], state: WaitState, *, is_estimate: bool) -> str:
+    """Return a phrase such as `3 due` or `about 80,000 planned`."""
+    number = format_estimate(counts[state], is_estimate=is_estimate and state is WaitState.PLANNED)
+    return f"{number} {state}"

@@ -111,10 +111,11 @@ class Scheduler:
         shared_keys = {each.row.list_key for each in due if each.shares_list and each.row.list_key}
         if shared_keys:
             placed = self._place_dated_rows(shared_keys, now)
-            if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
-                return []  # That was a step's work, and more lists may be hidden behind these rows.
             now = self._database.now()  # The first row of each of these lists is due from now on.
-            due = [each for each in self._due_rows(now, limit) if not each.shares_list]
+            due = with_list_heads(due, self._commands.first_in_lines(shared_keys, 1, now), now)
+            if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
+                # More lists may be hidden behind these rows, so each gets only a short turn.
+                return self._load_messages(due, limit)
         # Round up: only a full batch lets the batch size grow.
         rows_per_list = max(MIN_BATCH_ROWS_PER_WAIT_LIST, ceil(limit / max(1, len(due))))
         waits = (each.row.wait for each in due)
@@ -231,6 +232,22 @@ class SchedulerObserver:
 
 def _dated_rows_placed_per_list(list_count: int) -> int:
     return max(2, DATED_ROWS_PLACED_PER_STEP // list_count)
+
+
+def with_list_heads(
+    due: Sequence[BatchCandidateRow],
+    lines: Mapping[UUID, Sequence[BatchCandidateRow]],
+    now: datetime,
+) -> list[BatchCandidateRow]:
+    """Replace the dated rows that share a list by the first row of that list, if it is due."""
+    chosen: dict[int, BatchCandidateRow] = {}
+    for candidate in due:
+        key = candidate.row.list_key
+        for each in lines.get(key, ()) if key and candidate.shares_list else [candidate]:
+            due_at = each.row.wait.due_at
+            if due_at and due_at <= now:
+                chosen.setdefault(each.row.id, each)
+    return list(chosen.values())
 
 
 def choose_rows(

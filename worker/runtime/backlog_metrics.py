@@ -10,7 +10,7 @@ from prometheus_client.registry import Collector
 
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KINDS
 from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError, StatementTimeout
+from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.operations.status import Backlog, read_backlog
 from persistence.processes.reports import PROCESS_ROLES
 from persistence.processes.states import ProcessState
@@ -48,6 +48,7 @@ class BacklogMetrics(Collector):
         self._check_database = check_database
         self._empty_task_statuses = {name: TaskTypeStatus(name) for name in task_types}
         self._query_lock = Lock()
+        self._is_reachable = True  # as the latest reading has found it
 
     def collect(self) -> Iterator[Metric]:
         backlog, is_reachable = self._query_backlog()
@@ -77,11 +78,14 @@ class BacklogMetrics(Collector):
             "retries_waiting", "Commands that wait, except tasks and deadlines.", backlog.retries
         )
         yield build_metric_family(
-            "waiting_commands", "Commands that wait, by reason.", backlog.waiting, "reason"
+            "waiting_commands",
+            "Commands that wait, by reason. Many planned ones are estimated.",
+            backlog.waiting,
+            "reason",
         )
         yield build_metric_family(
             "waiting_bytes",
-            "Bytes of the bodies of commands that wait, by reason.",
+            "Bytes of the bodies of commands that wait, by reason. Estimated if there are many.",
             backlog.waiting_bytes,
             "reason",
         )
@@ -116,7 +120,10 @@ class BacklogMetrics(Collector):
             for state, count in tasks.count_by_state.items()
         }
         yield build_metric_family(
-            "tasks", "Unfinished tasks, by type and state.", counts, "type state"
+            "tasks",
+            "Unfinished tasks, by type and state. Many scheduled ones are estimated.",
+            counts,
+            "type state",
         )
         yield build_metric_family(
             "failing_tasks",
@@ -134,14 +141,23 @@ class BacklogMetrics(Collector):
     def _query_backlog(self) -> tuple[Backlog | None, bool]:
         """Return the backlog, or None if it cannot be read, and whether the database responds."""
         if not self._query_lock.acquire(timeout=CONCURRENT_SCRAPE_WAIT_SECONDS):
-            return None, False
+            return None, self._is_reachable  # The queries of another scrape are slow.
         try:
-            return read_backlog(self._database, self._component_name), True
-        except StatementTimeout:
-            # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
-            # being vacuumed. That must not trigger an alert.
-            return None, True
-        except PersistenceError:
-            return None, False
+            backlog = self._read_backlog()
+            return backlog, self._is_reachable
         finally:
             self._query_lock.release()
+
+    def _read_backlog(self) -> Backlog | None:
+        backlog = None
+        try:
+            backlog = read_backlog(self._database, self._component_name)
+        except SLOW_QUERY_ERRORS:
+            # Counting is slow while a long transaction, such as a backup, keeps deleted rows from
+            # being vacuumed. That must not trigger an alert.
+            self._is_reachable = True
+        except PersistenceError:
+            self._is_reachable = False
+        else:
+            self._is_reachable = True
+        return backlog

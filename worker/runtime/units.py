@@ -12,6 +12,11 @@ _DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 _MAX_DURATION_DIGITS = 5
 
 
+def format_estimate(count: int, *, is_estimate: bool) -> str:
+    """Format a number, with the word `about` if it is estimated."""
+    return f"about {count:,}" if is_estimate else f"{count:,}"
+
+
 def format_count_with_noun(number: int, noun: str) -> str:
     """Format a number with a singular or plural noun: `1 dead letter`, `2,000 dead letters`."""
     return f"{number:,} {noun}" if number == 1 else f"{number:,} {noun}s"

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from datetime import timedelta
 from math import inf
+from time import monotonic
 from uuid import UUID, uuid4
 
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
@@ -16,6 +17,10 @@ from worker.tasks.result_buffer import ResultBuffer
 LEASE_MARGIN = timedelta(seconds=30)
 # Tasks that seem due but cannot be claimed are locked by another transaction.
 LOCKED_TASK_RETRY_SECONDS = 0.05
+# How far each look at the due times reaches. A busy process looks often, and so less far: else it
+# would read the same index entries again and again.
+LOOK_AHEAD_SECONDS = 0.5
+BUSY_LOOK_AHEAD_SECONDS = 0.05
 
 
 class TaskStarter:
@@ -43,15 +48,20 @@ class TaskStarter:
         self._pools = set(pool_by_type.values())
         self._unanswered_lease_ids: set[UUID] = set()
         self._result_buffer = result_buffer
+        self._looked_at = -inf
 
     def start_due_tasks(self) -> float:
-        """Claim and start due tasks, the oldest first. Return the seconds until more are due."""
+        """Claim and start due tasks, the oldest first. Return the seconds until the next look."""
         self._release_unanswered_claims()
         types = [type_ for type_, pool in self._pool_by_type.items() if pool.free_threads]
         if not types:
             return inf
-        due_times = self._claimer.next_due_times(types, with_suspects=not self._runs_suspect())
-        seconds_until_due = inf
+        is_busy = monotonic() - self._looked_at < BUSY_LOOK_AHEAD_SECONDS
+        self._looked_at = monotonic()
+        seconds_until_due = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
+        due_times = self._claimer.next_due_times(
+            types, timedelta(seconds=seconds_until_due), with_suspects=not self._runs_suspect()
+        )
         for task_type in sorted(due_times, key=due_times.__getitem__):
             seconds = (due_times[task_type] - self._database.now()).total_seconds()
             if seconds <= 0:

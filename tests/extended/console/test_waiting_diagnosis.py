@@ -6,7 +6,8 @@ from enum import Enum
 
 from persistence.tables import inbox, retries
 from persistence.waiting.counts import read_longest_wait_seconds
-from persistence.waiting.reader import POISON_MESSAGE_ERROR, WaitingCommands
+from persistence.waiting.groups import POISON_MESSAGE_ERROR
+from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 from tests.support.component import component
 from tests.support.console import console

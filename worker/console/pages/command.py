@@ -5,6 +5,7 @@ from typing import Any
 from starlette.responses import Response
 
 from persistence.inbox.reader import MAX_SEARCHED_ROWS
+from persistence.waiting.agendas import MAX_EXAMINED_PLANNED
 from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
@@ -30,6 +31,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         group_unfinished_commands=group_unfinished_commands,
         unknown_command_hint=history.explain_unknown_command_id(request.app_state.settings),
         max_searched=MAX_SEARCHED_ROWS,
+        max_planned=MAX_EXAMINED_PLANNED,
         max_shown=MAX_ITEMS_PER_REPORT_LIST,
     )
 

@@ -56,7 +56,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     request.audit_body_access(commands=ids_with_error)
     commands = [_row_with_redacted_error(request, command) for command in commands]
     causes = waiting.causes()
-    # One reading, so that the heading, the states and the table of tasks add up.
+    # From these, the heading, the states and the table of tasks add up.
     counts_by_task_type = waiting.count_by_state()
     counts = sum(counts_by_task_type.values(), Counter[WaitState]())
     data = {
@@ -72,6 +72,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         "task_states": {name: dict(each) for name, each in counts_by_task_type.items() if name},
         "failed": sum(cause.failed for cause in causes),
         "planned": sum(cause.planned for cause in causes),
+        "is_estimate": any(cause.is_estimate for cause in causes),
         "skip": offset,
         "tasks": [
             request.redactor.redact_task_status(tasks)
@@ -149,7 +150,7 @@ def _change_selected_commands(
         raise RequestError(422, "Select either individual commands or all commands.")
     filters: dict[str, Any] = {"failed": only_failed or None}
     if requested_ids:
-        command_ids = [command_id for command_id in waiting.ids() if command_id in requested_ids]
+        command_ids = waiting.ids_among(list(requested_ids))
     else:
         filters["type"] = request.field("type")
         filters["since"] = request.parse_field("since", DURATION_CLICK_TYPE)

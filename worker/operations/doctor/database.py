@@ -43,9 +43,12 @@ def explain_database_error(
         return DATABASE_CHECK_SUBJECT.wrong(
             f"The database cannot be used. {problem}.", remedy[0].upper() + remedy[1:]
         )
-    if isinstance(error, errors.StatementTimeout | errors.TransactionConflict):
+    if isinstance(error, errors.SLOW_QUERY_ERRORS):
         headline = "The database is slow or locked."
         remedy = "Check the load of the database, and look for sessions that hold locks."
+    elif isinstance(error, errors.DatabaseTimeout):
+        headline = "PostgreSQL does not answer in time."
+        remedy = "Check the load of the server, and the network."
     elif database.is_postgresql:
         headline = "Cannot connect to PostgreSQL."
         remedy = "Check the server, DATABASE_URL and the firewall."

@@ -10,7 +10,7 @@ from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ROLE_TASKS, ProcessStatus
 from persistence.processes.states import ProcessState
-from persistence.waiting.reader import group_of_pending_tasks
+from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.definition.task_handler import TaskHandlerClass
 from worker.operations.doctor.findings import (
@@ -69,7 +69,10 @@ def check_tasks(
 
 def _summarize_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
     """Return a sentence with the number of tasks of each type in each state."""
-    parts = [f"{tasks.type}: {describe_states(tasks.count_by_state)}" for tasks in statuses]
+    parts = [
+        f"{tasks.type}: {describe_states(tasks.count_by_state, is_estimate=tasks.is_estimate)}"
+        for tasks in statuses
+    ]
     return f"Tasks of {'; '.join(parts)}." if parts else "No tasks are waiting or running."
 
 

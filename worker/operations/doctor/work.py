@@ -27,7 +27,7 @@ from worker.operations.doctor.stalls import (
 )
 from worker.operations.failure_summary import describe_failing_commands
 from worker.operations.waiting import describe_states
-from worker.runtime.units import format_duration
+from worker.runtime.units import format_duration, format_estimate
 from worker.settings import Settings
 
 MAX_BACKLOG_DELAY_SECONDS = 60
@@ -75,8 +75,10 @@ def check_processes_and_backlogs(
 
 def _summarize_waiting(work: WorkStatus) -> str:
     counts = work.waiting_by_state
-    summary = f"Waiting commands in the database: {counts.total():,}"
-    return f"{summary} ({describe_states(counts)})" if counts else summary
+    total = format_estimate(counts.total(), is_estimate=work.is_estimate)
+    summary = f"Waiting commands in the database: {total}"
+    states = describe_states(counts, is_estimate=work.is_estimate)
+    return f"{summary} ({states})" if states else summary
 
 
 def _check_backlog_delay(

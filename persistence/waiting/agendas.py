@@ -1,0 +1,213 @@
+"""Finds waiting commands without reading all that are planned, of which there may be millions.
+
+Each row is either undated, or in one *agenda*: the deadlines, or the tasks, of one type. An index
+has each agenda in the order of its times. Counts, groups and searches examine the rows that are
+due or have been claimed, and the next `MAX_EXAMINED_PLANNED` others. The rest of an agenda is only
+planned, and its size is estimated from a sample.
+"""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
+from math import ceil
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine import queries
+from persistence.engine.database import Database
+from persistence.engine.paging import IDS_PER_PAGE
+from persistence.tables import ROWS_PER_SAMPLED_ROW, retries
+from persistence.waiting.encoding import (
+    DEADLINE_TYPE,
+    IS_DEADLINE,
+    IS_SAMPLED,
+    IS_TASK,
+    IS_UNDATED,
+    NEXT_TIME,
+    WAS_CLAIMED,
+)
+from persistence.waiting.kinds import Reason
+from persistence.waiting.states import WaitState, state_at
+from persistence.waiting.wait_lists import limit_hidden_from_planner
+
+MAX_EXAMINED_PLANNED = 5000  # of each type
+
+Condition = sa.ColumnElement[bool]
+
+
+class Part(NamedTuple):
+    """Rows of one component that one index finds.
+
+    Attributes:
+        condition: Selects the rows. Add others by `where`.
+        time: The expression for their due time.
+        weight: The number of rows that each one stands for. Only a sample has more than 1.
+    """
+
+    condition: Condition
+    time: sa.ColumnElement[Any]
+    weight: int = 1
+
+    def where(self, *conditions: Condition) -> "Part":
+        """Keep the rows that meet these conditions too. The part is still read by its own index."""
+        if not conditions:
+            return self
+        # No planner looks into `IS TRUE`, so it cannot choose another index for these.
+        return self._replace(condition=self.condition & sa.and_(*conditions).is_(sa.true()))
+
+    def select_counted(self, *columns: Any) -> sa.Subquery:
+        """Build a subquery for as many of its rows as a count may read."""
+        max_rows = ceil(queries.MAX_COUNTED_ROWS / self.weight)
+        return sa.select(*columns).where(self.condition).limit(max_rows).subquery()
+
+
+def undated_part(component_name: str) -> Part:
+    """Return the commands that wait for a lock, for their turn or for another attempt."""
+    return Part(_is_own(component_name) & IS_UNDATED, retries.c.due_at)
+
+
+def part_of_rows(component_name: str, has_listed_id: Condition) -> Part:
+    """Return the rows that a condition on their ids selects."""
+    return Part(has_listed_id, NEXT_TIME).where(_is_own(component_name))
+
+
+def newest_part(component_name: str) -> Part:
+    """Return the component's rows among the `MAX_EXAMINED_PLANNED` that were stored last."""
+    newest = retries.alias("newest")
+    ids = sa.select(newest.c.id).order_by(newest.c.id.desc()).limit(MAX_EXAMINED_PLANNED).subquery()
+    lowest_id = sa.select(sa.func.min(ids.c.id)).scalar_subquery()
+    highest_id = sa.select(sa.func.max(newest.c.id)).scalar_subquery()
+    # With both bounds, the planner expects few rows.
+    return part_of_rows(component_name, retries.c.id.between(lowest_id, highest_id))
+
+
+class _AgendaIndex(NamedTuple):
+    condition: Condition
+    type: sa.ColumnElement[str]
+    time: sa.Column[Any]
+
+
+_INDEX_BY_REASON = {
+    Reason.DATE: _AgendaIndex(IS_DEADLINE, DEADLINE_TYPE, retries.c.due_at),
+    Reason.TASK: _AgendaIndex(IS_TASK, retries.c.task_type, retries.c.task_due_at),
+}
+
+
+@dataclass(frozen=True)
+class Agenda:
+    """The deadlines, or the tasks, of one type, as they are at the time `now`.
+
+    Attributes that query the database may raise `PersistenceError`.
+    """
+
+    database: Database
+    component_name: str
+    reason: Reason
+    type: str
+    now: datetime
+
+    @property
+    def whole(self) -> Part:
+        """All its rows. Read them in the order of time and id, and with a limit."""
+        index = _INDEX_BY_REASON[self.reason]
+        is_member = index.condition & (index.type == self.type)
+        return Part(_is_own(self.component_name) & is_member, index.time)
+
+    @property
+    def due(self) -> Part:
+        """The rows whose time has come."""
+        return self._range(self.whole.time <= self.now)
+
+    @property
+    def is_long(self) -> bool:
+        """Whether it has more planned rows than are examined."""
+        return self._first_unexamined is not None
+
+    @property
+    def examined(self) -> list[Part]:
+        """All rows but the rest."""
+        return self._examined_among()
+
+    @property
+    def upcoming(self) -> list[Part]:
+        """The examined rows that are not due."""
+        return self._examined_among(self.whole.time > self.now)
+
+    @property
+    def sample(self) -> list[Part]:
+        """The rows that stand for the rest; no part if there is none."""
+        if not self.is_long:
+            return []
+        is_sampled = _is_own(self.component_name) & IS_SAMPLED
+        sample = Part(is_sampled, self.whole.time, weight=ROWS_PER_SAMPLED_ROW)
+        is_planned = state_at(self.now) == WaitState.PLANNED
+        return [
+            sample.where(self.whole.condition, self._is_beyond_examined, ~WAS_CLAIMED, is_planned)
+        ]
+
+    def read_rest(self, *columns: Any) -> Iterator[Any]:
+        """Yield the id and these columns of each row that is not examined, in pages."""
+        time = self.whole.time
+        start = self._first_unexamined
+        while start is not None:
+            rest = self._range(self._position >= start).where(~WAS_CLAIMED)
+            query = sa.select(time, retries.c.id, *columns).where(rest.condition)
+            query = query.order_by(time, retries.c.id).limit(limit_hidden_from_planner("limit"))
+            rows = self.database.read(query, {"limit": IDS_PER_PAGE + 1})
+            yield from rows[:IDS_PER_PAGE]
+            start = self._position_of(rows[-1]) if len(rows) > IDS_PER_PAGE else None
+
+    def _examined_among(self, *bounds: Condition) -> list[Part]:
+        if not self.is_long:
+            return [self._range(*bounds)]
+        parts = [self._range(*bounds, self._position < self._first_unexamined)]
+        if self.reason is Reason.TASK:
+            # A task that runs or is retried may have a later time than many planned ones.
+            claimed = Part(_is_own(self.component_name) & WAS_CLAIMED, self.whole.time)
+            parts.append(claimed.where(self.whole.condition, self._is_beyond_examined))
+        return parts
+
+    def _range(self, *bounds: Condition) -> Part:
+        return self.whole._replace(condition=sa.and_(self.whole.condition, *bounds))
+
+    @property
+    def _position(self) -> sa.Tuple:
+        return sa.tuple_(self.whole.time, retries.c.id)
+
+    @property
+    def _is_beyond_examined(self) -> Condition:
+        return self._position >= self._first_unexamined
+
+    @cached_property
+    def _first_unexamined(self) -> sa.Tuple | None:
+        time = self.whole.time
+        planned = self._range(time > self.now).where(~WAS_CLAIMED)
+        query = sa.select(time, retries.c.id).where(planned.condition).order_by(time, retries.c.id)
+        query = query.offset(MAX_EXAMINED_PLANNED).limit(limit_hidden_from_planner("limit"))
+        rows = self.database.read(query, {"limit": 1})
+        return self._position_of(rows[0]) if rows else None
+
+    def _position_of(self, row: Any) -> sa.Tuple:
+        time, row_id = row[:2]
+        return sa.tuple_(sa.literal(time, Timestamp), sa.literal(row_id, sa.BigInteger))
+
+
+def read_agendas(
+    database: Database, component_name: str, reason: Reason, now: datetime
+) -> Iterator[Agenda]:
+    """Yield the agenda of each type that has deadlines (`Reason.DATE`) or tasks, sorted by type."""
+    index = _INDEX_BY_REASON[reason]
+    select_first = sa.select(index.type).where(_is_own(component_name), index.condition)
+    select_first = select_first.order_by(index.type).limit(limit_hidden_from_planner("limit"))
+    query = select_first
+    while rows := database.read(query, {"limit": 1}):
+        ((message_type,),) = rows
+        yield Agenda(database, component_name, reason, message_type, now)
+        query = select_first.where(index.type > message_type)
+
+
+def _is_own(component_name: str) -> Condition:
+    return retries.c.component == component_name

@@ -1,0 +1,137 @@
+"""Tells a query for due rows where to start, so that it skips the rows that were deleted.
+
+While a snapshot is held, as by a backup, PostgreSQL keeps each deleted row in its indexes. A query
+for the earliest due row would read all of them. So it starts at the first row that it found last
+time. But a row can be committed after later ones have been read, so it also looks back: far and
+often while that is cheap, and sparingly while a snapshot is held.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import datetime, timedelta
+from math import inf
+from time import monotonic
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+
+from persistence.columns import Timestamp
+from persistence.engine.database import Database
+from persistence.engine.errors import AmbiguousDatabaseError
+from persistence.engine.marks import EARLIEST_TIME, FULL_SCAN_PAUSE_TO_DURATION_RATIO
+from persistence.engine.server import read_oldest_snapshot
+from persistence.tables import retries
+
+# Without a snapshot, each query looks this far back, and reads from the beginning this often.
+LOOK_BACK = timedelta(seconds=10)
+FULL_SCAN_SECONDS = 0.5
+# With one, a query looks back by each of these periods once in that period. So it reads a row only
+# twice for each, and a row that is late waits at most eight times as long again.
+LOOK_BACKS_UNDER_SNAPSHOT = (timedelta(seconds=0.25), timedelta(seconds=2), timedelta(seconds=16))
+FULL_SCAN_SECONDS_UNDER_SNAPSHOT = 60.0
+SNAPSHOT_CHECK_SECONDS = 0.5
+# If no row is due, the position follows the clock at this distance.
+IDLE_LAG = timedelta(seconds=1)
+
+
+class Position(NamedTuple):
+    """A place in an index of due times. Many rows may share one time."""
+
+    time: datetime
+    row_id: int = 0
+
+    def as_parameters(self, suffix: str = "") -> dict[str, Any]:
+        """Return the parameters of the condition that `starts_at` builds."""
+        return {f"start_time{suffix}": self.time, f"start_id{suffix}": self.row_id}
+
+
+BEGINNING = Position(EARLIEST_TIME)
+
+
+def starts_at(time: sa.Column[Any], suffix: str = "") -> sa.ColumnElement[bool]:
+    """Build the condition that a row is at a `Position`, or behind it."""
+    start_time = sa.bindparam(f"start_time{suffix}", type_=Timestamp)
+    start_id = sa.bindparam(f"start_id{suffix}", type_=sa.BigInteger)
+    return sa.tuple_(time, retries.c.id) >= sa.tuple_(start_time, start_id)
+
+
+class DueScan:
+    """The positions of a reader of due rows: one for each type of task, or one for commands."""
+
+    def __init__(self, database: Database) -> None:
+        self._snapshot = _SnapshotWatch(database)
+        self._positions: dict[str, Position] = {}
+        self._looked_back_at = dict.fromkeys(LOOK_BACKS_UNDER_SNAPSHOT, EARLIEST_TIME)
+        self._full_scan_ended_at = -inf
+        self._full_scan_seconds = 0.0
+
+    def position(self, name: str = "") -> Position:
+        """Return the position before which the last query has found no row."""
+        return self._positions.get(name, BEGINNING)
+
+    @contextmanager
+    def reading(self, now: datetime) -> Iterator[Callable[..., Position]]:
+        """Surround a query, and give the function that returns its start for a name.
+
+        Raises:
+            PersistenceError: The database could not be asked for snapshots.
+        """
+        is_held = self._snapshot.is_held()
+        pause = FULL_SCAN_SECONDS_UNDER_SNAPSHOT if is_held else FULL_SCAN_SECONDS
+        pause = max(pause, FULL_SCAN_PAUSE_TO_DURATION_RATIO * self._full_scan_seconds)
+        started_at = monotonic()
+        if started_at >= self._full_scan_ended_at + pause:
+            yield lambda _name="": BEGINNING
+            self._full_scan_ended_at = monotonic()
+            self._full_scan_seconds = monotonic() - started_at
+            self._looked_back_at = dict.fromkeys(self._looked_back_at, now)
+        else:
+            since = self._look_back(now) if is_held else now - LOOK_BACK
+            yield lambda name="": min(self.position(name), Position(since))
+
+    def note_first(self, first: Position | None, now: datetime, name: str = "") -> None:
+        """Remember the first row that a query has found from its start on, if any."""
+        if first and first.time <= now:
+            self._positions[name] = first
+            self._snapshot.note_work()
+        else:
+            self._positions[name] = max(self.position(name), Position(now - IDLE_LAG))
+
+    def _look_back(self, now: datetime) -> datetime:
+        since = now
+        for period, last_time in self._looked_back_at.items():
+            if not last_time <= now < last_time + period:  # The clock may have stepped back.
+                since = min(since, min(last_time, now) - period)
+                self._looked_back_at[period] = now
+        return since
+
+
+class _SnapshotWatch:
+    """Finds out whether a snapshot is held. It asks only while that matters: while rows are due."""
+
+    def __init__(self, database: Database) -> None:
+        self._database = database
+        self._check_at = 0.0 if database.is_postgresql else inf
+        self._has_worked = False
+        self._oldest: str | None = None
+        self._is_held = False
+
+    def note_work(self) -> None:
+        self._has_worked = True
+
+    def is_held(self) -> bool:
+        if monotonic() >= self._check_at and (self._has_worked or self._is_held):
+            self._check()
+        return self._is_held
+
+    def _check(self) -> None:
+        self._check_at = monotonic() + SNAPSHOT_CHECK_SECONDS
+        self._has_worked = False
+        try:
+            oldest = read_oldest_snapshot(self._database)
+        except AmbiguousDatabaseError:
+            # The right to read these views was revoked. That costs only time.
+            oldest = None
+            self._check_at = inf
+        self._is_held = oldest is not None and oldest == self._oldest
+        self._oldest = oldest

@@ -1,0 +1,176 @@
+"""Groups waiting commands by their cause: type, reason and error."""
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime
+from enum import StrEnum
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, case, func, select
+
+from persistence.engine.database import Database
+from persistence.fingerprint import hash_dead_letter_cause
+from persistence.inbox.joins import awaited_since
+from persistence.tables import retries
+from persistence.waiting.agendas import Agenda, Part
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_FOLLOW_UP, MESSAGE_TYPE, NEXT_TIME
+from persistence.waiting.kinds import Reason
+from persistence.waiting.states import (
+    IS_POISON_MESSAGE,
+    WaitState,
+    has_failed,
+    start_of_wait,
+    state_at,
+)
+
+MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
+POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
+# The stored error is the same for a poison message and for the commands that were queued behind it.
+SHOWN_ERROR = case((IS_POISON_MESSAGE, POISON_MESSAGE_ERROR), else_=retries.c.error).label("error")
+
+
+class _Progress(StrEnum):
+    """What keeps groups apart. Unlike a `WaitState`, it stays while a command is retried."""
+
+    FAILED = "failed"  # It waits for another attempt.
+    PLANNED = "planned"  # It only waits for a date that has not come.
+    PENDING = "pending"  # Its first attempt is due, running or blocked.
+
+
+class WaitingCommandGroup(NamedTuple):
+    """A summary of the waiting commands that share a message type, a reason and a similar error.
+
+    Commands that are only planned never share a group with others.
+
+    Attributes:
+        id: The hash of the cause.
+        type: The message type.
+        reason: Why the commands wait.
+        error: The most frequent wording of their error.
+        commands: The number of commands.
+        since: When the first of them began to wait.
+        follow_ups: How many of the commands are follow-ups.
+        due: How many of the commands have reached their due time. Running tasks do not count.
+        failed: How many of the commands have failed, and wait for another attempt.
+        planned: How many of the commands only wait for a date that has not come: all or none.
+        is_estimate: Whether the commands were too many to be read. Their number is then estimated,
+            and `since` and `follow_ups` come from a sample.
+    """
+
+    id: str
+    type: str | None
+    reason: str
+    error: str | None
+    commands: int
+    since: datetime
+    follow_ups: int = 0
+    due: int = 0
+    failed: int = 0
+    planned: int = 0
+    is_estimate: bool = False
+
+
+def read_groups(
+    database: Database, parts: Iterable[Part], now: datetime
+) -> list[WaitingCommandGroup]:
+    """Group the commands in these parts by cause: problems first, and then by their number."""
+    wordings = [group for part in parts for group in _read_wordings(database, part, now)]
+    groups: dict[str, WaitingCommandGroup] = {}
+    for wording in sorted(wordings, key=lambda group: -group.commands):
+        known = groups.get(wording.id)
+        groups[wording.id] = _merge(known, wording) if known else wording
+    return sorted(groups.values(), key=_display_order)
+
+
+def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[WaitingCommandGroup]:
+    """Yield a group for each cause, and for each wording of its error."""
+    commands = select(
+        retries.c.command_id,
+        case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
+        case((now >= NEXT_TIME, retries.c.command_id)).label("due_id"),
+        awaited_since(retries).label("recorded_at"),
+        ATTEMPT_TIMES.label("attempt_times"),
+        *cause_columns(now),
+    )
+    # The offset keeps the database from computing these columns again for each use.
+    columns = commands.where(part.condition).offset(0).subquery().c
+    cause = (columns.type, columns.reason, columns.error, columns.progress)
+    command_count = func.count(columns.command_id.distinct())
+    follow_up_count = func.count(columns.follow_up_id.distinct())
+    due_count = func.count(columns.due_id.distinct())
+    earliest_times = (func.min(columns.recorded_at), func.min(columns.attempt_times))
+    query = (
+        select(*cause, command_count, follow_up_count, due_count, *earliest_times)
+        .group_by(*cause)
+        .order_by(command_count.desc(), columns.error)
+        .limit(MAX_GROUPED_ERRORS)
+    )
+    for row in database.read(query):
+        message_type, reason, error, progress, rows, follow_ups, due, *times = row
+        count = rows * part.weight
+        yield WaitingCommandGroup(
+            id=hash_cause(message_type, reason, error, progress),
+            type=message_type,
+            reason=reason,
+            error=error,
+            commands=count,
+            since=start_of_wait(*times),
+            follow_ups=follow_ups * part.weight,
+            due=due,
+            failed=count if progress == _Progress.FAILED else 0,
+            planned=count if progress == _Progress.PLANNED else 0,
+        )
+
+
+def _merge(group: WaitingCommandGroup, other: WaitingCommandGroup) -> WaitingCommandGroup:
+    return group._replace(
+        commands=group.commands + other.commands,
+        since=min(group.since, other.since),
+        follow_ups=group.follow_ups + other.follow_ups,
+        due=group.due + other.due,
+        failed=group.failed + other.failed,
+        planned=group.planned + other.planned,
+    )
+
+
+def _display_order(group: WaitingCommandGroup) -> tuple[bool, bool, int]:
+    """Return a sort key: groups with an error first, those that are only planned last."""
+    return bool(group.planned), not group.error, -group.commands
+
+
+def _progress_at(now: datetime) -> ColumnElement[str]:
+    return case(
+        (has_failed(now), _Progress.FAILED.value),
+        (state_at(now) == WaitState.PLANNED, _Progress.PLANNED.value),
+        else_=_Progress.PENDING.value,
+    )
+
+
+def cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
+    """Return the columns whose values are the arguments of `hash_cause`."""
+    message_type = MESSAGE_TYPE.label("type")
+    return (
+        message_type,
+        retries.c.reason,
+        SHOWN_ERROR,
+        _progress_at(now).label("progress"),
+    )
+
+
+@lru_cache(MAX_GROUPED_ERRORS)
+def hash_cause(message_type: str | None, reason: str, error: str | None, progress: str) -> str:
+    """Return the hash that waiting commands with the same cause share."""
+    has_date = reason in (Reason.DATE, Reason.TASK)
+    if has_date and not error and progress != _Progress.PLANNED:
+        error = progress  # Nothing else tells these commands from those that are only planned.
+    return hash_dead_letter_cause(reason, message_type, error or "", None)
+
+
+def group_of_pending_tasks(task_type: str) -> str:
+    """Return the id of the group of those tasks of a type whose first attempt is due or running."""
+    return hash_cause(task_type, Reason.TASK, None, _Progress.PENDING.value)
+
+
+def group_of_planned(agenda: Agenda) -> str:
+    """Return the id of the group of an agenda's planned commands."""
+    return hash_cause(agenda.type or None, agenda.reason, None, _Progress.PLANNED.value)
