@@ -2,12 +2,15 @@
 
 import os
 from dataclasses import dataclass
+from datetime import timedelta
 from time import sleep
 
 from benchmarks.task_constants import RESULT_PREFIX, THREAD_COUNT
 from domain import Change, Command, CommandHandler, InternalCommand, Task, handles
 from domain.entity import Entity, EntityID
 from worker import Aggregate, TaskHandler
+
+DEADLINE_DELAY = timedelta(days=float(os.environ.get("BENCH_DEADLINE_DAYS", "0")))
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -34,12 +37,25 @@ class StoreResult(InternalCommand):
     value: str
 
 
+@dataclass(frozen=True, kw_only=True)
+class Expire(InternalCommand):
+    """The deadline of one update, if `BENCH_DEADLINE_DAYS` is set."""
+
+    entity_id: EntityID
+
+
 class EntityHandlerWithTasks(CommandHandler[Entity]):
     @handles(UpdateValue)
     def update_value(self, command: UpdateValue) -> Change:
         entity = self.repository.get(command.entity_id)
         change = self.saved(entity, entity.update(command.value))
+        if DEADLINE_DELAY:
+            change = change.then(Expire(entity_id=command.entity_id), after=DEADLINE_DELAY)
         return change.then(CallProvider(entity_id=command.entity_id, value=command.value))
+
+    @handles(Expire)
+    def expire(self, command: Expire) -> Change:
+        return self.unchanged()
 
     @handles(StoreResult)
     def store_result(self, command: StoreResult) -> Change:

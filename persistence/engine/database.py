@@ -2,8 +2,8 @@
 
 import os
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import AbstractContextManager
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager
 from datetime import UTC, datetime, timedelta
 from math import inf
 from pathlib import Path
@@ -21,6 +21,9 @@ from persistence.engine.identifiers import enable_quoting_of_reserved_words
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
 _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
 _SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
+_PREFER_INDEX_SCANS = sa.text(  # until the end of the transaction
+    "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)"
+)
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SYNC_INTERVAL_SECONDS = 60.0
 _FILE_PARAMETERS = ("passfile", "sslcert", "sslcrl", "sslcrldir", "sslkey", "sslrootcert")
@@ -116,15 +119,34 @@ class Database(AbstractContextManager["Database"]):
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
         """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
-        with translate_driver_errors(), self.engine.connect() as connection:
-            try:
-                with translate_driver_errors():
-                    return connection.execute(query, values).all()
-            except errors.DatabaseTimeout as error:
-                # A busy server may be too late even with the error of its own timeout.
-                if self._is_read_only and self._accepts_sessions():
-                    raise errors.StatementTimeout(str(error)) from None
-                raise
+        with self._reading() as connection:
+            return connection.execute(query, values).all()
+
+    def read_by_index(
+        self, query: sa.Executable, values: Mapping[str, Any] | None = None
+    ) -> Sequence[Any]:
+        """Do what `read` does, for a query that must walk an index however many rows seem to match.
+
+        PostgreSQL has no statistics of our partial indexes, and outdated ones after a burst. It
+        would then read a large table whole to find a few rows.
+        """
+        with self._reading() as connection:
+            if self.is_postgresql:
+                connection.execute(_PREFER_INDEX_SCANS)
+            return connection.execute(query, values).all()
+
+    @contextmanager
+    def _reading(self) -> Iterator[sa.Connection]:
+        with translate_driver_errors():
+            connection = self.engine.connect()
+        try:
+            with translate_driver_errors(), connection:
+                yield connection
+        except errors.DatabaseTimeout as error:
+            # A busy server may be too late even with the error of its own timeout.
+            if self._is_read_only and self._accepts_sessions():
+                raise errors.StatementTimeout(str(error)) from None
+            raise
 
     def _accepts_sessions(self) -> bool:
         try:

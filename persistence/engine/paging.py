@@ -70,6 +70,11 @@ def build_id_in_list_condition(
     return id_column.in_(sa.select(elements.c.value))
 
 
+def without_index(column: sa.Column[str]) -> sa.ColumnElement[str]:
+    """Return an expression equal to a text column, for which its indexes cannot be used."""
+    return column.concat("")
+
+
 def prevent_index_use_on_sqlite(
     dialect: sa.Dialect, column: sa.Column[str]
 ) -> sa.ColumnElement[str]:
@@ -78,5 +83,5 @@ def prevent_index_use_on_sqlite(
     SQLite would prefer that index to the one that fits the ORDER BY, and sort all rows.
     """
     if dialect.name == "sqlite":
-        return column.concat("")
+        return without_index(column)
     return column

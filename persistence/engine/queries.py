@@ -14,7 +14,7 @@ from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import TypeEngine, UserDefinedType
 
 from persistence.engine.database import Database
-from persistence.engine.paging import prevent_index_use_on_sqlite
+from persistence.engine.paging import without_index
 
 MAX_QUERY_PAGE_BYTES = 8 * 2**20  # The total size of the message bodies that one query reads.
 MAX_COUNTED_ROWS = 1_000_000  # per table; counting more would be slow, and would tell nothing new
@@ -92,6 +92,15 @@ def select_filtered_by_component(table: sa.Table, *columns: Any) -> sa.Select[An
     return sa.select(*columns).where(table.c.component == sa.bindparam("component"))
 
 
+def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
+    """Build a SQL LIMIT value that the query planner cannot see, so it reads an index in order.
+
+    If it saw a limit above the number of rows that it expects, it would read all rows and sort
+    them. Its expectation is far too low after a burst, until the table is analyzed.
+    """
+    return sa.select(sa.bindparam(parameter, type_=sa.Integer)).scalar_subquery()
+
+
 def select_size_limited_first_page(
     table: sa.Table, order: sa.ColumnElement[Any], *conditions: sa.ColumnElement[bool]
 ) -> sa.Select[Any]:
@@ -143,9 +152,7 @@ def count_per_interval(
     """
     time_column, category_column = series
     now = database.now()
-    component_column = prevent_index_use_on_sqlite(
-        database.engine.dialect, time_column.table.c.component
-    )
+    component_column = without_index(time_column.table.c.component)
     start = now - timedelta(seconds=interval_seconds * interval_count)
     latest_rows = (
         sa.select(time_column, category_column)
@@ -159,7 +166,7 @@ def count_per_interval(
     interval = sa.func.floor(age_seconds / interval_seconds)
     query = sa.select(interval, row_category, sa.func.count()).group_by(interval, row_category)
     counts: dict[int, Counter[str]] = defaultdict(Counter)
-    for intervals_ago, category, count in map(tuple, database.read(query)):
+    for intervals_ago, category, count in map(tuple, database.read_by_index(query)):
         index = min(max(int(intervals_ago), 0), interval_count - 1)
         counts[index][category] += count
     return counts

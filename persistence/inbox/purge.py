@@ -12,39 +12,31 @@ from persistence.engine.purge_rules import PurgeRule
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
-from persistence.inbox.status import HAS_ENDED
+from persistence.inbox.status import SELECT_OLDEST_ENDED, SELECT_OLDEST_ENDED_TIME
 from persistence.tables import inbox
 
 # Beyond this difference, one of two clocks must be wrong.
 MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
-_FINISHED_COMMAND_CONDITION = sa.and_(
-    inbox.c.component == sa.bindparam("own"),
-    HAS_ENDED,
-    inbox.c.recorded_at >= sa.bindparam("since", EARLIEST_TIME),
-)
 # The times of the oldest finished command and of the newest row in the inbox.
 SELECT_INBOX_TIME_SPAN = sa.select(
-    sa.select(sa.func.min(inbox.c.recorded_at))
-    .where(_FINISHED_COMMAND_CONDITION)
-    .scalar_subquery(),
+    SELECT_OLDEST_ENDED_TIME.scalar_subquery(),
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
-_SELECT_EXPIRED_COMMAND_IDS = (
-    sa.select(inbox.c.command_id)
-    .where(_FINISHED_COMMAND_CONDITION, inbox.c.recorded_at < sa.bindparam("border"))
-    .order_by(inbox.c.recorded_at)
-    .limit(sa.bindparam("limit"))
+_oldest = SELECT_OLDEST_ENDED.limit(sa.bindparam("limit")).subquery()
+_SELECT_EXPIRED_COMMAND_IDS = sa.select(_oldest.c.command_id).where(
+    _oldest.c.recorded_at < sa.bindparam("border")
 )
-DELETE_EXPIRED_COMMANDS = (
-    inbox.delete()
-    .where(
-        inbox.c.component == sa.bindparam("own"),
-        inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS),
-    )
-    .returning(inbox.c.recorded_at)
+_delete_own = (
+    inbox.delete().where(inbox.c.component == sa.bindparam("own")).returning(inbox.c.recorded_at)
 )
-INBOX_PURGE_RULE = PurgeRule((DELETE_EXPIRED_COMMANDS,), initial_mark=EARLIEST_TIME)
+# As an array, the ids are looked up in the primary key whatever the statistics say.
+_expired_id_array = sa.func.array(_SELECT_EXPIRED_COMMAND_IDS.scalar_subquery())
+INBOX_PURGE_RULE = PurgeRule(
+    (_delete_own.where(inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS)),),
+    initial_mark=EARLIEST_TIME,
+    on_postgresql=(_delete_own.where(inbox.c.command_id == sa.any_(_expired_id_array)),),
+)
 
 
 class WrongClockSuspicion(NamedTuple):

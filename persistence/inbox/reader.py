@@ -15,7 +15,7 @@ from persistence.aggregates.reference import (
     AggregateReference,
 )
 from persistence.engine.database import Database
-from persistence.engine.paging import prevent_index_use_on_sqlite
+from persistence.engine.paging import without_index
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox.reader import find_unsent_events
@@ -73,10 +73,7 @@ class CommandReader:
     def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._component_name = component_name
-        is_own = (
-            prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component)
-            == component_name
-        )
+        is_own = without_index(inbox.c.component) == component_name
         self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
         self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
         self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
@@ -93,7 +90,7 @@ class CommandReader:
         query = select(inbox.c.command_id, inbox.c.digest, inbox.c.status, inbox.c.attempt).where(
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
-        rows = self._database.read(query)
+        rows = self._database.read_by_index(query)
         return InboxEntry(*rows[0]) if rows else None
 
     def newest(self, limit: int) -> list[CommandStatus]:
@@ -156,7 +153,7 @@ class CommandReader:
         return events[:limit]
 
     def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
-        return [_command_from_inbox_row(row) for row in self._database.read(query)]
+        return [_command_from_inbox_row(row) for row in self._database.read_by_index(query)]
 
 
 def is_outcome_of(

@@ -8,8 +8,10 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from domain.ids import derive_command_id
+from persistence.columns import Timestamp
 from persistence.engine.database import Database
-from persistence.engine.paging import prevent_index_use_on_sqlite
+from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.paging import without_index
 from persistence.engine.queries import TimeSeries, select_filtered_by_component, select_in_one_row
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.tables import ENDED_COMMAND_SQL, inbox
@@ -21,40 +23,53 @@ _IS_UNTRIED_FOLLOW_UP_CONDITION = (inbox.c.attempt == 1) & sa.cast(
     inbox.c.command_id, sa.Text
 ).endswith(_DERIVED_ID_ENDING)
 
-HAS_ENDED: sa.ColumnElement[bool] = sa.literal_column(f"({ENDED_COMMAND_SQL})")  # It has an index.
-_select_times_of_ended = select_filtered_by_component(inbox, inbox.c.recorded_at).where(HAS_ENDED)
+_HAS_ENDED: sa.ColumnElement[bool] = sa.literal_column(f"({ENDED_COMMAND_SQL})")
+_OWN = sa.bindparam("own", type_=sa.Text)
+_SINCE = sa.bindparam("since", EARLIEST_TIME, type_=Timestamp)
+# The ended commands from the time `since` on, the oldest first. Only their own index has this
+# order. With `component = own`, PostgreSQL would take that of all rows, and read old deadlines.
+SELECT_OLDEST_ENDED = (
+    sa.select(inbox.c.command_id, inbox.c.recorded_at)
+    .where(_HAS_ENDED, inbox.c.component <= _OWN)
+    .where(sa.tuple_(inbox.c.component, inbox.c.recorded_at) >= sa.tuple_(_OWN, _SINCE))
+    .order_by(inbox.c.component, inbox.c.recorded_at)
+)
+SELECT_OLDEST_ENDED_TIME = SELECT_OLDEST_ENDED.with_only_columns(inbox.c.recorded_at).limit(1)
+_select_newest = (
+    sa.select(inbox.c.recorded_at)
+    .where(without_index(inbox.c.component) == _OWN)
+    .order_by(inbox.c.recorded_at.desc())
+)
+_SELECT_TIME_SPAN = select_in_one_row(SELECT_OLDEST_ENDED_TIME, _select_newest.limit(1))
 
 
 def read_inbox_time_span(
     database: Database, component_name: str
 ) -> tuple[datetime | None, datetime | None]:
     """Return when the oldest ended command, and the newest of all, were recorded."""
-    oldest = _select_times_of_ended.order_by(inbox.c.recorded_at).limit(1)
-    component = prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component)
-    times = sa.select(inbox.c.recorded_at).where(component == component_name)
-    newest = times.order_by(inbox.c.recorded_at.desc()).limit(1)
-    query = select_in_one_row(oldest, newest)
-    ((oldest_time, newest_time),) = database.read(query, {"component": component_name})
-    return oldest_time, newest_time
+    ((oldest, newest),) = database.read_by_index(_SELECT_TIME_SPAN, {"own": component_name})
+    return oldest, newest
 
 
 def read_last_applied_at(database: Database, component_name: str) -> datetime | None:
-    applied = _select_times_of_ended.where(inbox.c.status == APPLIED)
-    query = applied.order_by(inbox.c.recorded_at.desc()).limit(1)
-    rows = database.read(query, {"component": component_name})
+    query = _select_newest.where(inbox.c.status == APPLIED).limit(1)
+    rows = database.read_by_index(query, {"own": component_name})
     return rows[0].recorded_at if rows else None
 
 
 def read_ids_waiting_since(
-    database: Database, component_name: str, start: datetime, limit: int
-) -> list[UUID]:
-    """Return the ids of up to `limit` commands whose present wait has begun at `start` or later."""
-    is_own = (
-        prevent_index_use_on_sqlite(database.engine.dialect, inbox.c.component) == component_name
-    )
-    query = sa.select(inbox.c.command_id).where(is_own, inbox.c.recorded_at >= start, ~HAS_ENDED)
-    rows = database.read(query.order_by(inbox.c.recorded_at.desc()).limit(limit))
-    return [row.command_id for row in rows]
+    database: Database, component_name: str, start: datetime, max_rows: int
+) -> list[UUID] | None:
+    """Return the ids of the commands whose present wait began at `start` or later.
+
+    Returns None if the inbox has more than `max_rows` rows of that period.
+    """
+    waiting_id = sa.case((inbox.c.status == RETRYING, inbox.c.command_id))
+    query = _select_newest.with_only_columns(waiting_id).where(inbox.c.recorded_at >= start)
+    rows = database.read_by_index(query.limit(max_rows + 1), {"own": component_name})
+    if len(rows) > max_rows:
+        return None
+    return [command_id for (command_id,) in rows if command_id]
 
 
 def ended_ids_among(
@@ -62,7 +77,7 @@ def ended_ids_among(
 ) -> list[UUID]:
     query = select_filtered_by_component(inbox, inbox.c.command_id, inbox.c.status)
     query = query.where(inbox.c.command_id.in_(command_ids))
-    rows = database.read(query, {"component": component_name})
+    rows = database.read_by_index(query, {"component": component_name})
     return [row.command_id for row in rows if row.status != RETRYING]
 
 
@@ -71,7 +86,7 @@ def command_series(select_deadline_or_task: sa.Select[Any]) -> TimeSeries:
     # The offset makes PostgreSQL look up each key, instead of reading all waiting commands.
     is_deadline_or_task = sa.exists(select_deadline_or_task.correlate(inbox).offset(0))
     status = sa.case(
-        (HAS_ENDED, inbox.c.status),
+        (_HAS_ENDED, inbox.c.status),
         (_IS_UNTRIED_FOLLOW_UP_CONDITION, SCHEDULED),
         (is_deadline_or_task, SCHEDULED),
         else_=inbox.c.status,

@@ -7,7 +7,7 @@ from dataclasses import replace
 from io import StringIO
 from pathlib import Path
 from traceback import extract_tb
-from warnings import warn
+from warnings import filterwarnings, warn
 
 from alembic import context
 from alembic.operations import MigrationScript
@@ -59,6 +59,8 @@ def refuse_column_type_changes(draft: MigrationScript) -> None:
 
 if aggregates := context.config.get_alembic_option("aggregates"):  # from pyproject.toml
     os.environ.setdefault("AGGREGATES", aggregates)
+# On SQLite, Alembic cannot compare this index of ours, and would say so each time.
+filterwarnings("ignore", ".*expression-based index '?ix_retries_deadlines")
 import_all_table_modules()  # Alembic then finds the tables of a new aggregate, too.
 history = replace(histories()[-1], folders=tuple(context.script._version_locations))
 context.script.revision_map = history.script.revision_map

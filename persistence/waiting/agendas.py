@@ -19,6 +19,7 @@ from persistence.columns import Timestamp
 from persistence.engine import queries
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE
+from persistence.engine.queries import limit_hidden_from_planner
 from persistence.tables import ROWS_PER_SAMPLED_ROW, retries
 from persistence.waiting.encoding import (
     DEADLINE_TYPE,
@@ -31,7 +32,6 @@ from persistence.waiting.encoding import (
 )
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import WaitState, state_at
-from persistence.waiting.wait_lists import limit_hidden_from_planner
 
 MAX_EXAMINED_PLANNED = 5000  # of each type
 
@@ -156,7 +156,7 @@ class Agenda:
             rest = self._range(self._position >= start).where(~WAS_CLAIMED)
             query = sa.select(time, retries.c.id, *columns).where(rest.condition)
             query = query.order_by(time, retries.c.id).limit(limit_hidden_from_planner("limit"))
-            rows = self.database.read(query, {"limit": IDS_PER_PAGE + 1})
+            rows = self.database.read_by_index(query, {"limit": IDS_PER_PAGE + 1})
             yield from rows[:IDS_PER_PAGE]
             start = self._position_of(rows[-1]) if len(rows) > IDS_PER_PAGE else None
 
@@ -187,7 +187,7 @@ class Agenda:
         planned = self._range(time > self.now).where(~WAS_CLAIMED)
         query = sa.select(time, retries.c.id).where(planned.condition).order_by(time, retries.c.id)
         query = query.offset(MAX_EXAMINED_PLANNED).limit(limit_hidden_from_planner("limit"))
-        rows = self.database.read(query, {"limit": 1})
+        rows = self.database.read_by_index(query, {"limit": 1})
         return self._position_of(rows[0]) if rows else None
 
     def _position_of(self, row: Any) -> sa.Tuple:
@@ -203,7 +203,7 @@ def read_agendas(
     select_first = sa.select(index.type).where(_is_own(component_name), index.condition)
     select_first = select_first.order_by(index.type).limit(limit_hidden_from_planner("limit"))
     query = select_first
-    while rows := database.read(query, {"limit": 1}):
+    while rows := database.read_by_index(query, {"limit": 1}):
         ((message_type,),) = rows
         yield Agenda(database, component_name, reason, message_type, now)
         query = select_first.where(index.type > message_type)

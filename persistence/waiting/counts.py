@@ -11,6 +11,7 @@ from persistence.engine.database import Database
 from persistence.engine.queries import (
     MAX_ROWS_PARAMETER,
     count_parameters,
+    limit_hidden_from_planner,
     select_filtered_by_component,
 )
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
@@ -26,7 +27,7 @@ from persistence.waiting.states import (
     start_of_wait,
     state_at,
 )
-from persistence.waiting.wait_lists import NOW_BIND_PARAMETER, limit_hidden_from_planner
+from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
 MAX_MEASURED_DEADLINES = 10_000  # The size of the bodies of further due ones is extrapolated.
 
@@ -105,7 +106,7 @@ def _count_parts(database: Database, parts: Iterable[Part], now: datetime) -> Wa
         query = sa.select(
             rows.c.reason, rows.c.state, sa.func.count(), sa.func.sum(rows.c.body_size)
         )
-        for reason, state, count, body_bytes in database.read(
+        for reason, state, count, body_bytes in database.read_by_index(
             query.group_by(rows.c.reason, rows.c.state)
         ):
             counts.add(reason, WaitState(state), count * part.weight, int(body_bytes) * part.weight)
@@ -116,22 +117,22 @@ def _add_due_deadlines(
     counts: WaitingCounts, database: Database, component_name: str, now: datetime
 ) -> None:
     parameters = count_parameters(component_name) | {"now": now}
-    ((count,),) = database.read(_SELECT_DUE_DEADLINE_COUNT, parameters)
+    ((count,),) = database.read_by_index(_SELECT_DUE_DEADLINE_COUNT, parameters)
     if count > 0:
         parameters["limit"] = min(count, MAX_MEASURED_DEADLINES)
-        ((mean_size,),) = database.read(_SELECT_MEAN_DUE_DEADLINE_SIZE, parameters)
+        ((mean_size,),) = database.read_by_index(_SELECT_MEAN_DUE_DEADLINE_SIZE, parameters)
         counts.add(Reason.DATE, WaitState.DUE, count, round(count * (mean_size or 0)))
 
 
 def read_overdue_seconds(database: Database, component_name: str) -> float | None:
     """Return how long the next command for a consumer is overdue; None if nothing waits."""
-    ((due_at,),) = database.read(_SELECT_FIRST_DUE_TIME, {"component": component_name})
+    ((due_at,),) = database.read_by_index(_SELECT_FIRST_DUE_TIME, {"component": component_name})
     return overdue_seconds(due_at, database.now()) if due_at else None
 
 
 def read_longest_wait_seconds(database: Database, component_name: str) -> float | None:
     """Return the seconds that the oldest command has waited. Deadlines and tasks do not count."""
-    ((recorded_at, attempt_times),) = database.read(
+    ((recorded_at, attempt_times),) = database.read_by_index(
         _SELECT_EARLIEST_WAIT, {"component": component_name}
     )
     if recorded_at is None:
@@ -186,7 +187,7 @@ _SELECT_BLOCKED_COUNT = sa.select(sa.func.sum(_blocked_wait_lists.c.blocked))
 _SELECT_LATEST_ERRORS = (
     select_filtered_by_component(retries, retries.c.error)
     .where(IS_UNDATED, IS_FAILING_COMMAND)
-    .order_by(retries.c.id.desc())
+    .order_by((retries.c.id + 0).desc())  # By the primary key, it would read all deadlines.
     .limit(ERROR_SAMPLE_SIZE)
 )
 
@@ -218,11 +219,11 @@ def read_failing_commands(database: Database, component_name: str) -> FailingCom
     """Summarize the failing commands of a component. May raise `PersistenceError`."""
     minute_ago = place_at(database.now() - timedelta(minutes=1))
     parameters = count_parameters(component_name) | {"minute": minute_ago}
-    types = database.read(_SELECT_FAILED_BY_TYPE, parameters)
+    types = database.read_by_index(_SELECT_FAILED_BY_TYPE, parameters)
     if not types:
         return FailingCommands({})
-    ((blocked,),) = database.read(_SELECT_BLOCKED_COUNT, parameters)
-    errors = [row.error for row in database.read(_SELECT_LATEST_ERRORS, parameters)]
+    ((blocked,),) = database.read_by_index(_SELECT_BLOCKED_COUNT, parameters)
+    errors = [row.error for row in database.read_by_index(_SELECT_LATEST_ERRORS, parameters)]
     first_place = min(row.first_place or 0 for row in types)
     is_time = first_place >= _MIN_PLACE_MICROSECONDS
     return FailingCommands(

@@ -13,7 +13,11 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
+from persistence.engine.queries import (
+    ColumnInListCondition,
+    limit_hidden_from_planner,
+    select_filtered_by_component,
+)
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
@@ -224,7 +228,7 @@ _SELECT_DUE_COMMANDS = (
     .where(sa.or_(LIST_KEY.is_(None), ~ColumnInListCondition(LIST_KEY, "skipped_keys")))
     .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
     .order_by(retries.c.due_at, retries.c.id)
-    .limit(wait_lists.limit_hidden_from_planner("limit"))
+    .limit(limit_hidden_from_planner("limit"))
 )
 _SELECT_NEXT_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at)).where(
     retries.c.due_at > NOW_BIND_PARAMETER,

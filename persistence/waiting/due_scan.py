@@ -28,7 +28,9 @@ FULL_SCAN_SECONDS = 0.5
 # With one, a query looks back by each of these periods once in that period. So it reads a row only
 # twice for each, and a row that is late waits at most eight times as long again.
 LOOK_BACKS_UNDER_SNAPSHOT = (timedelta(seconds=0.25), timedelta(seconds=2), timedelta(seconds=16))
-FULL_SCAN_SECONDS_UNDER_SNAPSHOT = 60.0
+# The pause between full scans then grows with the work that leaves deleted rows behind.
+FULL_SCAN_SECONDS_PER_BATCH = 0.05
+MAX_FULL_SCAN_SECONDS = 60.0
 SNAPSHOT_CHECK_SECONDS = 0.5
 # If no row is due, the position follows the clock at this distance.
 IDLE_LAG = timedelta(seconds=1)
@@ -77,10 +79,8 @@ class DueScan:
             PersistenceError: The database could not be asked for snapshots.
         """
         is_held = self._snapshot.is_held()
-        pause = FULL_SCAN_SECONDS_UNDER_SNAPSHOT if is_held else FULL_SCAN_SECONDS
-        pause = max(pause, FULL_SCAN_PAUSE_TO_DURATION_RATIO * self._full_scan_seconds)
         started_at = monotonic()
-        if started_at >= self._full_scan_ended_at + pause:
+        if started_at >= self._full_scan_ended_at + self._full_scan_pause():
             yield lambda _name="": BEGINNING
             self._full_scan_ended_at = monotonic()
             self._full_scan_seconds = monotonic() - started_at
@@ -97,6 +97,11 @@ class DueScan:
         else:
             self._positions[name] = max(self.position(name), Position(now - IDLE_LAG))
 
+    def _full_scan_pause(self) -> float:
+        seconds = FULL_SCAN_SECONDS + FULL_SCAN_SECONDS_PER_BATCH * self._snapshot.batch_count
+        seconds = min(seconds, MAX_FULL_SCAN_SECONDS)
+        return max(seconds, FULL_SCAN_PAUSE_TO_DURATION_RATIO * self._full_scan_seconds)
+
     def _look_back(self, now: datetime) -> datetime:
         since = now
         for period, last_time in self._looked_back_at.items():
@@ -107,7 +112,11 @@ class DueScan:
 
 
 class _SnapshotWatch:
-    """Finds out whether a snapshot is held. It asks only while that matters: while rows are due."""
+    """Finds out whether a snapshot is held. It asks only while that matters: while rows are due.
+
+    Attributes:
+        batch_count: How many queries have found due rows while the present snapshot was held.
+    """
 
     def __init__(self, database: Database) -> None:
         self._database = database
@@ -115,9 +124,12 @@ class _SnapshotWatch:
         self._has_worked = False
         self._oldest: str | None = None
         self._is_held = False
+        self.batch_count = 0
 
     def note_work(self) -> None:
         self._has_worked = True
+        if self._is_held:
+            self.batch_count += 1
 
     def is_held(self) -> bool:
         if monotonic() >= self._check_at and (self._has_worked or self._is_held):
@@ -135,3 +147,5 @@ class _SnapshotWatch:
             self._check_at = inf
         self._is_held = oldest is not None and oldest == self._oldest
         self._oldest = oldest
+        if not self._is_held:
+            self.batch_count = 0

@@ -39,7 +39,7 @@ def describe_found_commands(database: Database, pages: Pages) -> Iterator[FoundC
     query = sa.select(retries.c.command_id, MESSAGE_TYPE, IS_FOLLOW_UP).order_by(retries.c.id)
     for page in pages:
         is_found = retries.c.id.in_([row.key_id for row in page])
-        yield from map(FoundCommand._make, database.read(query.where(is_found)))
+        yield from map(FoundCommand._make, database.read_by_index(query.where(is_found)))
 
 
 class RowsOfAggregate:
@@ -72,7 +72,10 @@ class RowsOfAggregate:
         database = self._database
         is_command = is_command_of(database, self._component_name, [self._aggregate])
         commands = part_of_rows(self._component_name, is_command)
-        rows = [*database.read(sa.select(_KEY).where(commands.condition)), *self._find_tasks()]
+        rows = [
+            *database.read_by_index(sa.select(_KEY).where(commands.condition)),
+            *self._find_tasks(),
+        ]
         for start in range(0, len(rows), IDS_PER_PAGE):
             yield rows[start : start + IDS_PER_PAGE]
 
@@ -81,10 +84,10 @@ class RowsOfAggregate:
             return []
         # In one query, because a task changes its position in the index with each attempt.
         query = sa.select(_KEY).where(retries.c.component == self._component_name, IS_TASK)
-        tasks = self._database.read(query)
+        tasks = self._database.read_by_index(query)
         new_ids = [row_id for (row_id,) in tasks if row_id not in self._checked_ids]
         for row_id in self._ids_with_id_text(new_ids):
-            for body, properties in self._database.read(_SELECT_MESSAGE, {"id": row_id}):
+            for body, properties in self._database.read_by_index(_SELECT_MESSAGE, {"id": row_id}):
                 if self._is_task_naming(StoredCommand(body, properties)):
                     self._matching_ids.add(row_id)
         self._checked_ids.update(new_ids)
@@ -99,5 +102,7 @@ class RowsOfAggregate:
         may_match = search.prefilter(self._database.engine.dialect)
         query = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id), may_match)
         for start in range(0, len(row_ids), IDS_PER_PAGE):
-            rows = self._database.read(query, {"ids": row_ids[start : start + IDS_PER_PAGE]})
+            rows = self._database.read_by_index(
+                query, {"ids": row_ids[start : start + IDS_PER_PAGE]}
+            )
             yield from search.matching_ids(self._database, retries.c.id, [row.id for row in rows])

@@ -105,7 +105,7 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
         .order_by(command_count.desc(), columns.error)
         .limit(MAX_GROUPED_ERRORS)
     )
-    for row in database.read(query):
+    for row in database.read_by_index(query):
         message_type, reason, error, progress, rows, follow_ups, due, *times = row
         count = rows * part.weight
         yield WaitingCommandGroup(

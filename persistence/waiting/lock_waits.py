@@ -69,7 +69,7 @@ def find_blocked_wait_lists(
     The table has only a hash of an integer or text id, so `find_aggregate` reads such an id from
     one command of the list.
     """
-    rows = database.read(_SELECT_BLOCKED_WAIT_LISTS, {"component": component_name})
+    rows = database.read_by_index(_SELECT_BLOCKED_WAIT_LISTS, {"component": component_name})
     aggregates: dict[UUID, AggregateReference | None] = {}
     if find_aggregate:
         row_ids = [row_id for key, *_, row_id in rows if row_id and may_be_hashed_id(key)]
@@ -94,5 +94,5 @@ def _aggregates_by_key(
     if not row_ids:
         return {}
     query = sa.select(retries.c.line, retries.c.body, retries.c.properties)
-    rows = database.read(query.where(retries.c.id.in_(row_ids)))
+    rows = database.read_by_index(query.where(retries.c.id.in_(row_ids)))
     return {row.line: find_aggregate(StoredCommand(row.body, row.properties)) for row in rows}

@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, sele
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
 from persistence.engine.text_search import ColumnTextSearch
 from persistence.inbox.joins import awaited_since, is_awaited
 from persistence.inbox.status import read_ids_waiting_since
@@ -64,7 +64,7 @@ from persistence.waiting.states import (
 MAX_LISTED_BODY_BYTES = 4096
 ROWS_WITH_BODY_PER_QUERY = 50  # each body may be a megabyte large
 IDS_PER_QUERY = 1000
-# If at most this many commands began to wait in the period of a filter, the inbox lists them.
+# If the inbox has at most this many rows of a filter's period, it tells which commands match.
 MAX_RECENT_COMMANDS = 10_000
 
 _BODY_IF_SMALL_SQL_EXPRESSION = case(
@@ -151,21 +151,34 @@ class WaitingCommands:
     def due_next(self, limit: int, *, skip: int = 0) -> list[WaitingCommandView]:
         """Return the waiting commands that are due next, in order. Large bodies are left empty.
 
+        With `within`, planned commands may be missing: `may_omit_planned` tells.
+
         Args:
             limit: The maximum number of commands.
             skip: The number of commands on earlier pages.
         """
         now = self.database.now()
         agendas, others = self._sources(now)
-        parts = self._examined(agendas) if self.only_failed else [each.whole for each in agendas]
+        if self.only_failed:
+            parts = self._examined(agendas)
+        elif self.within is not None and agendas:
+            parts = [*self._examined(agendas), self._of_type(newest_part(self.component_name))]
+        else:
+            parts = [agenda.whole for agenda in agendas]
         positions: list[Any] = []
         for part in self._filtered([*parts, others], now):
             query = select(part.time, retries.c.id).where(part.condition)
             query = query.order_by(part.time, retries.c.id)
-            query = query.limit(wait_lists.limit_hidden_from_planner("limit"))
-            positions += self.database.read(query, {"limit": skip + limit})
+            query = query.limit(limit_hidden_from_planner("limit"))
+            positions += self.database.read_by_index(query, {"limit": skip + limit})
         row_ids = dict.fromkeys(row_id for _, row_id in sorted(positions))
         return self._fetch_in_order(list(islice(row_ids, skip, skip + limit)))
+
+    def may_omit_planned(self) -> bool:
+        """Tell whether too many commands are planned to check them all against `within`."""
+        if self.within is None or self.only_failed:
+            return False
+        return any(agenda.is_long for agenda in self._sources(self.database.now()).agendas)
 
     def search(self, text: str, limit: int) -> list[WaitingCommandView]:
         """Return the next commands with this text in the body, or as correlation or aggregate id.
@@ -198,7 +211,7 @@ class WaitingCommands:
             rows = select(*columns).where(part.condition).subquery()
             groups = rows.c.task_type, rows.c.state
             query = select(*groups, func.count(rows.c.command_id.distinct())).group_by(*groups)
-            for task_type, name, count in self.database.read(query):
+            for task_type, name, count in self.database.read_by_index(query):
                 counts[task_type][WaitState(name)] += count * part.weight
         return dict(counts)
 
@@ -249,7 +262,7 @@ class WaitingCommands:
             ):
                 found += self._read_ids_of_rest(agenda)
         for part in self._filtered([*self._examined(agendas), others], now):
-            for row_id, command_id, *values in self.database.read(
+            for row_id, command_id, *values in self.database.read_by_index(
                 select(*columns).where(part.condition)
             ):
                 if cause is None or hash_cause(*values) == cause:
@@ -282,8 +295,8 @@ class WaitingCommands:
             part = part_of_rows(self.component_name, is_command_of(*scope, self.aggregates))
             return _Sources([], self._of_type(part))
         if self.within is not None:
-            recent_ids = read_ids_waiting_since(*scope, now - self.within, MAX_RECENT_COMMANDS + 1)
-            if len(recent_ids) <= MAX_RECENT_COMMANDS:
+            recent_ids = read_ids_waiting_since(*scope, now - self.within, MAX_RECENT_COMMANDS)
+            if recent_ids is not None:
                 return _Sources([], self._of_type(self._part_of_commands(recent_ids)))
         agendas: list[Agenda] = []
         for reason in (Reason.DATE, Reason.TASK):
@@ -335,7 +348,7 @@ class WaitingCommands:
         for start in range(0, len(command_ids), IDS_PER_QUERY):
             part = self._part_of_commands(command_ids[start : start + IDS_PER_QUERY])
             query = select(retries.c.id, retries.c.command_id)
-            rows += self.database.read(query.where(part.where(*conditions).condition))
+            rows += self.database.read_by_index(query.where(part.where(*conditions).condition))
         return list(dict.fromkeys(command_id for _, command_id in sorted(rows)))
 
     def _row_ids_mentioning(
@@ -347,7 +360,7 @@ class WaitingCommands:
         candidates: dict[int, Any] = {}
         for part in parts:
             query = select(part.time, retries.c.id, is_match.label("is_match"))
-            rows = self.database.read(query.where(part.where(may_match).condition))
+            rows = self.database.read_by_index(query.where(part.where(may_match).condition))
             candidates |= {row.id: row for row in rows}
         ordered = sorted(candidates.values())
         for start in range(0, len(ordered), IDS_PER_QUERY):
@@ -391,7 +404,7 @@ class WaitingCommands:
         return query.where(is_awaited(retries))
 
     def _fetch_waiting_commands(self, query: Select[Any]) -> dict[int, WaitingCommandView]:
-        rows = self.database.read(query)
+        rows = self.database.read_by_index(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
         now = self.database.now()
         commands = {}
@@ -428,7 +441,7 @@ class WaitingCommands:
         )
         now = self.database.now()
         parameters = wait_lists.wait_list_query_parameters(self.component_name, list_keys, now)
-        rows = self.database.read(query, parameters | {"rows_per_list": 1})
+        rows = self.database.read_by_index(query, parameters | {"rows_per_list": 1})
         return {row.line: row.command_id for row in rows}
 
 
@@ -442,7 +455,7 @@ def is_command_of(
         condition = _is_in_wait_lists(component_name, [aggregate.key])
         # The key of any other id than a UUID includes the kind.
         if aggregate.owns_type and isinstance(aggregate.id, UUID):
-            rows = database.read(select(MESSAGE_TYPE).where(condition).distinct())
+            rows = database.read_by_index(select(MESSAGE_TYPE).where(condition).distinct())
             own_types = [type_ for (type_,) in rows if aggregate.owns_type(type_)]
             condition &= MESSAGE_TYPE.in_(own_types)
         conditions.append(condition)
@@ -464,7 +477,7 @@ def walk_waiting_messages(database: Database, component_name: str) -> Iterator[S
     """Yield the messages of all waiting commands, with bounded memory."""
     columns = retries.c.id, retries.c.body, retries.c.properties
     # Avoid the indexes on this column: with them, the rows would be sorted for every page.
-    query = select(*columns).where(retries.c.component.concat("") == component_name)
+    query = select(*columns).where(paging.without_index(retries.c.component) == component_name)
     for page in paging.read_query_in_pages(database, query, ROWS_WITH_BODY_PER_QUERY, retries.c.id):
         yield from (StoredCommand(row.body, row.properties) for row in page)
 
@@ -474,7 +487,7 @@ def has_task_among(database: Database, component_name: str, command_ids: Select[
     query = select(retries.c.id).where(
         retries.c.component == component_name, retries.c.command_id.in_(command_ids), IS_TASK
     )
-    return bool(database.read(query.limit(1)))
+    return bool(database.read_by_index(query.limit(1)))
 
 
 def select_waiting_of_types(types: Collection[str]) -> Select[Any]:

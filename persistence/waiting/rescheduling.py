@@ -127,7 +127,7 @@ def _read_by_ids(
     query = _select_by_ids(component_name, condition)
     for start in range(0, len(command_ids), COMMANDS_PER_RESCHEDULE_TRANSACTION):
         ids = list(command_ids[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION])
-        yield from database.read(query, {"ids": ids})
+        yield from database.read_by_index(query, {"ids": ids})
 
 
 def _select_by_ids(component_name: str, condition: ColumnElement[bool]) -> Select[Any]:

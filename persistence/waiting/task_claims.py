@@ -17,7 +17,7 @@ from persistence.columns import Timestamp
 from persistence.config.masking import mask_secrets
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.due_scan import DueScan, Position, starts_at
@@ -26,7 +26,6 @@ from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
-    limit_hidden_from_planner,
     row_id_in_subquery,
 )
 

@@ -7,12 +7,12 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
+from persistence.engine.queries import limit_hidden_from_planner
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
 from persistence.waiting.agendas import Agenda, Part, read_agendas
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
-from persistence.waiting.wait_lists import limit_hidden_from_planner
 
 # An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
 MAX_EXAMINED_DUE_TASKS = 20_000
@@ -72,15 +72,15 @@ def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
     database = agenda.database
     due_times = agenda.due.select_counted(retries.c.task_due_at)
     count_due = sa.select(sa.func.count(), sa.func.min(due_times.c.task_due_at))
-    ((due, first_due_at),) = database.read(count_due)
+    ((due, first_due_at),) = database.read_by_index(count_due)
 
     tasks = _select_examined_tasks(agenda)
     parameters = {"limit": MAX_EXAMINED_DUE_TASKS}
-    rows = database.read(_select_figures_by_state(tasks), parameters)
+    rows = database.read_by_index(_select_figures_by_state(tasks), parameters)
     counts = {WaitState(row.state): int(row.tasks) for row in rows} | {WaitState.DUE: due}
     failing = sum(row.failing for row in rows)
     select_errors = sa.select(tasks.c.error).where(tasks.c.is_failing).limit(ERROR_SAMPLE_SIZE)
-    error_rows = database.read(select_errors, parameters) if failing else []
+    error_rows = database.read_by_index(select_errors, parameters) if failing else []
     return TaskTypeStatus(
         type=agenda.type,
         total=sum(counts.values()),

@@ -16,7 +16,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Transaction
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
 from persistence.tables import JOINED_ROW_SQL, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import Dated, WaitingCommand
@@ -84,15 +84,6 @@ def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElemen
     """Build a scalar subquery for the first id that a query finds after `skip` rows, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
     return rows.limit(_SQL_LITERAL_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
-
-
-def limit_hidden_from_planner(parameter: str) -> sa.ColumnElement[Any]:
-    """Build a SQL LIMIT value that the query planner cannot see, so it reads an index in order.
-
-    If it saw a limit above the number of rows that it expects, it would read all rows and sort
-    them. Its expectation is far too low after a burst, until the table is analyzed.
-    """
-    return sa.select(sa.bindparam(parameter, type_=sa.Integer)).scalar_subquery()
 
 
 def _wait_list_keys_as_sql_table(

@@ -64,6 +64,8 @@ def list_waiting_commands(
         selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
         rows = selected.due_next(limit)
         empty_text = "" if rows else _explain_empty_list(selected)
+        if selected.may_omit_planned():
+            click.echo(waiting.OMITTED_PLANNED_NOTICE, err=True)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:

@@ -31,6 +31,10 @@ from worker.runtime.units import format_duration, format_estimate
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 SHORT_ID_LENGTH = 8
 MIN_OVERDUE_SECONDS = 5  # a command that has been due for less is about to run
+OMITTED_PLANNED_NOTICE = (
+    "Too many commands are planned to check them all against this period."
+    " The list has only the next and the newest of them."
+)
 
 _TEXT_BY_WAIT_REASON: dict[str, str] = {
     Reason.LOCK: "waits for a lock",

@@ -275,7 +275,7 @@ def test_a_row_that_the_inbox_lacks_is_overdue_for_the_doctor_and_for_the_metric
 
 
 def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
-    monkeypatch.setattr("persistence.waiting.task_status.MAX_EXAMINED_TASKS", 3)
+    monkeypatch.setattr("persistence.waiting.agendas.MAX_EXAMINED_PLANNED", 3)
     shop.book(10)
     shop.change_tasks(due_in_seconds=600)
     soon = shop.database.now() + timedelta(minutes=1)

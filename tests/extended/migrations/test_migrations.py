@@ -297,6 +297,9 @@ def test_the_program_may_be_in_a_folder_with_a_percent_sign(tmp_path):
     assert result.returncode == 0, result.stderr
 
 
+SELECT_SQLITE_INDEXES_OF_RETRIES = "SELECT name FROM pragma_index_list('retries')"
+
+
 def test_every_constraint_and_index_is_named_by_the_convention(database):
     with database.engine.connect() as connection:
         inspector = inspect(connection)
@@ -304,12 +307,15 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         for table in OURS:
             names |= {index["name"] for index in inspector.get_indexes(table)}
             names |= {check["name"] for check in inspector.get_check_constraints(table)}
+        if not database.is_postgresql:  # The inspector skips its indexes of expressions.
+            names |= set(connection.scalars(text(SELECT_SQLITE_INDEXES_OF_RETRIES)))
     # SQLite writes down no name of a key that it numbers itself.
     numbered = {"pk_audit", "pk_operations", "pk_outbox", "pk_retries", "pk_dead_letters"}
     unnamed = set() if database.is_postgresql else numbered
     assert names - {None} | unnamed == {
         *(f"pk_{table}" for table in OURS),
         "ix_audit_component_id",
+        "ix_inbox_ended",
         "ix_inbox_recorded_at",
         "ix_outbox_events",
         "ix_outbox_replies",
@@ -320,7 +326,10 @@ def test_every_constraint_and_index_is_named_by_the_convention(database):
         "ix_retries_line_order",
         "ix_retries_sent",
         "ix_retries_tasks",
-        "ix_retries_undated",
+        "ix_retries_claimed",
+        "ix_retries_deadlines",
+        "ix_retries_sample",
+        "ix_retries_undated_order",
         "ix_dead_letters_command_id",
         "ix_dead_letters_died_at",
         "ix_dead_letters_component_fingerprint",

@@ -38,7 +38,9 @@ MAX_SQLITE_INSTRUCTIONS = 10_000
 def peek_claim_and_lock(database: Database) -> None:
     claimer = TaskClaimer(database, "tests")
     lease = Lease(uuid4(), database.now() + timedelta(minutes=1))
-    assert list(claimer.next_due_times(TYPES, with_suspects=False)) == TYPES[:2]
+    assert (
+        list(claimer.next_due_times(TYPES, timedelta(seconds=1), with_suspects=False)) == TYPES[:1]
+    )
     assert claimer.claim("task.Later", 8, lease, with_suspects=True) == []
     claimed = claimer.claim("task.Due", 8, lease, with_suspects=True)
     with UnitOfWork(database, "tests") as unit:

@@ -14,7 +14,6 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.purge import (
-    DELETE_EXPIRED_COMMANDS,
     INBOX_PURGE_RULE,
     SELECT_INBOX_TIME_SPAN,
 )
@@ -389,7 +388,7 @@ def test_to_forget_takes_no_longer_the_more_was_forgotten_and_is_kept(
         while session.purge(INBOX_PURGE_RULE, 10) == INBOX_PURGE_RULE.limit:
             pass
         border = datetime.now(UTC) - timedelta(days=10)
-        for query in (SELECT_INBOX_TIME_SPAN, DELETE_EXPIRED_COMMANDS):
+        for query in (SELECT_INBOX_TIME_SPAN, *INBOX_PURGE_RULE.on_postgresql):
             everything = pages(session, query, since=marks.EARLIEST_TIME, border=border)
             assert everything > 250, "the dead rows are in the way"
             assert (

@@ -18,6 +18,7 @@ from worker.console.request import ConsoleRequest
 from worker.operations.schedule_status import read_schedule_status
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.waiting import (
+    OMITTED_PLANNED_NOTICE,
     describe_waiting_command,
     explain_failed_cancel_or_reschedule,
     explain_group_wait,
@@ -56,6 +57,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     request.audit_body_access(commands=ids_with_error)
     commands = [_row_with_redacted_error(request, command) for command in commands]
     causes = waiting.causes()
+    is_partial = waiting.may_omit_planned()
     # From these, the heading, the states and the table of tasks add up.
     counts_by_task_type = waiting.count_by_state()
     counts = sum(counts_by_task_type.values(), Counter[WaitState]())
@@ -72,7 +74,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         "task_states": {name: dict(each) for name, each in counts_by_task_type.items() if name},
         "failed": sum(cause.failed for cause in causes),
         "planned": sum(cause.planned for cause in causes),
-        "is_estimate": any(cause.is_estimate for cause in causes),
+        "is_estimate": is_partial or any(cause.is_estimate for cause in causes),
         "skip": offset,
         "tasks": [
             request.redactor.redact_task_status(tasks)
@@ -89,6 +91,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         data,
         next=next_offset,
         only_failed=only_failed,
+        omitted_notice=OMITTED_PLANNED_NOTICE if is_partial else None,
         planned_notice=planned_commands_notice,
         similar_types=[] if rows else suggest_command_types(waiting),
     )

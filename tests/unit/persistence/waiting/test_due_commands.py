@@ -8,11 +8,11 @@ from uuid import UUID, uuid4
 import pytest
 from sqlalchemy import event, text
 
-from persistence.engine import marks
 from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting import due_scan
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.kinds import (
     InList,
@@ -126,10 +126,11 @@ def test_a_clock_of_ours_that_is_ahead_makes_nothing_due_early(postgresql, monke
 def test_one_that_comes_long_after_its_time_is_found_by_the_look_at_everything(
     database, commands, monkeypatch
 ):
+    monkeypatch.setattr(due_scan, "FULL_SCAN_SECONDS", 30)
     assert due(commands) == []
     add(database, -3600)
     assert due(commands) == []
-    monkeypatch.setattr(marks, "monotonic", lambda: monotonic() + marks.FULL_SCAN_INTERVAL_SECONDS)
+    monkeypatch.setattr(due_scan, "monotonic", lambda: monotonic() + 60)
     assert due(commands) == ["-3600"]
 
 
@@ -220,7 +221,7 @@ def pages_read(database: Database, action: Callable[[], object]) -> int:
 
 def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot, monkeypatch):
     postgresql = with_old_snapshot
-    monkeypatch.setattr(marks, "FULL_SCAN_INTERVAL_SECONDS", 1e9)
+    monkeypatch.setattr(due_scan, "FULL_SCAN_SECONDS", 30)
     commands = DueCommands(postgresql, COMPONENT)
     pass_through(postgresql, 50_000)
     assert pages_read(postgresql, lambda: due(commands)) > 500, "the dead rows are in the way"

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from domain.follow_ups import FollowUp
-from persistence.inbox.purge import DELETE_EXPIRED_COMMANDS
+from persistence.inbox.purge import INBOX_PURGE_RULE
 from persistence.inbox.store import Inbox
 from persistence.tables import inbox, retries
 from tests.sample import scripted, with_tasks
@@ -80,7 +80,7 @@ class Scheduled(Notes):
         border = self.now - timedelta(days=30)
         with self.database.engine.begin() as connection:
             parameters = {"own": "tests", "border": border, "limit": 1000}
-            return len(connection.execute(DELETE_EXPIRED_COMMANDS, parameters).all())
+            return len(connection.execute(INBOX_PURGE_RULE.statements[0], parameters).all())
 
 
 @pytest.fixture
