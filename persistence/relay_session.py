@@ -50,8 +50,6 @@ class RelaySession(LockSession):
         # A delete need not wait for the disk. If a crash of the server undoes it, the rows are
         # published once more, which is allowed after a failure.
         self._connection.execute(sa.text("SET synchronous_commit = off"))
-        # Without statistics, the purge would else sort all of a component's inbox rows.
-        self._connection.execute(sa.text("SET enable_incremental_sort = off"))
         self.listen(relay_lock_and_channel_name(self._component_name))
 
     def take_notified_kinds(self) -> set[str]:

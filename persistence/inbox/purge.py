@@ -12,7 +12,7 @@ from persistence.engine.purge_rules import PurgeRule
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
-from persistence.inbox.status import SELECT_OLDEST_ENDED, SELECT_OLDEST_ENDED_TIME
+from persistence.inbox.status import SELECT_OLDEST_ENDED_TIME, select_oldest_ended
 from persistence.tables import inbox
 
 # Beyond this difference, one of two clocks must be wrong.
@@ -23,7 +23,7 @@ SELECT_INBOX_TIME_SPAN = sa.select(
     # The newest row may be any component's, because only its time matters.
     sa.select(sa.func.max(inbox.c.recorded_at)).scalar_subquery(),
 )
-_oldest = SELECT_OLDEST_ENDED.limit(sa.bindparam("limit")).subquery()
+_oldest = select_oldest_ended(sa.bindparam("limit")).subquery()
 _SELECT_EXPIRED_COMMAND_IDS = sa.select(_oldest.c.command_id).where(
     _oldest.c.recorded_at < sa.bindparam("border")
 )

@@ -26,15 +26,19 @@ _IS_UNTRIED_FOLLOW_UP_CONDITION = (inbox.c.attempt == 1) & sa.cast(
 _HAS_ENDED: sa.ColumnElement[bool] = sa.literal_column(f"({ENDED_COMMAND_SQL})")
 _OWN = sa.bindparam("own", type_=sa.Text)
 _SINCE = sa.bindparam("since", EARLIEST_TIME, type_=Timestamp)
-# The ended commands from the time `since` on, the oldest first. Only their own index has this
-# order. With `component = own`, PostgreSQL would take that of all rows, and read old deadlines.
-SELECT_OLDEST_ENDED = (
-    sa.select(inbox.c.command_id, inbox.c.recorded_at)
-    .where(_HAS_ENDED, inbox.c.component <= _OWN)
-    .where(sa.tuple_(inbox.c.component, inbox.c.recorded_at) >= sa.tuple_(_OWN, _SINCE))
-    .order_by(inbox.c.component, inbox.c.recorded_at)
-)
-SELECT_OLDEST_ENDED_TIME = SELECT_OLDEST_ENDED.with_only_columns(inbox.c.recorded_at).limit(1)
+
+
+def select_oldest_ended(limit: int | sa.BindParameter[int]) -> sa.Select[Any]:
+    """Build a SELECT of the first ended commands of the component `own`, from the time `since`."""
+    # Only the index of ended commands has this order. If PostgreSQL saw `component = own` here, it
+    # would take the index of all times, and read every old deadline.
+    position = inbox.c.component, inbox.c.recorded_at
+    query = sa.select(*position, inbox.c.command_id).order_by(*position).limit(limit)
+    rows = query.where(_HAS_ENDED, sa.tuple_(*position) >= sa.tuple_(_OWN, _SINCE)).subquery()
+    return sa.select(rows.c.recorded_at, rows.c.command_id).where(rows.c.component == _OWN)
+
+
+SELECT_OLDEST_ENDED_TIME = sa.select(select_oldest_ended(1).subquery().c.recorded_at)
 _select_newest = (
     sa.select(inbox.c.recorded_at)
     .where(without_index(inbox.c.component) == _OWN)

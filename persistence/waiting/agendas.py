@@ -141,8 +141,7 @@ class Agenda:
         """The rows that stand for the rest; no part if there is none."""
         if not self.is_long:
             return []
-        is_sampled = _is_own(self.component_name) & IS_SAMPLED
-        sample = Part(is_sampled, self.whole.time, weight=ROWS_PER_SAMPLED_ROW)
+        sample = Part(IS_SAMPLED, self.whole.time, weight=ROWS_PER_SAMPLED_ROW)
         is_planned = state_at(self.now) == WaitState.PLANNED
         return [
             sample.where(self.whole.condition, self._is_beyond_examined, ~WAS_CLAIMED, is_planned)
@@ -166,7 +165,7 @@ class Agenda:
         parts = [self._range(*bounds, self._position < self._first_unexamined)]
         if self.reason is Reason.TASK:
             # A task that runs or is retried may have a later time than many planned ones.
-            claimed = Part(_is_own(self.component_name) & WAS_CLAIMED, self.whole.time)
+            claimed = Part(WAS_CLAIMED, self.whole.time)
             parts.append(claimed.where(self.whole.condition, self._is_beyond_examined))
         return parts
 

@@ -34,7 +34,8 @@ _MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
     errors.MappingError: "{}.",
     errors.StatementRefused: "The database refused the statement: {}.",
     errors.StatementTimeout: (
-        "A query took too long: {}. Narrow the selection, or raise DATABASE_DEADLINE."
+        "A query took too long: {}. Narrow the selection,"
+        " or try again when the database has less to do."
     ),
     errors.DatabaseTimeout: (
         "The database did not answer in time: {}. Check its load, and the network."

@@ -6,6 +6,7 @@ from random import uniform
 from time import monotonic
 from typing import TypeVar
 
+from persistence.engine.errors import StatementTimeout
 from worker.runtime.logger import log
 
 T = TypeVar("T")
@@ -45,10 +46,11 @@ class OutageTracker:
 
     def record_failure(self, error: Exception) -> None:
         """Record that the service has failed, which starts an outage; log each new error."""
+        down_text = "is slow" if isinstance(error, StatementTimeout) else self._down_text
         if self._logged_errors:
-            event = f"{self._service} still {self._down_text}"
+            event = f"{self._service} still {down_text}"
         else:
-            event = f"{self._service} {self._down_text}"
+            event = f"{self._service} {down_text}"
             self._started_at = monotonic()
         if self._logged_errors.add_if_new(str(error)):
             log.warning(event, error=str(error))

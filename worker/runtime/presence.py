@@ -11,7 +11,7 @@ from typing import NamedTuple
 from uuid import UUID
 
 from persistence.engine.database import Database
-from persistence.engine.errors import DatabaseUnavailable, PersistenceError
+from persistence.engine.errors import DatabaseUnavailable, PersistenceError, StatementTimeout
 from persistence.processes.reports import (
     STATUS_INTERVAL_SECONDS,
     STATUS_OVERDUE_SECONDS,
@@ -193,9 +193,10 @@ class Presence(Thread):
         """
         if now - self._last_report_at <= STATUS_OVERDUE_SECONDS:
             return []
-        if isinstance(self._last_write_error, DatabaseUnavailable):
+        error = self._last_write_error
+        if isinstance(error, DatabaseUnavailable) and not isinstance(error, StatementTimeout):
             return [_PastState(ProcessState.NO_DATABASE, self._last_report_at, now)]
-        if self._last_write_error is None:
+        if error is None:
             return [_PastState(ProcessState.FROZEN, self._last_report_at, now)]
         return []  # Other errors, such as a locked table, say nothing about this process.
 

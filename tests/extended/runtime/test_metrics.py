@@ -184,11 +184,18 @@ def test_a_database_that_takes_no_writes_is_not_available(harness):
     assert harness.shown()["database_available"] == 0
 
 
-def test_who_asks_while_another_waits_for_the_answer_does_not_wait_for_long(harness, monkeypatch):
+@pytest.mark.parametrize(
+    ("error", "is_available"), [(StatementTimeout("slow"), 1), (DatabaseUnavailable("gone"), 0)]
+)
+def test_who_asks_while_another_waits_for_the_answer_soon_gets_the_last_one(
+    harness, monkeypatch, error, is_available
+):
+    harness.found = error
+    harness.shown()
     monkeypatch.setattr(module, "CONCURRENT_SCRAPE_WAIT_SECONDS", 0.01)
     with harness.metrics._query_lock:
         seen: list[dict[str, float]] = []
         other = Thread(target=lambda: seen.append(harness.shown()))
         other.start()
         other.join(10)
-    assert seen == [{"database_available": 0}]
+    assert seen == [{"database_available": is_available}]

@@ -230,6 +230,30 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot
     assert due(commands) == ["-1"]
 
 
+@pytest.mark.parametrize("seconds_late", [0.1, 1.5, 10, 3600])
+def test_a_row_that_is_committed_late_is_found_while_a_snapshot_is_held(
+    with_old_snapshot, monkeypatch, seconds_late
+):
+    database = with_old_snapshot
+    commands = DueCommands(database, COMPONENT)
+    start = database.now()
+    elapsed = 0.0
+    monkeypatch.setattr(due_scan, "monotonic", lambda: elapsed)
+    monkeypatch.setattr(database, "now", lambda: start + timedelta(seconds=elapsed))
+    while elapsed < 20:  # Commands come and go, ten a second.
+        add(database, 0)
+        assert due(commands) == ["0"]
+        database.write(text("DELETE FROM retries"))
+        elapsed += 0.1
+    assert commands._scan._snapshot.batch_count > 100, "the snapshot was noticed"
+
+    add(database, -seconds_late)
+    added_at = elapsed
+    while not due(commands) and elapsed < added_at + 100:
+        elapsed += 0.1
+    assert elapsed - added_at <= min(8 * seconds_late, due_scan.MAX_FULL_SCAN_SECONDS)
+
+
 @pytest.mark.parametrize("is_analyzed", [False, True])
 def test_no_statement_reads_a_whole_list(with_old_snapshot, is_analyzed):
     database = with_old_snapshot

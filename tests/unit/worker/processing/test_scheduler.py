@@ -76,6 +76,27 @@ def test_a_short_list_does_not_wait_for_a_long_one_that_was_due_earlier(consumer
         assert [value for value in applied if value[0] == prefix] == numbered(prefix, count)
 
 
+@pytest.mark.parametrize("per_aggregate", [2, 100])
+def test_the_first_of_many_deadlines_for_one_moment_are_applied_before_most_are_rewritten(
+    consumer, per_aggregate
+):
+    deadlines = 2000
+    things = [uuid4() for _ in range(deadlines // per_aggregate)]
+    consumer.deliver(message(CREATE, create(thing)) for thing in things)
+    for thing in things:
+        consumer.send(thing, numbered("a", per_aggregate), **IN_AN_HOUR)
+    consumer.work()
+    consumer.database.write(outbox.delete())
+    consumer.database.write(retries.update().values(due_at=consumer.database.now()))
+
+    consumer.parts.scheduler.wake_up()
+    for step in range(1, 4):
+        consumer.parts.loop.step()
+        untouched = [row for row in rows(consumer.database, retries) if row["reason"] == "date"]
+        assert len(consumer.applied_values()) >= step
+        assert deadlines - len(untouched) <= step * scheduler.DATED_ROWS_PLACED_PER_STEP
+
+
 def test_a_new_command_passes_a_long_list_that_another_new_command_joins(consumer):
     first, second, _ = consumer.things
     consumer.send(first, numbered("a", LONG_LIST), **IN_AN_HOUR)
