@@ -255,16 +255,12 @@ class WaitingCommands:
         found: list[tuple[int, UUID]] = []
         # A command moves from an agenda's rest to its beginning, and from there to a wait list.
         for agenda in agendas:
-            if (
-                agenda.is_long
-                and not self.only_failed
-                and cause in (None, group_of_planned(agenda))
-            ):
+            is_selected = not self.only_failed and cause in (None, group_of_planned(agenda))
+            if is_selected:
                 found += self._read_ids_of_rest(agenda)
         for part in self._filtered([*self._examined(agendas), others], now):
-            for row_id, command_id, *values in self.database.read_by_index(
-                select(*columns).where(part.condition)
-            ):
+            query = select(*columns).where(part.condition)
+            for row_id, command_id, *values in self.database.read_by_index(query):
                 if cause is None or hash_cause(*values) == cause:
                     found.append((row_id, command_id))
         return list(dict.fromkeys(command_id for _, command_id in sorted(found)))
