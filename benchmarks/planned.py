@@ -26,8 +26,8 @@ from benchmarks.verify import NotDone
 from benchmarks.workload import Workload
 from worker.tooling.dev.ports import find_free_port
 
-ORDERS = 5000
-ROUNDS = 5
+ORDERS_PER_ROUND = 5000
+ROUND_COUNT = 5
 TASK_SECONDS = 0.02
 CONSOLE_TOKEN = "a-token-for-the-benchmark"
 
@@ -90,8 +90,8 @@ def measure(system: System, running: Servers, rows: int) -> None:
         copy_planned(full.database.url, "date", rows)
         copy_applied(full.database.url, rows)
         ratios = []
-        for number in range(ROUNDS):
-            workload = Workload(ORDERS, ORDERS, seed=number + 2)
+        for number in range(ROUND_COUNT):
+            workload = Workload(ORDERS_PER_ROUND, ORDERS_PER_ROUND, seed=number + 2)
             base, rate = (order_rate(replace(here, workload=workload)) for here in (empty, full))
             ratios.append(rate / base)
             print(f"{system.name}: {base:,.0f} orders a second, and {rate:,.0f}.", flush=True)

@@ -47,6 +47,11 @@ UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
 # The dated rows whose date is only the time at which they have joined their list: commands that
 # wait for their turn, and replayed ones.
 JOINED_ROW_SQL = "joins IS NOT NULL AND (reason = 'turn' OR (reason = 'attempt' AND error IS NULL))"
+# The tasks that were claimed or replayed. All others are due or only planned.
+TRIED_TASK_SQL = (
+    "task_began_at IS NOT NULL"
+    " OR (reason = 'task' AND CAST(properties AS TEXT) LIKE '%retry-origin%')"
+)
 # A prime, so that the sample is not in step with commands that each store the same few rows.
 ROWS_PER_SAMPLED_ROW = 257
 SAMPLED_ROW_SQL = f"id % {ROWS_PER_SAMPLED_ROW} = 0"
@@ -171,9 +176,9 @@ retries = _table_with_serial_id(
         "id",
         **_partial_index_options("task_type IS NOT NULL"),
     ),
-    sa.Index(
-        "ix_retries_claimed", "component", **_partial_index_options("task_began_at IS NOT NULL")
-    ),
+    sa.Index("ix_retries_tried", "component", **_partial_index_options(TRIED_TASK_SQL)),
+    # The next index replaces it. Dropping it would wait for backups, so it goes a release later.
+    sa.Index("ix_retries_undated", "component", **_partial_index_options(UNDATED_COMMAND_SQL)),
     sa.Index(
         "ix_retries_undated_order",
         "component",

@@ -2,7 +2,7 @@
 
 Each row is either undated, or in one *agenda*: the deadlines, or the tasks, of one type. An index
 has each agenda in the order of its times. Counts, groups and searches examine the rows that are
-due or have been claimed, and the next `MAX_EXAMINED_PLANNED` others. The rest of an agenda is only
+due or have been tried, and the next `MAX_EXAMINED_PLANNED` others. The rest of an agenda is only
 planned, and its size is estimated from a sample.
 """
 
@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from math import ceil
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
@@ -26,9 +25,9 @@ from persistence.waiting.encoding import (
     IS_DEADLINE,
     IS_SAMPLED,
     IS_TASK,
+    IS_TRIED_TASK,
     IS_UNDATED,
     NEXT_TIME,
-    WAS_CLAIMED,
 )
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import WaitState, state_at
@@ -60,8 +59,7 @@ class Part(NamedTuple):
 
     def select_counted(self, *columns: Any) -> sa.Subquery:
         """Build a subquery for as many of its rows as a count may read."""
-        max_rows = ceil(queries.MAX_COUNTED_ROWS / self.weight)
-        return sa.select(*columns).where(self.condition).limit(max_rows).subquery()
+        return sa.select(*columns).where(self.condition).limit(queries.MAX_COUNTED_ROWS).subquery()
 
 
 def undated_part(component_name: str) -> Part:
@@ -74,14 +72,19 @@ def part_of_rows(component_name: str, has_listed_id: Condition) -> Part:
     return Part(has_listed_id, NEXT_TIME).where(_is_own(component_name))
 
 
-def newest_part(component_name: str) -> Part:
-    """Return the component's rows among the `MAX_EXAMINED_PLANNED` that were stored last."""
+def is_among_newest() -> Condition:
+    """Build the condition that a row is among the `MAX_EXAMINED_PLANNED` that were stored last."""
     newest = retries.alias("newest")
     ids = sa.select(newest.c.id).order_by(newest.c.id.desc()).limit(MAX_EXAMINED_PLANNED).subquery()
     lowest_id = sa.select(sa.func.min(ids.c.id)).scalar_subquery()
     highest_id = sa.select(sa.func.max(newest.c.id)).scalar_subquery()
     # With both bounds, the planner expects few rows.
-    return part_of_rows(component_name, retries.c.id.between(lowest_id, highest_id))
+    return retries.c.id.between(lowest_id, highest_id)
+
+
+def newest_part(component_name: str) -> Part:
+    """Return the component's rows among those that were stored last."""
+    return part_of_rows(component_name, is_among_newest())
 
 
 class _AgendaIndex(NamedTuple):
@@ -142,17 +145,20 @@ class Agenda:
         if not self.is_long:
             return []
         sample = Part(IS_SAMPLED, self.whole.time, weight=ROWS_PER_SAMPLED_ROW)
+        return [sample.where(self.is_in_rest)]
+
+    @property
+    def is_in_rest(self) -> Condition:
+        """The condition that a row is planned and not examined. Only a long agenda has it."""
         is_planned = state_at(self.now) == WaitState.PLANNED
-        return [
-            sample.where(self.whole.condition, self._is_beyond_examined, ~WAS_CLAIMED, is_planned)
-        ]
+        return self.whole.condition & self._is_beyond_examined & ~IS_TRIED_TASK & is_planned
 
     def read_rest(self, *columns: Any) -> Iterator[Any]:
         """Yield the id and these columns of each row that is not examined, in pages."""
         time = self.whole.time
         start = self._first_unexamined
         while start is not None:
-            rest = self._range(self._position >= start).where(~WAS_CLAIMED)
+            rest = self._range(self._position >= start).where(self.is_in_rest)
             query = sa.select(time, retries.c.id, *columns).where(rest.condition)
             query = query.order_by(time, retries.c.id).limit(limit_hidden_from_planner("limit"))
             rows = self.database.read_by_index(query, {"limit": IDS_PER_PAGE + 1})
@@ -165,8 +171,8 @@ class Agenda:
         parts = [self._range(*bounds, self._position < self._first_unexamined)]
         if self.reason is Reason.TASK:
             # A task that runs or is retried may have a later time than many planned ones.
-            claimed = Part(WAS_CLAIMED, self.whole.time)
-            parts.append(claimed.where(self.whole.condition, self._is_beyond_examined))
+            tried = Part(IS_TRIED_TASK, self.whole.time)
+            parts.append(tried.where(self.whole.condition, self._is_beyond_examined))
         return parts
 
     def _range(self, *bounds: Condition) -> Part:
@@ -183,7 +189,7 @@ class Agenda:
     @cached_property
     def _first_unexamined(self) -> sa.Tuple | None:
         time = self.whole.time
-        planned = self._range(time > self.now).where(~WAS_CLAIMED)
+        planned = self._range(time > self.now).where(~IS_TRIED_TASK)
         query = sa.select(time, retries.c.id).where(planned.condition).order_by(time, retries.c.id)
         query = query.offset(MAX_EXAMINED_PLANNED).limit(limit_hidden_from_planner("limit"))
         rows = self.database.read_by_index(query, {"limit": 1})

@@ -21,7 +21,7 @@ from persistence.engine.queries import (
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.due_scan import DueScan, Position, starts_at
+from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
 from persistence.waiting.encoding import (
     LIST_KEY,
     NEVER_DUE_TIMESTAMP,
@@ -64,7 +64,7 @@ class DueCommands:
     def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._component_name = component_name
-        self._scan = DueScan(database)
+        self._scan = DueScan(SnapshotWatch(database))
         self._sweep_start = _LOWEST_UUID
 
     def continue_places(self) -> None:
@@ -82,12 +82,10 @@ class DueCommands:
         """Return the waiting commands that have been due longest, except skipped lists and rows."""
         parameters = {"own": self._component_name, "now": now, "limit": limit}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
-        with self._scan.reading(now) as start_of:
-            parameters |= start_of().as_parameters()
-            results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
-        if not (skipped_keys or skipped_row_ids):
-            first = Position(results[0].due_at, results[0].id) if results else None
-            self._scan.note_first(first, now)
+        parameters |= self._scan.begin(now).as_parameters()
+        results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
+        first = Position(results[0].due_at, results[0].id) if results else None
+        self._scan.end(first, now, has_skipped_rows=bool(skipped_keys or skipped_row_ids))
         return [
             BatchCandidateRow(decode_row(result), result[-2], bool(result[-1]))
             for result in results

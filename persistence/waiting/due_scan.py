@@ -6,8 +6,6 @@ time. But a row can be committed after later ones have been read, so it also loo
 often while that is cheap, and sparingly while a snapshot is held.
 """
 
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from datetime import datetime, timedelta
 from math import inf
 from time import monotonic
@@ -58,44 +56,40 @@ def starts_at(time: sa.Column[Any], suffix: str = "") -> sa.ColumnElement[bool]:
 
 
 class DueScan:
-    """The positions of a reader of due rows: one for each type of task, or one for commands."""
+    """Chooses the start of each query for the due commands, or for the due tasks of one type.
 
-    def __init__(self, database: Database) -> None:
-        self._snapshot = _SnapshotWatch(database)
-        self._positions: dict[str, Position] = {}
+    Attributes:
+        position: The last query has found no row before it.
+    """
+
+    def __init__(self, snapshot: "SnapshotWatch") -> None:
+        self.position = BEGINNING
+        self._snapshot = snapshot
         self._looked_back_at = dict.fromkeys(LOOK_BACKS_UNDER_SNAPSHOT, EARLIEST_TIME)
-        self._full_scan_ended_at = -inf
+        self._full_scan_began_at = -inf
         self._full_scan_seconds = 0.0
+        self._is_in_full_scan = False
 
-    def position(self, name: str = "") -> Position:
-        """Return the position before which the last query has found no row."""
-        return self._positions.get(name, BEGINNING)
-
-    @contextmanager
-    def reading(self, now: datetime) -> Iterator[Callable[..., Position]]:
-        """Surround a query, and give the function that returns its start for a name.
-
-        Raises:
-            PersistenceError: The database could not be asked for snapshots.
-        """
+    def begin(self, now: datetime) -> Position:
+        """Return the start of the next query. May raise `PersistenceError`."""
         is_held = self._snapshot.is_held()
-        started_at = monotonic()
-        if started_at >= self._full_scan_ended_at + self._full_scan_pause():
-            yield lambda _name="": BEGINNING
-            self._full_scan_ended_at = monotonic()
-            self._full_scan_seconds = monotonic() - started_at
+        self._is_in_full_scan = monotonic() >= self._full_scan_began_at + self._full_scan_pause()
+        if self._is_in_full_scan:
+            self._full_scan_began_at = monotonic()
             self._looked_back_at = dict.fromkeys(self._looked_back_at, now)
-        else:
-            since = self._look_back(now) if is_held else now - LOOK_BACK
-            yield lambda name="": min(self.position(name), Position(since))
+            return BEGINNING
+        since = self._look_back(now) if is_held else now - LOOK_BACK
+        return min(self.position, Position(since))
 
-    def note_first(self, first: Position | None, now: datetime, name: str = "") -> None:
-        """Remember the first row that a query has found from its start on, if any."""
+    def end(self, first: Position | None, now: datetime, *, has_skipped_rows: bool = False) -> None:
+        """Note the first row that the query has found. The position never passes a skipped row."""
+        if self._is_in_full_scan:
+            self._full_scan_seconds = monotonic() - self._full_scan_began_at
         if first and first.time <= now:
-            self._positions[name] = first
             self._snapshot.note_work()
         else:
-            self._positions[name] = max(self.position(name), Position(now - IDLE_LAG))
+            first = max(self.position, Position(now - IDLE_LAG))
+        self.position = min(self.position, first) if has_skipped_rows else first
 
     def _full_scan_pause(self) -> float:
         seconds = FULL_SCAN_SECONDS + FULL_SCAN_SECONDS_PER_BATCH * self._snapshot.batch_count
@@ -111,7 +105,7 @@ class DueScan:
         return since
 
 
-class _SnapshotWatch:
+class SnapshotWatch:
     """Finds out whether a snapshot is held. It asks only while that matters: while rows are due.
 
     Attributes:

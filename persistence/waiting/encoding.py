@@ -21,6 +21,7 @@ from persistence.engine.bulk import RowValues
 from persistence.tables import (
     DEADLINE_SQL,
     SAMPLED_ROW_SQL,
+    TRIED_TASK_SQL,
     UNDATED_COMMAND_SQL,
     IndexedType,
     retries,
@@ -205,7 +206,7 @@ def _header(name: str) -> sa.ColumnElement[str]:
 
 # A partial index finds the rows of each of these five conditions.
 IS_TASK = retries.c.task_type.is_not(None)
-WAS_CLAIMED = retries.c.task_began_at.is_not(None)
+IS_TRIED_TASK: sa.ColumnElement[bool] = sa.literal_column(f"({TRIED_TASK_SQL})")
 IS_DEADLINE: sa.ColumnElement[bool] = sa.literal_column(f"({DEADLINE_SQL})")
 # It waits for a lock, its turn or another attempt.
 IS_UNDATED: sa.ColumnElement[bool] = sa.literal_column(f"({UNDATED_COMMAND_SQL})")

@@ -8,10 +8,10 @@ import sqlalchemy as sa
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.engine.paging import IDS_PER_PAGE
+from persistence.engine.paging import IDS_PER_PAGE, batch_ids_by_body_size
 from persistence.engine.personal_data import Pages, PersonalData
 from persistence.engine.queries import ColumnInListCondition
-from persistence.engine.text_search import ColumnTextSearch
+from persistence.engine.text_search import ColumnTextSearch, PersonalDataSearch, TextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.agendas import part_of_rows
@@ -21,8 +21,9 @@ from persistence.waiting.reader import is_command_of
 WAITING_PERSONAL_DATA = PersonalData(retries)
 
 _KEY = retries.c.id.label("key_id")
-_SELECT_MESSAGE = sa.select(retries.c.body, retries.c.properties).where(
-    retries.c.id == sa.bindparam("id")
+_HAS_LISTED_ID = ColumnInListCondition(retries.c.id)
+_SELECT_MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(
+    _HAS_LISTED_ID
 )
 
 
@@ -86,23 +87,26 @@ class RowsOfAggregate:
         query = sa.select(_KEY).where(retries.c.component == self._component_name, IS_TASK)
         tasks = self._database.read_by_index(query)
         new_ids = [row_id for (row_id,) in tasks if row_id not in self._checked_ids]
-        for row_id in self._ids_with_id_text(new_ids):
-            for body, properties in self._database.read_by_index(_SELECT_MESSAGE, {"id": row_id}):
-                if self._is_task_naming(StoredCommand(body, properties)):
-                    self._matching_ids.add(row_id)
+        for row in self._read_candidates(new_ids):
+            if self._is_task_naming(StoredCommand(row.body, row.properties)):
+                self._matching_ids.add(row.id)
         self._checked_ids.update(new_ids)
         return [task for task in tasks if task.key_id in self._matching_ids]
 
-    def _ids_with_id_text(self, row_ids: list[int]) -> Iterator[int]:
+    def _read_candidates(self, row_ids: list[int]) -> Iterator[Any]:
         """Yield those rows whose body may have the aggregate's id, without decoding any."""
+        database = self._database
         aggregate_id = self._aggregate.id
         # All ways to write a UUID have its first eight digits in one piece.
         text = aggregate_id.hex[:8] if isinstance(aggregate_id, UUID) else str(aggregate_id)
-        search = ColumnTextSearch(text, [retries.c.body])
-        may_match = search.prefilter(self._database.engine.dialect)
-        query = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id), may_match)
+        # An integer counts only as a whole: nearly every `command_id` has a 7 in it.
+        search = PersonalDataSearch(text) if isinstance(aggregate_id, int) else TextSearch(text)
+        may_match = ColumnTextSearch(text, [retries.c.body]).prefilter(database.engine.dialect)
+        select_ids = sa.select(retries.c.id).where(_HAS_LISTED_ID, may_match)
         for start in range(0, len(row_ids), IDS_PER_PAGE):
-            rows = self._database.read_by_index(
-                query, {"ids": row_ids[start : start + IDS_PER_PAGE]}
+            page = database.read_by_index(
+                select_ids, {"ids": row_ids[start : start + IDS_PER_PAGE]}
             )
-            yield from search.matching_ids(self._database, retries.c.id, [row.id for row in rows])
+            for batch in batch_ids_by_body_size(database, [row.id for row in page], retries.c.id):
+                rows = database.read_by_index(_SELECT_MESSAGES, {"ids": batch})
+                yield from (row for row in rows if search.is_in(row.body))

@@ -25,6 +25,7 @@ from persistence.waiting.agendas import (
     Agenda,
     Condition,
     Part,
+    is_among_newest,
     newest_part,
     part_of_rows,
     read_agendas,
@@ -292,7 +293,7 @@ class WaitingCommands:
             return _Sources([], self._of_type(part))
         if self.within is not None:
             recent_ids = read_ids_waiting_since(*scope, now - self.within, MAX_RECENT_COMMANDS)
-            if recent_ids is not None:
+            if recent_ids is not None:  # Else the period has too many, and is only a filter.
                 return _Sources([], self._of_type(self._part_of_commands(recent_ids)))
         agendas: list[Agenda] = []
         for reason in (Reason.DATE, Reason.TASK):
@@ -325,8 +326,14 @@ class WaitingCommands:
         return [part.where(*filters) for part in parts]
 
     def _counted(self, sources: _Sources, now: datetime) -> list[Part]:
-        samples = [part for agenda in sources.agendas for part in agenda.sample]
-        return self._filtered([*self._examined(sources.agendas), *samples, sources.others], now)
+        parts = [*self._examined(sources.agendas), sources.others]
+        for agenda in sources.agendas:
+            if self.within is None:
+                parts += agenda.sample
+            elif agenda.is_long:  # The sample would miss a few new commands.
+                parts.append(newest_part(self.component_name).where(agenda.is_in_rest))
+                parts += [part.where(~is_among_newest()) for part in agenda.sample]
+        return self._filtered(parts, now)
 
     def _examined(self, agendas: Iterable[Agenda]) -> list[Part]:
         return [part for agenda in agendas for part in agenda.examined]

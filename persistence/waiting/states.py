@@ -7,7 +7,7 @@ import sqlalchemy as sa
 from sqlalchemy import or_
 
 from persistence.tables import retries
-from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME, WAS_CLAIMED
+from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
 from persistence.waiting.kinds import Reason
 
 # The error of a waiting command that was stored because its consumer exited.
@@ -17,7 +17,7 @@ MIN_STARTS_OF_POISON_MESSAGE = 2
 IS_POISON_MESSAGE = ~IS_TASK & (retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE)
 # A replay stores a new row, which does not know the earlier claims. So it counts as one.
 MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
-    WAS_CLAIMED,
+    retries.c.task_began_at.is_not(None),
     retries.c.attempt > 1,
     IS_REPLAYED,
 )

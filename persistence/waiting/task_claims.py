@@ -5,6 +5,7 @@ task whose process has died becomes due again.
 A claim also raises the crash count, and any recorded result resets it.
 """
 
+from collections import defaultdict
 from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 from functools import cache
@@ -20,8 +21,8 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.due_scan import DueScan, Position, starts_at
-from persistence.waiting.encoding import WAITING_COMMAND_COLUMNS, WAS_CLAIMED, decode_row
+from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
+from persistence.waiting.encoding import IS_TRIED_TASK, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.wait_lists import (
@@ -72,7 +73,8 @@ class TaskClaimer:
     def __init__(self, database: Database, component_name: str) -> None:
         self._database = database
         self._component_name = component_name
-        self._scan = DueScan(database)
+        snapshot = SnapshotWatch(database)
+        self._scan_by_type: dict[str, DueScan] = defaultdict(lambda: DueScan(snapshot))
 
     def next_due_times(
         self, types: Sequence[str], within: timedelta, *, with_suspects: bool
@@ -83,14 +85,13 @@ class TaskClaimer:
             "until": now + within,
             "crash_limit": _crash_limit(with_suspects),
         }
-        with self._scan.reading(now) as start_of:
-            for index, task_type in enumerate(types):
-                parameters[f"type_{index}"] = task_type
-                parameters |= start_of(task_type).as_parameters(suffix=f"_{index}")
-            rows = self._execute(_select_first_tasks(len(types)), parameters)
+        for index, task_type in enumerate(types):
+            parameters[f"type_{index}"] = task_type
+            parameters |= self._scan_by_type[task_type].begin(now).as_parameters(f"_{index}")
+        rows = self._execute(_select_first_tasks(len(types)), parameters)
         first_by_type = {task_type: Position(time, row_id) for task_type, time, row_id in rows}
         for task_type in types:
-            self._scan.note_first(first_by_type.get(task_type), now, task_type)
+            self._scan_by_type[task_type].end(first_by_type.get(task_type), now)
         return {task_type: first.time for task_type, first in first_by_type.items()}
 
     def claim(
@@ -107,7 +108,7 @@ class TaskClaimer:
             "lease": lease.id,
             "lease_ends_at": lease.ends_at,
             "crash_limit": _crash_limit(with_suspects),
-            **self._scan.position(task_type).as_parameters(),
+            **self._scan_by_type[task_type].position.as_parameters(),
         }
         rows = self._execute(_build_claim_statement(self._database.is_postgresql), parameters)
         return [
@@ -250,7 +251,7 @@ def _build_release_statement(is_postgresql: bool) -> sa.Executable:
     # One locked row must not keep the others from being released before the process exits.
     leased_ids = (
         sa.select(retries.c.id)
-        .where(_IS_OWN_ROW, WAS_CLAIMED)
+        .where(_IS_OWN_ROW, IS_TRIED_TASK)
         .where(ColumnInListCondition(retries.c.task_lease))
         .with_for_update(skip_locked=True)
     )

@@ -64,8 +64,7 @@ def list_waiting_commands(
         selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
         rows = selected.due_next(limit)
         empty_text = "" if rows else _explain_empty_list(selected)
-        if selected.may_omit_planned():
-            click.echo(waiting.OMITTED_PLANNED_NOTICE, err=True)
+        _report_omitted_commands(selected)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
@@ -74,6 +73,11 @@ def list_waiting_commands(
     if printing.is_human_output():
         items = [_waiting_command_for_terminal(item) for item in items]
     printing.print_items_as_table_or_json(items, _WAITING_COMMAND_LIST_COLUMNS, empty_text)
+
+
+def _report_omitted_commands(selected: WaitingCommands) -> None:
+    if selected.may_omit_planned():
+        click.echo(waiting.OMITTED_PLANNED_NOTICE, err=True)
 
 
 def _explain_empty_list(selected: WaitingCommands) -> str:
@@ -114,6 +118,7 @@ def list_waiting_causes(
         selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
         causes = selected.causes()[:limit]
         empty_text = "" if causes else _explain_empty_list(selected)
+        _report_omitted_commands(selected)
     if not printing.is_human_output():
         printing.print_items_as_table_or_json([cause._asdict() for cause in causes], (), empty_text)
         return

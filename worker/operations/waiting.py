@@ -33,7 +33,7 @@ SHORT_ID_LENGTH = 8
 MIN_OVERDUE_SECONDS = 5  # a command that has been due for less is about to run
 OMITTED_PLANNED_NOTICE = (
     "Too many commands are planned to check them all against this period."
-    " The list has only the next and the newest of them."
+    " Only the next and the newest of them are listed, and the others are estimated."
 )
 
 _TEXT_BY_WAIT_REASON: dict[str, str] = {

@@ -9,6 +9,7 @@ import pytest
 from benchmarks.copies import copy_planned
 from persistence.tables import ROWS_PER_SAMPLED_ROW, retries
 from persistence.waiting import agendas, reader
+from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
@@ -120,6 +121,18 @@ def test_a_rare_type_and_a_failed_task_are_found_behind_all_others(shop):
     assert "Due now: 1 command." in worker("waiting", "now", "--all", "--failed").output
 
 
+def test_a_replayed_task_that_was_moved_behind_all_others_has_still_failed(shop):
+    replayed = rows(shop.database, retries)[-1]
+    properties = replayed["properties"]
+    headers = properties["headers"] | {REPLAY_ORIGIN_HEADER: "2026-01-01T00:00:00+00:00 1"}
+    shop.change(replayed["id"], properties=properties | {"headers": headers})
+
+    failed = printed("waiting", "list", "--failed")
+    assert [each["id"] for each in failed] == [str(replayed["command_id"])]
+    result = worker("waiting", "now", "--group", planned_groups()[CHARGE]["id"], "--yes")
+    assert f"Due now: {COPIES - 1:,} commands." in result.output
+
+
 def test_the_pages_of_the_list_have_deadlines_and_tasks_in_one_order(shop):
     stored = sorted(
         rows(shop.database, retries),
@@ -154,6 +167,8 @@ def test_a_period_finds_a_new_deadline_and_says_if_it_may_miss_others(shop, monk
     assert new_id in result.stdout
     assert OMITTED_PLANNED_NOTICE in result.stderr
     assert OMITTED_PLANNED_NOTICE in shop.page("/waiting?since=1h")
+    assert shop.client.get("/waiting?since=1h").json()["count"] == 3
+    assert OMITTED_PLANNED_NOTICE in worker("waiting", "groups", "--since", "1h").stderr
     assert (
         "Moved 3 commands."
         in worker(*["waiting", "move", "--all", "--since", "1h", "--to", "9d", "--yes"]).output
@@ -165,7 +180,7 @@ def test_the_report_on_an_aggregate_says_that_it_may_miss_a_planned_task(shop):
 
 
 def test_forget_decodes_only_the_tasks_that_have_the_id_and_each_only_once(shop, monkeypatch):
-    shop.book(987654321)
+    shop.book(7)
     shop.change(
         rows(shop.database, retries)[-1]["id"], task_due_at=datetime(2900, 1, 1, tzinfo=UTC)
     )
@@ -176,7 +191,7 @@ def test_forget_decodes_only_the_tasks_that_have_the_id_and_each_only_once(shop,
         return original(*arguments)
 
     monkeypatch.setattr(actions, "is_task_naming", is_task_naming)
-    worker(*["forget", "987654321", "--aggregate-type", "booking", "--yes", "--wait", "0"])
+    worker(*["forget", "7", "--aggregate-type", "booking", "--yes", "--wait", "0"])
 
     assert len(asked) == 1
     assert len(rows(shop.database, retries)) == 2 * COPIES + 2

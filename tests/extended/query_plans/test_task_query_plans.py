@@ -1,6 +1,7 @@
 """Finding, claiming and locking tasks reads only the rows concerned, however many tasks wait."""
 
 from datetime import timedelta
+from functools import partial
 from uuid import uuid4
 
 import pytest
@@ -8,6 +9,7 @@ from sqlalchemy import event, text
 
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
+from persistence.waiting import due_scan
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.extended.query_plans.test_deadline_query_plans import explaining_statements
 
@@ -65,6 +67,20 @@ def test_postgresql_reads_only_the_tasks_that_it_claims(postgresql_copies, postg
                 assert each.pages <= MAX_PAGES_PER_STATEMENT, (statistics, each)
             with database.autocommit_connection() as connection:
                 connection.execute(text("ANALYZE retries"))
+
+
+def test_an_idle_type_does_not_keep_a_busy_one_from_finding_a_late_task(sqlite, monkeypatch):
+    elapsed = 0.0
+    monkeypatch.setattr(due_scan, "monotonic", lambda: elapsed)
+    sqlite.write(text(STORE_TASKS_ON_SQLITE), {"count": 4})
+    claimer = TaskClaimer(sqlite, "tests")
+    look = partial(claimer.next_due_times, within=timedelta(0), with_suspects=True)
+    assert look(TYPES)["task.Due"].year == 2020
+
+    sqlite.write(text("UPDATE retries SET task_due_at = '2019-01-01 00:00:00.000000' WHERE id = 4"))
+    elapsed += 30
+    assert look(["task.None"]) == {}
+    assert look(TYPES)["task.Due"].year == 2019
 
 
 @pytest.mark.parametrize("count", SIZES)
