@@ -282,7 +282,9 @@ def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
     is_first = retries.c.id == rows(shop.database, retries)[0]["id"]
     shop.database.write(retries.update().where(is_first).values(task_due_at=soon, error=ERROR))
     assert shop.metric("tasks", type=CHARGE, state="retrying") == 1
-    assert shop.metric("tasks", type=CHARGE, state="scheduled") == 9
+    (tasks,) = read_work_status(shop.database, "tests").tasks
+    assert tasks.is_estimate
+    assert shop.metric("tasks", type=CHARGE, state="scheduled") == tasks.total - 1 >= 2
 
 
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
