@@ -8,6 +8,7 @@ from persistence.dead_letters.selection import DeadLetterSelection, SelectedDead
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementTimeout
 from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.paging import without_index
 from persistence.engine.personal_data import DeletableData
 from persistence.engine.purge_rules import PurgeRule
 from persistence.tables import dead_letters
@@ -65,7 +66,7 @@ def dead_letter_purge_rule(*, unless: sa.ColumnElement[bool]) -> PurgeRule:
     """Build the rule that deletes expired dead letters, but none while a condition holds."""
     died_at = dead_letters.c.died_at
     # Avoid the index on component and fingerprint: with it, all rows would be sorted each time.
-    is_own = dead_letters.c.component.concat("") == sa.bindparam("own")
+    is_own = without_index(dead_letters.c.component) == sa.bindparam("own")
     expired = (
         sa.select(dead_letters.c.id)
         .where(is_own, ~unless)

@@ -125,7 +125,7 @@ class Database(AbstractContextManager["Database"]):
     def read_by_index(
         self, query: sa.Executable, values: Mapping[str, Any] | None = None
     ) -> Sequence[Any]:
-        """Do what `read` does, for a query that must walk an index however many rows seem to match.
+        """Return all rows of a query, and make PostgreSQL use an index to find them.
 
         PostgreSQL has no statistics of our partial indexes, and outdated ones after a burst. It
         would then read a large table whole to find a few rows.

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages
+from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages, without_index
 from persistence.engine.text_search import PersonalDataSearch
 
 # Marks a column that may hold personal data. Erasure searches these columns.
@@ -68,7 +68,7 @@ class PersonalData:
         if column.primary_key:
             return column == component_name
         # Avoid the index on this column: with it, the rows would be sorted for every page.
-        return column.concat("") == component_name
+        return without_index(column) == component_name
 
     def _mentions(self, row: sa.Row[Any], search: PersonalDataSearch) -> bool:
         return search.is_in(*row[: len(self._columns)])

@@ -30,7 +30,7 @@ _SELECT_EXPIRED_COMMAND_IDS = sa.select(_oldest.c.command_id).where(
 _delete_own = (
     inbox.delete().where(inbox.c.component == sa.bindparam("own")).returning(inbox.c.recorded_at)
 )
-# As an array, the ids are looked up in the primary key whatever the statistics say.
+# PostgreSQL looks up an array of ids in the primary key. With `IN`, it may read the whole inbox.
 _expired_id_array = sa.func.array(_SELECT_EXPIRED_COMMAND_IDS.scalar_subquery())
 INBOX_PURGE_RULE = PurgeRule(
     (_delete_own.where(inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS)),),

@@ -94,7 +94,7 @@ class RowsOfAggregate:
         return [task for task in tasks if task.key_id in self._matching_ids]
 
     def _read_candidates(self, row_ids: list[int]) -> Iterator[Any]:
-        """Yield those rows whose body may have the aggregate's id, without decoding any."""
+        """Yield the rows that have the aggregate's id as text in the body, without parsing it."""
         database = self._database
         aggregate_id = self._aggregate.id
         # All ways to write a UUID have its first eight digits in one piece.

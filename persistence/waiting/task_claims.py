@@ -91,7 +91,8 @@ class TaskClaimer:
         rows = self._execute(_select_first_tasks(len(types)), parameters)
         first_by_type = {task_type: Position(time, row_id) for task_type, time, row_id in rows}
         for task_type in types:
-            self._scan_by_type[task_type].end(first_by_type.get(task_type), now)
+            first = first_by_type.get(task_type)
+            self._scan_by_type[task_type].end(first, now, has_skipped_rows=not with_suspects)
         return {task_type: first.time for task_type, first in first_by_type.items()}
 
     def claim(

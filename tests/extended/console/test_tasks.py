@@ -13,7 +13,7 @@ from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import ROLE_RELAY, ROLE_TASKS, store_status_report
 from persistence.processes.states import ProcessState, StatePeriod
-from persistence.tables import inbox, retries
+from persistence.tables import ROWS_PER_SAMPLED_ROW, inbox, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import with_tasks
@@ -275,16 +275,21 @@ def test_a_row_that_the_inbox_lacks_is_overdue_for_the_doctor_and_for_the_metric
 
 
 def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
-    monkeypatch.setattr("persistence.waiting.agendas.MAX_EXAMINED_PLANNED", 3)
     shop.book(10)
     shop.change_tasks(due_in_seconds=600)
     soon = shop.database.now() + timedelta(minutes=1)
     is_first = retries.c.id == rows(shop.database, retries)[0]["id"]
     shop.database.write(retries.update().where(is_first).values(task_due_at=soon, error=ERROR))
     assert shop.metric("tasks", type=CHARGE, state="retrying") == 1
+    assert shop.metric("tasks", type=CHARGE, state="scheduled") == 9
+
+    monkeypatch.setattr("persistence.waiting.agendas.MAX_EXAMINED_PLANNED", 3)
+    unexamined = rows(shop.database, retries)[3:]
+    sampled = sum(row["id"] % ROWS_PER_SAMPLED_ROW == 0 for row in unexamined)
+    planned = 2 + sampled * ROWS_PER_SAMPLED_ROW
     (tasks,) = read_work_status(shop.database, "tests").tasks
+    assert (tasks.retrying, tasks.scheduled, tasks.total) == (1, planned, 1 + planned)
     assert tasks.is_estimate
-    assert shop.metric("tasks", type=CHARGE, state="scheduled") == tasks.total - 1 >= 2
 
 
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 
 from benchmarks.copies import copy_planned
-from persistence.tables import ROWS_PER_SAMPLED_ROW, retries
+from persistence.tables import ROWS_PER_SAMPLED_ROW, inbox, retries
 from persistence.waiting import agendas, reader
 from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 from persistence.waiting.task_claims import Lease, TaskClaimer
@@ -131,6 +131,24 @@ def test_a_replayed_task_that_was_moved_behind_all_others_has_still_failed(shop)
     assert [each["id"] for each in failed] == [str(replayed["command_id"])]
     result = worker("waiting", "now", "--group", planned_groups()[CHARGE]["id"], "--yes")
     assert f"Due now: {COPIES - 1:,} commands." in result.output
+
+
+def test_the_rows_of_another_component_are_neither_counted_nor_changed(shop):
+    tasks = planned_groups()[CHARGE]["commands"]
+    others = [row for row in rows(shop.database, retries)[600:] if row["reason"] == "date"]
+    other_ids = [row["command_id"] for row in others]
+    for table in (retries, inbox):
+        is_other = table.c.command_id.in_(other_ids)
+        shop.database.write(table.update().where(is_other).values(component="other"))
+    own_count = COPIES + 1 - len(others)
+
+    groups = planned_groups()
+    assert abs(groups[BOOK]["commands"] - own_count) <= ROWS_PER_SAMPLED_ROW
+    assert groups[CHARGE]["commands"] == tasks
+    result = worker("waiting", "now", "--group", groups[BOOK]["id"], "--yes")
+    assert f"Due now: {own_count} commands." in result.output
+    times = [row["due_at"] for row in rows(shop.database, retries) if row["component"] == "other"]
+    assert times == [row["due_at"] for row in others]
 
 
 def test_the_pages_of_the_list_have_deadlines_and_tasks_in_one_order(shop):

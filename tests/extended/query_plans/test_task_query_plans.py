@@ -15,6 +15,7 @@ from tests.extended.query_plans.test_deadline_query_plans import explaining_stat
 
 SIZES = [10_000, pytest.param(100_000, marks=pytest.mark.long)]
 TYPES = ["task.Due", "task.Later", "task.None"]
+FAR_AHEAD = timedelta(days=36_500)
 COLUMNS = "component, due_at, body, properties, command_id, attempt, reason, task_type, task_due_at"
 # The due tasks share one time, as the follow-ups of one command do.
 STORE_TASKS_ON_POSTGRESQL = f"""
@@ -40,9 +41,7 @@ MAX_SQLITE_INSTRUCTIONS = 10_000
 def peek_claim_and_lock(database: Database) -> None:
     claimer = TaskClaimer(database, "tests")
     lease = Lease(uuid4(), database.now() + timedelta(minutes=1))
-    assert (
-        list(claimer.next_due_times(TYPES, timedelta(seconds=1), with_suspects=False)) == TYPES[:1]
-    )
+    assert list(claimer.next_due_times(TYPES, FAR_AHEAD, with_suspects=False)) == TYPES[:2]
     assert claimer.claim("task.Later", 8, lease, with_suspects=True) == []
     claimed = claimer.claim("task.Due", 8, lease, with_suspects=True)
     with UnitOfWork(database, "tests") as unit:
@@ -81,6 +80,17 @@ def test_an_idle_type_does_not_keep_a_busy_one_from_finding_a_late_task(sqlite, 
     elapsed += 30
     assert look(["task.None"]) == {}
     assert look(TYPES)["task.Due"].year == 2019
+
+
+def test_a_suspect_that_was_passed_over_is_found_as_soon_as_it_may_run(sqlite, monkeypatch):
+    monkeypatch.setattr(due_scan, "monotonic", lambda: 0.0)  # No further full scan is due.
+    sqlite.write(text(STORE_TASKS_ON_SQLITE), {"count": 4})
+    crashed = "UPDATE retries SET starts = 2, task_due_at = '2019-01-01 00:00:00.000000'"
+    sqlite.write(text(f"{crashed} WHERE id = 2"))
+    look = partial(TaskClaimer(sqlite, "tests").next_due_times, TYPES, timedelta(0))
+
+    assert look(with_suspects=False)["task.Due"].year == 2020
+    assert look(with_suspects=True)["task.Due"].year == 2019
 
 
 @pytest.mark.parametrize("count", SIZES)

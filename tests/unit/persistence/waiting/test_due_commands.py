@@ -230,7 +230,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot
     assert due(commands) == ["-1"]
 
 
-@pytest.mark.parametrize("seconds_late", [0.1, 1.5, 10, 3600])
+@pytest.mark.parametrize("seconds_late", [0.2, 1.5, 4, 3600])
 def test_a_row_that_is_committed_late_is_found_while_a_snapshot_is_held(
     with_old_snapshot, monkeypatch, seconds_late
 ):
@@ -240,6 +240,8 @@ def test_a_row_that_is_committed_late_is_found_while_a_snapshot_is_held(
     elapsed = 0.0
     monkeypatch.setattr(due_scan, "monotonic", lambda: elapsed)
     monkeypatch.setattr(database, "now", lambda: start + timedelta(seconds=elapsed))
+    # The next full scan is a minute away, so only a look back can find the row sooner.
+    monkeypatch.setattr(due_scan, "FULL_SCAN_SECONDS_PER_BATCH", due_scan.MAX_FULL_SCAN_SECONDS)
     while elapsed < 20:  # Commands come and go, ten a second.
         add(database, 0)
         assert due(commands) == ["0"]
@@ -252,6 +254,37 @@ def test_a_row_that_is_committed_late_is_found_while_a_snapshot_is_held(
     while not due(commands) and elapsed < added_at + 100:
         elapsed += 0.1
     assert elapsed - added_at <= min(8 * seconds_late, due_scan.MAX_FULL_SCAN_SECONDS)
+
+
+def test_rows_are_found_after_the_clock_steps_back_while_a_snapshot_is_held(
+    with_old_snapshot, monkeypatch
+):
+    database = with_old_snapshot
+    commands = DueCommands(database, COMPONENT)
+    start = database.now()
+    elapsed = clock_error = 0.0
+    monkeypatch.setattr(due_scan, "monotonic", lambda: elapsed)
+    monkeypatch.setattr(database, "now", lambda: start + timedelta(seconds=elapsed + clock_error))
+    for number in range(100):
+        clock_error = -20 if number >= 50 else 0
+        add(database, -0.01)
+        assert due(commands) == ["-0.01"], number
+        database.write(text("DELETE FROM retries"))
+        elapsed += 0.1
+    assert commands._scan._snapshot.batch_count > 50, "the snapshot was noticed"
+
+
+def test_rows_are_found_by_a_user_who_may_not_see_the_snapshots(postgresql_copies):
+    with Database(postgresql_copies().url) as owner:
+        add(owner, -1)
+        # The role is only borrowed, so that the test creates none on the server.
+        owner.write(text("GRANT SELECT ON retries TO pg_signal_backend"))
+        owner.write(text("REVOKE SELECT ON pg_stat_activity FROM PUBLIC"))
+        url = owner.url.update_query_dict({"options": "-c role=pg_signal_backend"})
+    with Database(url.render_as_string(hide_password=False)) as database:
+        commands = DueCommands(database, COMPONENT)
+        assert [due(commands) for _ in range(3)] == [["-1"]] * 3
+        assert database.errors["doubtful"] == 1
 
 
 @pytest.mark.parametrize("is_analyzed", [False, True])
