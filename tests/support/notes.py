@@ -128,9 +128,11 @@ class Notes:
         for _ in range(MAX_STEPS):
             is_due = retries.c.due_at <= self.database.now()
             due = sa.select(sa.func.min(retries.c.due_at)).where(is_ours, is_due)
-            if not (self.parts.loop.unsettled or self.database.read(due)[0][0]):
+            # Polls that find nothing would use up the steps while the queue waits for its turn.
+            if self.database.read(due)[0][0]:
+                self.parts.scheduler.wake_up()
+            elif not self.parts.loop.unsettled:
                 return results
-            self.parts.scheduler.wake_up()
             results += self.parts.loop.step().counts
         raise AssertionError(f"The consumer still has work after {MAX_STEPS} batches.")
 
