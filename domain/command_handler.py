@@ -3,7 +3,18 @@
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, fields
 from datetime import datetime, timedelta
-from typing import Any, ClassVar, Generic, ParamSpec, Protocol, Self, TypeAlias, TypeVar, overload
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    ClassVar,
+    Generic,
+    ParamSpec,
+    Protocol,
+    Self,
+    TypeAlias,
+    TypeVar,
+    overload,
+)
 
 from domain.aggregate_root import A, HasID
 from domain.follow_ups import FollowUp
@@ -59,7 +70,7 @@ class Change:
         Args:
             command: A command for any aggregate of this component, or a `Task`. It gets a
                 `command_id` that is derived from that of its cause.
-            after: A delay, counted from the cause by the database's clock.
+            after: A delay, counted from the handler's `now`.
             at: A time with a time zone.
 
         Returns:
@@ -138,6 +149,15 @@ def handles(command: type[C]) -> HandlesDecorator[C]:
     return mark_method
 
 
+class _Clock:
+    """The attribute `now`. Unlike a property, it lets a handler assign a value of its own."""
+
+    def __get__(self, handler: "CommandHandler[Any] | None", owner: object = None) -> datetime:
+        if handler is None:  # A dataclass would otherwise take it for the default of a field.
+            raise AttributeError("Only an instance of a handler has `now`.")
+        return handler.repository.now()
+
+
 class CommandHandler(Generic[A]):
     """The base class of the handler that executes the commands of one kind of aggregate.
 
@@ -154,6 +174,8 @@ class CommandHandler(Generic[A]):
 
     Attributes:
         repository: Loads aggregates in the transaction of the current command.
+        now: The time at which the command is applied, in UTC and by the database's clock. `after`
+            in `Change.then` counts from it. In a scenario, it is `world.now`.
         events: The classes of the public events. List those that the project defines itself, and
             those of other aggregates that the handler changes. The rest is generated and appended.
 
@@ -167,6 +189,10 @@ class CommandHandler(Generic[A]):
         ```
     """
 
+    if TYPE_CHECKING:
+        now: datetime
+    else:
+        now = _Clock()
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
     _event_factories: ClassVar[dict[type[Any], "_PublicEventFactory"]] = {}

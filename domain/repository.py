@@ -2,6 +2,7 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
+from datetime import UTC, datetime
 from typing import Generic
 
 from domain.aggregate_root import A
@@ -69,6 +70,16 @@ class Repository(ABC, Generic[A]):
             NotImplementedError: This repository cannot store follow-ups.
         """
         raise NotImplementedError(f"{type(self).__name__} does not implement `schedule`.")
+
+    def now(self) -> datetime:
+        """Tell the time from which the delays of follow-ups count.
+
+        A command handler reads it as `self.now`.
+
+        Returns:
+            The time in UTC. Without a database, that of the system's clock.
+        """
+        return datetime.now(UTC)
 
     def get(self, aggregate_id: AggregateId) -> A:
         """Load an aggregate that must exist.

@@ -94,6 +94,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._session: UnitOfWorkSession | None = None
         self.uses_savepoints = False
         self._is_written = False
+        self._batch_time: datetime | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
         self._saved_events: list[SavedEvent] = []  # of the current command
         self.follow_ups: list[FollowUp] = []
@@ -144,6 +145,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def now(self) -> datetime:
         """Return the current time by the database's clock, in UTC."""
         return self._database.now()
+
+    def fix_batch_time(self) -> datetime:
+        """Read the database's clock once for all commands of the batch, and return that time."""
+        self._batch_time = self.now()
+        return self._batch_time
+
+    def batch_time(self) -> datetime:
+        """Return the time from which the delays of follow-ups count: a handler's `now`."""
+        return self._batch_time or self.now()
 
     def identity_map(
         self, dto_class: type[D], name: str, *, removable: bool = False

@@ -12,11 +12,11 @@ from typing import Any, NoReturn
 import pytest
 import structlog
 from hypothesis import HealthCheck, settings
-from sqlalchemy import event
 
 from persistence.config import masking
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
+from persistence.schema.without_migrations import turn_off_fsync
 from tests.sample.things import make_table
 from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
 from tests.support.shared_broker import SharedBroker, shared_url
@@ -241,7 +241,7 @@ def postgresql(migrated_postgresql_url: str) -> Iterator[Database]:
 def sqlite(migrated_sqlite_url: str) -> Iterator[Database]:
     database = Database(migrated_sqlite_url)
     share_compiled(database.engine)
-    event.listen(database.engine, "connect", _turn_off_fsync)
+    turn_off_fsync(database)
     yield database
     database.dispose()
 
@@ -264,11 +264,6 @@ def _migrate(url: str) -> None:
     migrate(database)
     make_table(database.engine)
     database.dispose()
-
-
-def _turn_off_fsync(connection: Any, _: object) -> None:
-    """Do not wait for the disk, because these tests simulate no power failure."""
-    connection.execute("PRAGMA synchronous = OFF")
 
 
 def _refuse_to_start_server(*_: object) -> NoReturn:

@@ -1,6 +1,6 @@
 """The composition root: builds the `Component` from the project's aggregate definitions."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from itertools import chain
 from uuid import UUID
 
@@ -23,6 +23,7 @@ from worker.definition.component import (
     check_task_definitions,
     read_definition,
 )
+from worker.definition.reaction import Reaction, check_reactions
 from worker.definition.schedule import Schedule, check_schedules
 from worker.definition.subscription import (
     Subscription,
@@ -44,6 +45,7 @@ def compose(
     task_handlers: Iterable[TaskHandlerClass] = (),
     schedules: Iterable[Schedule] = (),
     subscriptions: Iterable[Subscription] = (),
+    reactions: Iterable[Callable[..., object]] = (),
 ) -> Component:
     """Build the component, and check that its parts fit together. No server is contacted.
 
@@ -54,6 +56,7 @@ def compose(
         task_handlers: The classes that run the tasks of these aggregates.
         schedules: The schedules that create commands and tasks at planned times.
         subscriptions: The subscriptions that turn foreign events into commands.
+        reactions: The functions with which these aggregates answer each other's events.
 
     Returns:
         The component. Its database connects when it is first used.
@@ -73,7 +76,11 @@ def compose(
     if aggregates is None:
         return compose_definition(settings, import_definition())
     definition = ComponentDefinition(
-        tuple(aggregates), tuple(task_handlers), tuple(schedules), tuple(subscriptions)
+        tuple(aggregates),
+        tuple(task_handlers),
+        tuple(schedules),
+        tuple(subscriptions),
+        tuple(map(Reaction, reactions)),
     )
     return compose_definition(settings, definition)
 
@@ -172,6 +179,7 @@ def build_message_catalogue(
         chain(schemas.builtin.BUILTIN_SCHEMAS, *aggregate_schemas, *task_schemas)
     )
     check_aggregate_definitions(entries, result)
+    check_reactions(definition.reactions, entries)
     return result
 
 

@@ -35,10 +35,13 @@ class Dispatcher:
         settings: Settings,
         unit_of_work: UnitOfWork,
         heartbeat: Heartbeat,
+        replacements: Mapping[str, Mapping[str, Any]] | None = None,
     ) -> None:
+        """Create the handlers. A test's `replacements` override dependencies, by aggregate name."""
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
         self._repositories: dict[str, ORMRepository[Any]] = {}
+        self._handler_by_name: dict[str, CommandHandler[Any]] = {}
         self._handlers: dict[type[Command], CommandHandler[Any]] = {}
         for aggregate in aggregates:
             repository = aggregate.repository(unit_of_work)
@@ -46,7 +49,10 @@ class Dispatcher:
             dependencies = {}
             if aggregate.dependencies:
                 dependencies = aggregate.dependencies(unit_of_work, settings)
+            if replacements:
+                dependencies = {**dependencies, **replacements.get(aggregate.name, {})}
             handler = aggregate.handler(repository, **dependencies)
+            self._handler_by_name[aggregate.name] = handler
             self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
         self._listeners: _Listeners | None = None
         if any(aggregate.listeners for aggregate in aggregates):
@@ -91,6 +97,10 @@ class Dispatcher:
                 raise
             skipped.update((kind, aggregate_id) for aggregate_id in locked_by_others)
         return skipped
+
+    def handler_of(self, aggregate: Aggregate) -> CommandHandler[Any]:
+        """Return the command handler of an entry."""
+        return self._handler_by_name[aggregate.name]
 
     def version(self, command: Command | None) -> int | None:
         """Return the current version of the command's aggregate, or None if it has no aggregate."""

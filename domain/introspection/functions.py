@@ -1,4 +1,4 @@
-"""Reads and checks the functions of a project: those of handlers, schedules and subscriptions.
+"""Reads and checks the functions of a project: those of handlers, and of its other lists.
 
 A function may also be a method, a `functools.partial` or an object with `__call__`. In each check,
 `subject` has the words that name the function at the start of an error.

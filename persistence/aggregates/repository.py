@@ -1,7 +1,8 @@
 """The repository that loads and saves aggregates in a unit of work."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Any, TypeVar
 
 from domain import Repository
@@ -30,6 +31,7 @@ class ORMRepository(Repository[A]):
     _aggregate_class: type[A]
     name: str  # the public name of the type
     _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
+    _clock: Callable[[], datetime] | None = None
 
     def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
@@ -54,6 +56,9 @@ class ORMRepository(Repository[A]):
 
     def save(self, aggregate: A, events: Sequence[Event]) -> None:
         self._identity_map.put(aggregate.dto, events)
+
+    def now(self) -> datetime:
+        return self._clock() if self._clock else super().now()
 
     def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
         self._follow_ups.extend(follow_ups)

@@ -21,6 +21,7 @@ from persistence.engine.identifiers import enable_quoting_of_reserved_words
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
 _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
 _SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
+_MAKE_SESSION_READ_ONLY = "SELECT set_config('default_transaction_read_only', 'on', false)"
 _PREFER_INDEX_SCANS = sa.text(  # until the end of the transaction
     "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)"
 )
@@ -42,6 +43,7 @@ class Database(AbstractContextManager["Database"]):
             means no limit, as migrations need it.
         read_only: Test a pooled connection before each use, and replace it if its session has
             ended. On SQLite, also begin transactions without taking the write lock.
+        refuses_writes: Have the database refuse each statement that would change it.
         connections: The maximum number of open connections: by default 2, and 15 on SQLite. A
             caller that needs one more waits for up to 30 seconds.
         lock_timeout: The seconds to wait for a lock on PostgreSQL, instead of a third of the
@@ -58,6 +60,7 @@ class Database(AbstractContextManager["Database"]):
         deadline: float | None = 15,
         *,
         read_only: bool = False,
+        refuses_writes: bool = False,
         connections: int | None = None,
         lock_timeout: float | None = None,
     ) -> None:
@@ -90,6 +93,8 @@ class Database(AbstractContextManager["Database"]):
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
             sa.event.listen(self.engine, "begin", self._begin_sqlite_transaction)
+        if refuses_writes:
+            sa.event.listen(self.engine, "connect", self._make_session_read_only)
         sa.event.listen(self.engine, "checkout", self._sync_clock_if_due)
         sa.event.listen(self.engine, "handle_error", self._count_error_and_drop_bad_connection)
         self.errors = Counter(
@@ -206,6 +211,12 @@ class Database(AbstractContextManager["Database"]):
             # After a switchover, for example, the connection would stay read-only.
             context.is_disconnect = True
         self.errors[errors.metric_label_for_error_class(error_class)] += 1
+
+    def _make_session_read_only(self, connection: Any, record: object) -> None:
+        if self.is_postgresql:
+            connection.query_scalar(_MAKE_SESSION_READ_ONLY)
+        else:
+            connection.execute("PRAGMA query_only = ON")
 
     def _sync_clock_if_due(self, connection: Any, record: object, proxy: object) -> None:
         if monotonic() - self._clock_synced_at > _CLOCK_SYNC_INTERVAL_SECONDS:

@@ -16,7 +16,7 @@ from persistence.engine.queries import (
     select_filtered_by_component,
     select_in_one_row,
 )
-from persistence.outbox.store import relay_lock_and_channel_name
+from persistence.outbox.store import OutboxRow, relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 
@@ -79,7 +79,12 @@ def select_unsent_of_types(types: Collection[str]) -> sa.Select[Any]:
     return sa.select(outbox.c.id).where(outbox.c.type.in_(types))
 
 
-def read_whole_outbox(database: Database) -> list[OutgoingMessage]:
+def read_whole_outbox(database: Database) -> list[OutboxRow]:
     """Return every unsent message, the oldest first. Only for the database of a test."""
     rows = database.read(outbox.select().order_by(outbox.c.id))
-    return [OutgoingMessage.from_stored(row._asdict()) for row in rows]
+    return [
+        OutboxRow(
+            row.id, row.reply_to, row.aggregate_id, OutgoingMessage.from_stored(row._asdict())
+        )
+        for row in rows
+    ]

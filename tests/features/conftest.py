@@ -22,11 +22,7 @@ class WireWithRealClock(WireWithServers):
     """Sends commands to real processes, and skips any test that needs to move their clock."""
 
     @property
-    def now(self) -> NoReturn:
-        pytest.skip(_NEEDS_TEST_CLOCK)
-
-    @property
-    def follow_ups(self) -> NoReturn:
+    def _timeline(self) -> NoReturn:
         pytest.skip(_NEEDS_TEST_CLOCK)
 
     def deliver(self, event: object, body: object = None, **options: object) -> NoReturn:

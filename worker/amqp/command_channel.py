@@ -3,6 +3,8 @@
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
+from pika import BasicProperties
+
 from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
@@ -36,6 +38,15 @@ class CommandMessage(NamedTuple):
     body: bytes
     headers: Mapping[str, str | int] = {}
     correlation_id: str | None = None
+
+    def properties(self, reply_to: str | None, user_id: str | None = None) -> BasicProperties:
+        """Build the AMQP properties with which it is published."""
+        properties = amqp_properties_for_new_command(
+            self.type, self.command_id, self.version, reply_to, user_id
+        )
+        properties.headers = {**(properties.headers or {}), **self.headers}
+        properties.correlation_id = self.correlation_id
+        return properties
 
 
 class CommandChannel:
@@ -71,11 +82,7 @@ class CommandChannel:
     def publish(self, command: CommandMessage, *, wants_outcome: bool) -> PublishStatus:
         """Publish a command without waiting. The result will record the broker's answer."""
         reply_to = DIRECT_REPLY_QUEUE if wants_outcome else None
-        properties = amqp_properties_for_new_command(
-            command.type, command.command_id, command.version, reply_to, self._user_id
-        )
-        properties.headers = {**(properties.headers or {}), **command.headers}
-        properties.correlation_id = command.correlation_id
+        properties = command.properties(reply_to, self._user_id)
         return self.publisher.publish("", self._queue, command.body, properties)
 
 

@@ -84,8 +84,7 @@ class Client:
             ClientClosed: The client is closed, or was closed during the wait.
         """
         message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
-        request = Request(message, wants_outcome=False)
-        self._threads.current().perform(request, _checked_timeout(timeout))
+        self._perform(Request(message, wants_outcome=False), _checked_timeout(timeout))
 
     def call(
         self,
@@ -121,13 +120,16 @@ class Client:
         """
         message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
         request = Request(message, wants_outcome=True)
-        self._threads.current().perform(request, _checked_timeout(timeout))
+        self._perform(request, _checked_timeout(timeout))
         assert request.reply is not None
         return read_outcome(request.reply)
 
     def close(self) -> None:
         """Close the connection. Calls that still wait, and all later ones, raise `ClientClosed`."""
         self._threads.close()
+
+    def _perform(self, request: Request, timeout: float | None) -> None:
+        self._threads.current().perform(request, timeout)
 
 
 class _ThreadPerProcess:

@@ -175,7 +175,9 @@ class Aggregate:
         """
         self.mapping.apply()
         dtos = unit_of_work.identity_map(self.mapping.dto, self.name, removable=self.removable)
-        return ORMRepository(dtos, self.aggregate, self.name, unit_of_work.follow_ups)
+        return ORMRepository(
+            dtos, self.aggregate, self.name, unit_of_work.follow_ups, unit_of_work.batch_time
+        )
 
     def views(self, database: Database) -> SQLViews[Any]:
         """Create a reader for the committed state of this kind of aggregate.

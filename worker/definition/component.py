@@ -13,6 +13,7 @@ from domain.messages import Task
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
+from worker.definition.reaction import Reaction
 from worker.definition.schedule import Schedule
 from worker.definition.subscription import Subscription
 from worker.definition.task_handler import (
@@ -33,12 +34,14 @@ class ComponentDefinition:
         task_handlers: The classes in `TASK_HANDLERS`.
         schedules: The entries of `SCHEDULES`.
         subscriptions: The entries of `SUBSCRIPTIONS`.
+        reactions: The functions in `REACTIONS`.
     """
 
     aggregates: tuple[Aggregate, ...]
     task_handlers: tuple[TaskHandlerClass, ...] = ()
     schedules: tuple[Schedule, ...] = ()
     subscriptions: tuple[Subscription, ...] = ()
+    reactions: tuple[Reaction, ...] = ()
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
@@ -58,6 +61,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
     """Read the parts that a module lists.
 
     Raises:
+        DefinitionError: A function in `REACTIONS` has a mistake.
         SettingsError: The module has no `AGGREGATES`, or a list is not a tuple.
     """
     aggregates = getattr(module, "AGGREGATES", None)
@@ -68,6 +72,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         task_handlers=_read_entries(module, "TASK_HANDLERS"),
         schedules=_read_entries(module, "SCHEDULES"),
         subscriptions=_read_entries(module, "SUBSCRIPTIONS"),
+        reactions=tuple(map(Reaction, _read_entries(module, "REACTIONS"))),
     )
 
 
@@ -135,6 +140,7 @@ def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[Modu
     handlers += definition.task_handlers
     handlers += [called_function(each.function) for each in definition.schedules]
     handlers += [called_function(each.function) for each in definition.subscriptions]
+    handlers += [called_function(each.function) for each in definition.reactions]
     module_names = [getattr(each, "__module__", "") for each in handlers]
     modules += [sys.modules[name] for name in module_names if name in sys.modules]
     for module in modules:

@@ -1,7 +1,9 @@
 """A task handler: an entry of `TASK_HANDLERS`, its checks, and the schemas of its tasks."""
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
@@ -18,6 +20,7 @@ from domain.introspection.reflection import (
 )
 from domain.messages import Task
 from domain.query_handler import QueryHandler
+from persistence.engine.database import Database
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.runtime.exceptions import SettingsError
@@ -37,6 +40,17 @@ MAX_TIMEOUT = timedelta(days=365)
 
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
+
+
+@dataclass(frozen=True)
+class TaskQueries:
+    """The argument `queries` of a task handler, which also carries the database that they read."""
+
+    create_query_handler: QueryHandlerFactory
+    database: Database
+
+    def __call__(self, name: str | type[Any]) -> QueryHandler[Any]:
+        return self.create_query_handler(name)
 
 
 class TaskHandler(Generic[SettingsT]):
@@ -112,6 +126,21 @@ class TaskHandler(Generic[SettingsT]):
         """
         return set(cls._methods)
 
+    @cached_property
+    def database(self) -> Database:
+        """The database that `queries` reads, for SQL of your own. It refuses to write.
+
+        `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
+        projection. All threads of a process share four connections.
+        """
+        queries = self._create_query_handler
+        if not isinstance(queries, TaskQueries):
+            raise TypeError(
+                f"{type(self).__qualname__} has no database, because it was given `queries` of your"
+                " own. Run its task with `world.run_task`, or assign `database`."
+            )
+        return queries.database
+
     @overload
     def queries(self, name: type[ViewT]) -> QueryHandler[ViewT]: ...
 
@@ -154,7 +183,8 @@ class TaskHandler(Generic[SettingsT]):
 
 TaskHandlerClass = type[TaskHandler[Any]]
 
-_PUBLIC_NAMES = frozenset(name for name in vars(TaskHandler) if name[0] != "_")
+# The worker itself does not use `database`, so a handler may hide that.
+_PUBLIC_NAMES = frozenset(name for name in vars(TaskHandler) if name[0] != "_") - {"database"}
 
 
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:

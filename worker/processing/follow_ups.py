@@ -2,8 +2,9 @@
 
 import json
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
+from itertools import chain
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -79,6 +80,7 @@ class FollowUpEncoder:
         cause: Command,
         message: wire.ReceivedMessage,
         now: datetime,
+        by_reaction: Mapping[str, Sequence[FollowUp]] | None = None,
     ) -> list[EncodedFollowUp]:
         """Encode all follow-ups of one command, in their order.
 
@@ -87,19 +89,24 @@ class FollowUpEncoder:
             cause: The command, task or run of a schedule that has caused them.
             message: The message of that command.
             now: The time at which that command is applied, by the database's clock.
+            by_reaction: The results of the reactions to its events, by their names. They come last.
 
         Raises:
             InvalidFollowUp: There are too many, or one cannot be encoded and read back.
         """
+        commands = [follow_up.command for follow_up in follow_ups]
+        if by_reaction:
+            follow_ups = [*follow_ups, *chain.from_iterable(by_reaction.values())]
         if len(follow_ups) > MAX_FOLLOW_UPS_PER_COMMAND:
             raise InvalidFollowUp(
                 f"The command has {len(follow_ups):,} follow-ups; the limit is"
                 f" {MAX_FOLLOW_UPS_PER_COMMAND:,}. Let a follow-up schedule the rest."
             )
-        commands = [follow_up.command for follow_up in follow_ups]
-        for command in commands:
-            self._require_handler(command, _describe(command))
+        for follow_up in follow_ups:
+            self._require_handler(follow_up.command, _describe(follow_up.command))
         ids = self._derive_ids(commands, cause)
+        if by_reaction:
+            ids = chain(ids, self._derive_ids_of_reactions(by_reaction, cause))
         return [
             self._encode_one(follow_up, command_id, cause.command_id, message, now)
             for follow_up, command_id in zip(follow_ups, ids, strict=True)
@@ -183,6 +190,15 @@ class FollowUpEncoder:
                 yield derive_command_id(*scope, type_)
             else:
                 yield derive_command_id(*scope, type_, position)
+
+    def _derive_ids_of_reactions(
+        self, by_reaction: Mapping[str, Sequence[FollowUp]], cause: Command
+    ) -> Iterator[UUID]:
+        """Count positions within each reaction, so that a new one changes no other id."""
+        for name, follow_ups in by_reaction.items():
+            for position, follow_up in enumerate(follow_ups):
+                type_ = self._component.codec.type_of(follow_up.command)
+                yield derive_command_id(cause.command_id, "reaction", name, type_, position)
 
     def _content_as_text(self, command: Command) -> str:
         schema = self._component.codec.newest_schema(command)

@@ -40,7 +40,7 @@ from worker.processing.decoding import (
 )
 from worker.processing.log_lines import command_log_line
 from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
-from worker.processing.settlement import Settlement
+from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
@@ -124,6 +124,18 @@ class Processor:
         with self._counting_crashes(batch) as decoded:
             return self._run_with_savepoint_fallback(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
+    def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
+        """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
+
+        def decide(
+            item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
+        ) -> Decision:
+            return decisions.decide_command(item, entry, WaitListState(), context)
+
+        with self._unit_of_work([item]) as unit:
+            unit.use_savepoints()  # Otherwise the handler might have to run a second time.
+            return self._run_transaction(unit, [item], decide, WAIT_FOR_LOCKS, observer=observer)
+
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
 
@@ -200,6 +212,7 @@ class Processor:
         decide: Decide,
         lock_policy: LockPolicy | None = None,
         is_dry_run: bool = False,
+        observer: Observer | None = None,
     ) -> BatchResult:
         """Settle a batch in a unit of work.
 
@@ -216,12 +229,14 @@ class Processor:
         batch, skipped_rows = self._lock_waiting_rows(unit, batch)
 
         # 2. Read the inbox and the wait lists, which now show what the locks' holders committed.
-        now = unit.now()
+        now = unit.fix_batch_time()
         wait_lists = self._read_inbox_and_wait_lists(unit, batch, locked_by_others, now)
         batch, blocked_duplicates = self._lock_rows_of_duplicates(unit, batch)
 
         # 3. Decide about each command and carry that out, as far as the batch's time allows.
-        settlement = Settlement(unit, self._component, dispatcher, wait_lists, now, self._activity)
+        settlement = Settlement(
+            unit, self._component, dispatcher, wait_lists, now, self._activity, observer
+        )
         context = self._context(now)
         is_logged = log.is_enabled_for(DEBUG)
         settled: list[tuple[DecodedMessage, CommandResult]] = []

@@ -1,13 +1,15 @@
 """Carries out the decision about each command of a batch; `decisions.py` makes them."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
+from typing import Protocol
 from uuid import UUID
 
 from domain.exceptions import DomainError, VersionConflict
 from domain.follow_ups import FollowUp
-from domain.messages import Command, CommandAccepted, RunSchedule
+from domain.messages import Command, CommandAccepted, Event, RunSchedule
 from domain.plain_errors import rejection_code
+from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.errors import PersistenceError, SavepointsRequired
@@ -64,6 +66,19 @@ class _NothingChanged(Exception):
     """Undoes the side effects of a handler that has returned `unchanged()`, as a rejection does."""
 
 
+class Observer(Protocol):
+    """Learns how a command ends, before that is recorded. An exception rolls the batch back."""
+
+    def applied(self, events: list[Event]) -> None:
+        """Take the events that a command's handler has returned."""
+
+    def refused(self, error: DomainError | Undecodable) -> None:
+        """Take the reason why a command is rejected, or becomes a dead letter at once."""
+
+    def failed(self, error: Exception) -> None:
+        """Take the exception that has ended an attempt."""
+
+
 class Settlement:
     """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
@@ -82,6 +97,7 @@ class Settlement:
         wait_lists: WaitLists,
         now: datetime,
         activity: Activity,
+        observer: Observer | None = None,
     ) -> None:
         self._unit = unit
         self._component = component
@@ -89,6 +105,8 @@ class Settlement:
         self._dispatcher = dispatcher
         self._wait_lists = wait_lists
         self._now = now
+        self._observer = observer
+        self._reactions = component.definition.reactions
         self._hung_command_ids = activity.previously_hung_commands
         self._handler_timeouts = activity.handler_timeouts
         self._recorder = Recorder(unit, component)
@@ -178,11 +196,15 @@ class Settlement:
         try:
             with unit.command(), self._guard:  # undone if anything in the block raises
                 # The project's handler runs here. Its first event is the command's outcome.
-                outcome_event = self._dispatcher.handle(command)[0]
+                returned = self._dispatcher.handle(command)
+                outcome_event = returned[0]
                 version = self._dispatcher.version(command)
-                if unit.follow_ups:
-                    follow_ups = self._encode_follow_ups(unit.follow_ups, command, message)
                 events = unit.saved_events()
+                by_reaction = self._react(events) if self._reactions else None
+                if unit.follow_ups or by_reaction:
+                    follow_ups = self._encode_follow_ups(
+                        unit.follow_ups, command, message, by_reaction
+                    )
                 if type(outcome_event) is CommandAccepted:
                     if events:
                         raise TypeError(
@@ -197,7 +219,18 @@ class Settlement:
             outcome = self._recorder.record_events(encoded)
         for follow_up in follow_ups:
             store_follow_up(unit, self._component, follow_up)
+        if self._observer:
+            self._observer.applied(returned)
         return outcome
+
+    def _react(self, events: Sequence[SavedEvent]) -> dict[str, list[FollowUp]]:
+        """Call the reactions to a command's events; return their results, by their names."""
+        by_reaction = {}
+        for reaction in self._reactions:
+            follow_ups = reaction.follow_ups(events)
+            if follow_ups:
+                by_reaction[reaction.name] = follow_ups
+        return by_reaction
 
     def _run_schedule(self, run: RunSchedule, message: ReceivedMessage) -> OutgoingMessage:
         """Call a schedule's function, add its follow-ups to the batch, and return the outcome."""
@@ -217,11 +250,16 @@ class Settlement:
         return self._recorder.record_acceptance(run, message, version=None)
 
     def _encode_follow_ups(
-        self, returned: Sequence[FollowUp], command: Command, message: ReceivedMessage
+        self,
+        returned: Sequence[FollowUp],
+        command: Command,
+        message: ReceivedMessage,
+        by_reaction: Mapping[str, Sequence[FollowUp]] | None = None,
     ) -> list[EncodedFollowUp]:
         """Encode the follow-ups of the current command; fail it if one has a known id."""
         unit = self._unit
-        follow_ups = FollowUpEncoder(self._component).encode(returned, command, message, self._now)
+        encoder = FollowUpEncoder(self._component)
+        follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
         ids = [follow_up.command_id for follow_up in follow_ups]
         known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
         if unit.uses_savepoints:
@@ -252,6 +290,8 @@ class Settlement:
         return self._recorder.record_duplicate(item, entry)
 
     def _reject(self, item: DecodedMessage, rejection: DomainError) -> CommandResult:
+        if self._observer:
+            self._observer.refused(rejection)
         if self._recorder.is_internal(item):
             return self._fail_rejected(item, rejection)
         try:
@@ -274,6 +314,9 @@ class Settlement:
     def _fail(
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Fail
     ) -> CommandResult:
+        if self._observer:
+            fault = decision.decoding_error or Undecodable(decision.kind, decision.reason)
+            self._observer.refused(fault)
         if decision.decoding_error:
             return self._recorder.record_failed(
                 item, dead_letters.build_undecodable_dead_letter(item, decision.decoding_error)
@@ -299,6 +342,8 @@ class Settlement:
 
     def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
+        if self._observer:
+            self._observer.failed(error)
         attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
         self.failures.add_traceback(item, error)
         if attempt.counted_attempts >= self._settings.max_attempts:

@@ -14,7 +14,7 @@ from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
-from worker.definition.task_handler import TaskHandlerClass
+from worker.definition.task_handler import TaskHandlerClass, TaskQueries
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
@@ -31,7 +31,7 @@ from worker.tasks.wakeup import Wakeup
 
 POSTGRESQL_POLL_SECONDS = 0.5  # for tasks that become due without a notification
 SQLITE_POLL_SECONDS = 0.1
-QUERY_CONNECTIONS = 4  # shared by all threads, for `TaskHandler.queries`
+QUERY_CONNECTIONS = 4  # shared by all threads, for `queries` and `database` of handlers
 DRAIN_POLL_SECONDS = 0.1  # leaves time to release the leases before the watchdog ends the process
 
 _OUTAGE_ERRORS = (errors.DatabaseUnavailable, errors.TransactionConflict, errors.ConcurrentWrite)
@@ -59,6 +59,7 @@ class TaskProcess:
             settings.database_url,
             settings.database_deadline,
             read_only=True,
+            refuses_writes=True,
             connections=QUERY_CONNECTIONS,
         )
         # Before any thread queries: SQLAlchemy's listeners must not change while they are in use.
@@ -104,7 +105,8 @@ class TaskProcess:
 
     def _create_pool(self, handler: TaskHandlerClass) -> TaskPool:
         component = self._component
-        queries = partial(component.queries, database=self._query_database)
+        database = self._query_database
+        queries = TaskQueries(partial(component.queries, database=database), database)
         create_handler = partial(handler, component.settings.team, queries)
         return TaskPool(
             handler.__qualname__,

@@ -1,128 +1,139 @@
-"""The two kinds of storage on which test scenarios run: memory, and a SQL database."""
+"""The databases on which test scenarios run, and the settings of a test."""
 
-from collections import defaultdict
-from collections.abc import Iterator
+import shutil
+import weakref
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any, NoReturn
-from unittest.mock import patch
+from pathlib import Path
+from tempfile import mkdtemp
+from typing import Any
 
 import pytest
 
 from domain import Repository, Views
-from domain.exceptions import DomainError
-from domain.follow_ups import FollowUp
 from persistence.engine.database import Database
-from persistence.engine.errors import SavepointsRequired
+from persistence.mapping import Mapping
+from persistence.schema.without_migrations import (
+    UnsuitableForSQLite,
+    create_missing_tables,
+    create_sqlite_file,
+    turn_off_fsync,
+)
 from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate
+from worker.runtime.project import load_aggregates_module
 from worker.settings import Settings, read_settings
-from worker.testing.memory import DTOsByAggregateType, InMemoryViewReader, MemoryRepository
 
 TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
 
 
-def read_test_settings() -> Settings:
-    """Read the settings from the environment, and replace the component's name by `tests`."""
-    return replace(read_settings(), component_name=TEST_COMPONENT_NAME)
+def read_test_settings(database: Database | None = None) -> Settings:
+    """Read the settings from the environment, but with the name `tests` and a test's database."""
+    settings = replace(read_settings(), component_name=TEST_COMPONENT_NAME)
+    if database is None:
+        return settings
+    url = _url_of(database)
+    return replace(settings, database_url=url, read_database_url=url)
 
 
-class NothingChanged(Exception):
-    """Undoes the side effects of a handler that has returned `unchanged()`, as a rejection does."""
+def open_reader(database: Database) -> Database:
+    """Open a test's database once more, as the queries of a task do. The caller closes it."""
+    return Database(_url_of(database), read_only=True, refuses_writes=True)
 
 
-class _TestSkippingUnitOfWork:
-    """Replaces the unit of work in memory, and skips any test that uses it."""
-
-    def __getattr__(self, name: str) -> NoReturn:
-        pytest.skip("This test needs SQL, so it runs only on the databases.")
+def _url_of(database: Database) -> str:
+    return database.url.render_as_string(hide_password=False)
 
 
-class MemoryBackend:
-    """Stores the aggregates of a scenario in memory."""
+class Backend:
+    """The database of one scenario.
 
-    def __init__(self) -> None:
-        self.unit_of_work: Any = _TestSkippingUnitOfWork()
-        self._committed: DTOsByAggregateType = defaultdict(dict)
-        self._repositories: dict[str, MemoryRepository] = {}
-        self._follow_ups: list[FollowUp] = []
+    Attributes:
+        unit_of_work: The current transaction, or the last one.
+    """
 
-    def scheduled_follow_ups(self) -> list[FollowUp]:
-        """Return the follow-ups that the current command has scheduled, in order."""
-        return self._follow_ups
+    unit_of_work: UnitOfWork
+    _database: Database
+    _reader: Database
 
-    def has_saved_events(self) -> bool:
-        """Tell whether the current command has saved or removed an aggregate."""
-        return any(repository.saved for repository in self._repositories.values())
+    @property
+    def database(self) -> Database:
+        """The database that commands change."""
+        return self._database
+
+    @property
+    def reader(self) -> Database:
+        """The same database, opened for queries."""
+        return self._reader
+
+    def prepare(self, aggregates: Iterable[Aggregate]) -> None:
+        """Create the tables of these aggregates, unless that is left to migrations."""
 
     def views(self, kind: Aggregate) -> Views[Any]:
         """Return a reader of read-only views of the committed aggregates of one type."""
-        return InMemoryViewReader(kind.view, kind.name, self._committed)
+        self.prepare([kind])
+        return kind.views(self.reader)
 
     @contextmanager
     def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
-        """Provide a repository for one command, and commit its changes unless the block raises."""
-        repositories = self._repositories = {}
-        self._follow_ups = []
-
-        def get_repository(kind: Aggregate, unit_of_work: object) -> MemoryRepository:
-            if kind.name not in repositories:
-                dtos = dict(self._committed[kind.name])
-                repositories[kind.name] = MemoryRepository(
-                    kind.aggregate,
-                    kind.name,
-                    dtos,
-                    follow_ups=self._follow_ups,
-                    id_type=kind.id_type,
-                )
-            return repositories[kind.name]
-
-        # A `dependencies` function gets the repositories of other aggregates by this method.
-        with patch.object(Aggregate, "repository", get_repository):
-            yield get_repository(kind, None)
-        for name, repository in repositories.items():
-            self._committed[name] = repository.dtos
+        """Provide a repository, and commit its changes unless the block raises."""
+        self.prepare([kind])
+        with UnitOfWork(self.database, TEST_COMPONENT_NAME) as unit:
+            self.unit_of_work = unit
+            repository = kind.repository(unit)
+            with unit.command():
+                yield repository
+            unit.commit()
 
 
-class SQLBackend:
-    """Stores the aggregates of a scenario in a database. Queries use the read-only `reader`."""
+class SQLBackend(Backend):
+    """A migrated database, and the same one opened for queries. The caller closes both."""
 
     def __init__(self, database: Database, reader: Database) -> None:
         self._database = database
         self._reader = reader
 
-    def scheduled_follow_ups(self) -> list[FollowUp]:
-        """Return the follow-ups that the current command has scheduled, in order."""
-        return list(self.unit_of_work.follow_ups)
 
-    def has_saved_events(self) -> bool:
-        """Tell whether the current command has saved or removed an aggregate."""
-        return bool(self.unit_of_work.saved_events())
+class MemoryBackend(Backend):
+    """A temporary SQLite database whose tables are made from the classes, at its first use."""
 
-    def views(self, kind: Aggregate) -> Views[Any]:
-        """Return a reader of read-only views of the committed aggregates of one type."""
-        return kind.views(self._reader)
+    def __init__(self) -> None:
+        folder = mkdtemp(prefix="scenario-")
+        self._path = Path(folder, "component.db")
+        self._database = Database(f"sqlite:///{self._path}")
+        turn_off_fsync(self._database)
+        self._reader = open_reader(self._database)
+        self._prepared_mappings: list[Mapping] = []
+        self.close = weakref.finalize(self, _delete, folder, self._database, self._reader)
 
-    @contextmanager
-    def transaction(self, kind: Aggregate) -> Iterator[Repository[Any]]:
-        """Provide a repository for one command, and commit its changes unless the block raises."""
-        with UnitOfWork(self._database, TEST_COMPONENT_NAME) as unit_of_work:
-            self.unit_of_work: Any = unit_of_work
-            repository = kind.repository(unit_of_work)
-            try:
-                with unit_of_work.command():
-                    yield repository
-            except (DomainError, NothingChanged):
-                # As in a batch, the command is undone, and the transaction still commits.
-                unit_of_work.commit()
-                raise
-            except SavepointsRequired as error:
-                # The command is alone in its transaction, so the rollback undoes its SQL.
-                cause = error.__cause__
-                if isinstance(cause, DomainError | NothingChanged):
-                    raise cause from None
-                raise
-            unit_of_work.commit()
+    @property
+    def database(self) -> Database:
+        self._create_file()
+        return self._database
+
+    @property
+    def reader(self) -> Database:
+        self._create_file()
+        return self._reader
+
+    def prepare(self, aggregates: Iterable[Aggregate]) -> None:
+        new = [each.mapping for each in aggregates if each.mapping not in self._prepared_mappings]
+        if not new:
+            return
+        try:
+            create_missing_tables(self.database, new)
+        except UnsuitableForSQLite as error:
+            pytest.skip(f"This test runs only on PostgreSQL. {error}")
+        self._prepared_mappings += new
+
+    def _create_file(self) -> None:
+        if not self._path.exists():
+            load_aggregates_module()
+            create_sqlite_file(self._path)
 
 
-Backend = MemoryBackend | SQLBackend
+def _delete(folder: str, *databases: Database) -> None:
+    for database in databases:
+        database.dispose()
+    shutil.rmtree(folder)

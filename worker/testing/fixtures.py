@@ -2,7 +2,7 @@
 
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -12,11 +12,14 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
+from persistence.schema.without_migrations import turn_off_fsync
+from worker.composition import import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
 from worker.runtime.project import aggregates_module_name, load_aggregates_module
 from worker.settings import read_settings
-from worker.testing.backends import Backend, MemoryBackend, SQLBackend
-from worker.testing.scenarios import Facade, World
+from worker.testing.backends import Backend, MemoryBackend, SQLBackend, open_reader
+from worker.testing.facade import Facade
+from worker.testing.scenarios import World
 from worker.testing.wire import Wire
 
 pytest_plugins = ["worker.testing.steps"]
@@ -42,25 +45,26 @@ def __getattr__(name: str) -> Any:
 
 
 @pytest.fixture
-def kind() -> Aggregate:
-    """The aggregate that the scenarios test. Each test file must override this fixture."""
-    pytest.fail('Write a fixture `kind` that returns the aggregate: aggregate_named("…").')
+def kind() -> Aggregate | None:
+    """The aggregate that `world.id` is for. Override it if the project has several."""
+    aggregates = import_aggregate_definitions()
+    return aggregates[0] if len(aggregates) == 1 else None
 
 
 @pytest.fixture(params=["memory", "sqlite", "postgresql"])
 def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
-    """The storage of a scenario. Each test runs in memory, on SQLite and on PostgreSQL."""
+    """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
     if request.param == "memory":
-        yield MemoryBackend()
+        with closing(MemoryBackend()) as memory:
+            yield memory
         return
     database = request.getfixturevalue(request.param)
-    url = database.url.render_as_string(hide_password=False)
-    with Database(url, read_only=True) as reader:
+    with open_reader(database) as reader:
         yield SQLBackend(database, reader)
 
 
 @pytest.fixture
-def world(kind: Aggregate, backend: Backend) -> World:
+def world(kind: Aggregate | None, backend: Backend) -> World:
     """The state of a scenario, which starts with no stored aggregate."""
     return World(Facade(kind, backend))
 
@@ -92,6 +96,7 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
     """A migrated SQLite database for one test."""
     path = shutil.copy(sqlite_template, tmp_path / "component.db")
     with Database(f"sqlite:///{path}") as database:
+        turn_off_fsync(database)
         yield database
 
 

@@ -154,7 +154,9 @@ def _to_json_scalar(value: object) -> object:
         return format(value, "f")
     if isinstance(value, UUID):
         return str(value)
-    raise TypeError(f"The event has a value of the type {type(value).__name__}, which JSON lacks.")
+    raise TypeError(
+        f"The message has a value of the type {type(value).__name__}, which JSON lacks."
+    )
 
 
 def _dataclass_to_json_object(instance: Any) -> dict[str, object]:

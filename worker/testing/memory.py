@@ -1,18 +1,15 @@
-"""A repository and views that keep aggregates in dictionaries, for tests without a database."""
+"""A repository that keeps aggregates in a dictionary, for testing a command handler alone."""
 
 from collections.abc import Sequence
 from copy import deepcopy
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from domain import Repository, Views
+from domain import Repository
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
 from domain.messages import Event
-from domain.query_handler import check_filter_names
-
-DTOsByAggregateType = dict[str, dict[AggregateId, Any]]  # aggregate name -> id -> DTO
 
 
 class Saved(NamedTuple):
@@ -112,32 +109,3 @@ class MemoryRepository(Repository[Any]):
         """
         self.save(aggregate, events)
         del self.dtos[aggregate.id]
-
-
-@dataclass(eq=False)
-class InMemoryViewReader(Views[Any]):
-    """Builds views from the DTOs that a test has committed in memory."""
-
-    view: type[Any]
-    name: str
-    committed: DTOsByAggregateType
-
-    def list(
-        self, *, after: AggregateId | None = None, limit: int = 100, **equal: Any
-    ) -> Sequence[Any]:
-        check_filter_names(self.name, [field.name for field in fields(self.view)], equal)
-        dtos = sorted(self.committed[self.name].values(), key=lambda dto: _sort_key(dto.id))
-        for name, value in equal.items():
-            dtos = [dto for dto in dtos if getattr(dto, name) == value]
-        if after is not None:
-            dtos = [dto for dto in dtos if _sort_key(dto.id) > _sort_key(after)]
-        return [self._build_view(dto) for dto in dtos[:limit]]
-
-    def _build_view(self, dto: Any) -> Any:
-        values = {field.name: getattr(dto, field.name) for field in fields(self.view)}
-        return self.view(**values)
-
-
-def _sort_key(aggregate_id: AggregateId) -> Any:
-    """Order ids as the databases do: integers by value, text and UUIDs by code point."""
-    return aggregate_id if isinstance(aggregate_id, int) else str(aggregate_id)

@@ -1,35 +1,31 @@
-"""The state of a test scenario, and the object through which it runs commands and queries."""
+"""`World`, the state of a test scenario."""
 
-from contextlib import suppress
-from dataclasses import dataclass, field
+from collections.abc import Iterable
 from datetime import datetime, timedelta
 from functools import cached_property
-from typing import Any
-from uuid import UUID, uuid4
+from typing import Any, TypeVar, overload
+from uuid import uuid4
 
-from domain import CommandHandler, QueryHandler, Repository
-from domain.exceptions import DomainError
+from domain import CommandHandler, QueryHandler
+from domain.exceptions import DomainError, NotFound
 from domain.ids import AggregateId
-from domain.messages import Command, CommandAccepted, Event, RunSchedule, Task
-from schemas.errors import Undecodable
+from domain.messages import Command, Event, RunSchedule, Task
+from persistence.engine.database import Database
+from persistence.outbox.reader import read_whole_outbox
+from worker.client.client import Client
 from worker.composition import import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
-from worker.definition.schedule import Schedule
+from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import DecodedMessage
+from worker.processing.schedule_planner import encode_run
 from worker.team import TeamSettings
-from worker.testing.backends import Backend, NothingChanged, read_test_settings
+from worker.testing.client import ScenarioClient
+from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.foreign_events import ForeignEventSource, translation_error
-from worker.testing.memory import MemoryRepository
-from worker.testing.schedules import schedule_named
-from worker.testing.tasks import (
-    TaskResult,
-    call_task_handler,
-    due_tasks,
-    follow_ups_of_given_result,
-    require_due_task,
-)
-from worker.testing.timeline import ScenarioTimeline
+from worker.testing.tasks import TaskResult, create_query_handler
+from worker.testing.wire import Published, to_published
+
+ViewT = TypeVar("ViewT")
 
 
 def aggregate_named(name: str) -> Aggregate:
@@ -54,63 +50,6 @@ def aggregate_named(name: str) -> Aggregate:
     return {aggregate.name: aggregate for aggregate in import_aggregate_definitions()}[name]
 
 
-class Facade:
-    """Runs the commands and queries of one kind of aggregate in a test.
-
-    Attributes:
-        kind: The entry of the aggregate.
-        backend: The storage of the scenario.
-        repository: The repository of the current transaction, or of the last one.
-        commands: Collects listeners by `register`. They are added to each command's handler.
-        queries: The query handler, which sees committed changes.
-        timeline: The clock of the scenario, and its waiting follow-ups.
-    """
-
-    def __init__(
-        self, kind: Aggregate, backend: Backend, timeline: ScenarioTimeline | None = None
-    ) -> None:
-        self.timeline = timeline or ScenarioTimeline(kind)
-        self.kind = kind
-        self.backend = backend
-        self.repository: Repository[Any] = MemoryRepository(kind.aggregate, kind.name)
-        self.commands = CommandHandler[Any](self.repository)
-        self.queries = QueryHandler(backend.views(kind))
-
-    def handle(self, command: Command) -> list[Event]:
-        """Handle a command of any aggregate in its own transaction, and return its events."""
-        own_commands = self.kind.handler.commands()
-        for other_kind in import_aggregate_definitions():
-            if type(command) in other_kind.handler.commands() - own_commands:
-                return Facade(other_kind, self.backend, self.timeline).handle(command)
-
-        with suppress(NothingChanged), self.backend.transaction(self.kind) as repository:
-            self.repository = repository
-            events = self._create_handler(repository).handle(command)
-            follow_ups = self.timeline.encode(self.backend.scheduled_follow_ups(), command)
-            if type(events[0]) is CommandAccepted:
-                if self.backend.has_saved_events():
-                    raise TypeError(
-                        "The handler has saved an aggregate, but returned `unchanged()`."
-                    )
-                raise NothingChanged
-        self.timeline.add(follow_ups)
-        return events
-
-    def _create_handler(self, repository: Repository[Any]) -> CommandHandler[Any]:
-        """Create the command handler for one transaction, with its dependencies and listeners."""
-        dependencies = {}
-        if self.kind.dependencies:
-            settings = read_test_settings()
-            dependencies = self.kind.dependencies(self.backend.unit_of_work, settings)
-        handler = self.kind.handler(repository, **dependencies)
-        # A handler whose entry has no listeners may have given this name to a command's method.
-        is_hidden = hasattr(handler.register, "handles")
-        register = CommandHandler.register if is_hidden else type(handler).register
-        for listener in self.commands._listeners:
-            register(handler, listener)
-        return handler
-
-
 def _example_id(id_type: type[Any], number: int) -> AggregateId:
     """Return an id of the given type. Different numbers give different ids."""
     if id_type is int:
@@ -120,20 +59,20 @@ def _example_id(id_type: type[Any], number: int) -> AggregateId:
     return uuid4()
 
 
-@dataclass
 class World:
     """The state of one test scenario: the commands that it has run, and their outcomes.
 
-    The fixture `world` provides it, for the aggregate that the fixture `kind` returns.
+    The fixture `world` provides it. Each command is written as JSON, and then read, applied and
+    stored by the consumer's own code, with the project's listeners and reactions.
 
     Attributes:
-        facade: Runs the commands and queries. `facade.commands.register` adds a listener.
-        id: An id for the aggregate under test, of that aggregate's id type. You may assign another.
-        other_id: An id of the same type for a second aggregate.
-        commands: All commands that `handle`, `deliver` and `advance` have run, in order.
+        facade: Runs the commands. `facade.commands.register` adds a listener.
+        commands: All commands that `handle`, `client`, `deliver` and `advance` have run, in order.
         outcomes: The first event of each accepted command, in order. After `unchanged()`, that is
             a `CommandAccepted`.
-        error: The error of the latest refused command, event, task or scheduled run; else None.
+        error: Why a command, event, task or scheduled run was refused: a `DomainError`, or an
+            `Undecodable` if it is invalid. `handle`, `client`, `deliver` and `run_task` first
+            set it to None; `advance` never does.
 
     Example:
         ```python
@@ -143,60 +82,87 @@ class World:
         ```
     """
 
-    facade: Facade
-    id: Any = None  # `Any`, because the type depends on the aggregate
-    other_id: Any = None
-    commands: list[Command] = field(default_factory=list)
-    outcomes: list[Event] = field(default_factory=list)
-    error: Exception | None = None
+    def __init__(
+        self,
+        facade: Facade,
+        id: AggregateId | None = None,
+        other_id: AggregateId | None = None,
+        commands: Iterable[Command] = (),
+        outcomes: Iterable[Event] = (),
+        error: Exception | None = None,
+    ) -> None:
+        self.facade = facade
+        self.commands = list(commands)
+        self.outcomes = list(outcomes)
+        self.error = error
+        self._timeline = facade.timeline
+        if id is not None:
+            self.id = id
+        if other_id is not None:
+            self.other_id = other_id
 
-    def __post_init__(self) -> None:
-        self._delivered_command_ids: set[UUID] = set()
-        id_type = self.facade.kind.id_type
-        if self.id is None:
-            self.id = _example_id(id_type, 1)
-        if self.other_id is None:
-            self.other_id = _example_id(id_type, 2)
+    @cached_property
+    def id(self) -> Any:
+        """An id for the aggregate that the fixture `kind` returns. You may assign another."""
+        return _example_id(self.facade.kind.id_type, 1)
+
+    @cached_property
+    def other_id(self) -> Any:
+        """An id of the same type for a second aggregate."""
+        return _example_id(self.facade.kind.id_type, 2)
 
     @property
     def now(self) -> datetime:
         """The time of the scenario, in UTC. It starts at the real time; only `advance` moves it."""
-        return self.facade.timeline.now
+        return self._timeline.now
 
     @property
     def follow_ups(self) -> list[WaitingFollowUp]:
         """The commands and tasks that wait, by due time: the order in which `advance` goes."""
-        return self.facade.timeline.waiting
+        return self._timeline.waiting
 
     @property
     def tasks(self) -> list[Any]:
         """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
-        return due_tasks(self.follow_ups, self.now)
+        return self._timeline.tasks
+
+    @property
+    def published(self) -> list[Published]:
+        """A new list of all messages so far, as subscribers get them, the oldest first."""
+        rows = read_whole_outbox(self.database)
+        return [to_published(row.message) for row in rows if row.reply_to is None]
+
+    @cached_property
+    def client(self) -> Client:
+        """A `Client` without a broker, for a program that sends commands, such as a web API.
+
+        It applies each command at once, like `handle`. One with a future `deliver_at` waits for
+        `advance`, so `call` raises `TimeoutError`.
+        """
+        return ScenarioClient(self._timeline, self._apply_new)
+
+    @property
+    def database(self) -> Database:
+        """The database of the scenario, for reading a projection as in `database.read(query)`."""
+        return self.facade.backend.reader
 
     def handle(self, command: Command) -> None:
         """Handle a command in its own transaction, and record its outcome.
 
-        A refusal is stored in `error` and not raised. Any other exception propagates. The
-        command's follow-ups wait in `follow_ups` until `advance` applies them.
+        A refusal is stored in `error` and not raised. Any other exception propagates, and leaves no
+        retry. The command's follow-ups wait in `follow_ups` until `advance` applies them. A repeat
+        of a command changes nothing, and has the `error` of the original.
 
         Args:
-            command: A command of any aggregate of the project.
+            command: A command of any aggregate of the project. It may be internal.
 
         Raises:
-            TypeError: The command is a task.
+            TypeError: The command is a task, or has no handler.
         """
-        if isinstance(command, Task):
-            raise TypeError(
-                f"{type(command).__name__} is a task. Handle the command that causes it, and pass"
-                " the entry of `tasks` to `run_task` or `complete_task`."
-            )
+        self.error = None
+        item = self.facade.encode(command)
         self.commands.append(command)
-        try:
-            events = self.facade.handle(command)
-        except (DomainError, Undecodable) as error:
-            self.error = error
-        else:
-            self.outcomes.append(events[0])
+        self._record(self.facade.apply(item))
 
     def deliver(
         self,
@@ -230,7 +196,8 @@ class World:
             world.deliver("parcel.Dispatched", {"order_id": world.other_id, "weight": 3})
             ```
         """
-        self._apply_event(self._event_source.publish(event, body, message_id, exchange, version))
+        source = self._timeline.event_source
+        self._apply_new(source.publish(event, body, message_id, exchange, version))
 
     def deliver_again(self) -> None:
         """Deliver the last foreign event once more, with the same id and body.
@@ -238,7 +205,7 @@ class World:
         Raises:
             LookupError: No event has been delivered.
         """
-        self._apply_event(self._event_source.repeat())
+        self._apply_new(self._timeline.event_source.repeat())
 
     def advance(self, by: timedelta = timedelta(0)) -> None:
         """Move the clock, and handle each follow-up that is due by then, at its due time.
@@ -262,7 +229,7 @@ class World:
             assert world.view().state == "expired"
             ```
         """
-        self.facade.timeline.advance(by, self.handle, self._apply_run)
+        self._timeline.advance(by, self._apply, self._apply_run)
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
         """End a task with a result that the test gives. Its handler is not called.
@@ -287,13 +254,12 @@ class World:
             assert world.view().state == "paid"
             ```
         """
-        task = require_due_task(task, self.follow_ups, self.now)
-        self.facade.timeline.end_task(task, follow_ups_of_given_result(task, result))
+        self._timeline.complete_task(task, result)
 
     def run_task(self, task: Task, *, settings: TeamSettings | None = None) -> None:
         """Make one attempt of a task, with a new instance of its handler and in this thread.
 
-        The handler's `queries` read the state of the scenario. The commands that it returns wait
+        The handler's `queries` and `database` read the scenario. The commands that it returns wait
         in `follow_ups` until `advance` applies them. A `DomainError` ends the task, and is stored
         in `error`. Any other exception propagates, and the task stays in `tasks`.
 
@@ -311,14 +277,11 @@ class World:
             world.run_task(charge, settings=ShopSettings(payments_url=fake_provider.url))
             ```
         """
-        timeline = self.facade.timeline
-        task = require_due_task(task, self.follow_ups, self.now)
+        self.error = None
         try:
-            follow_ups = call_task_handler(timeline.component, task, settings, self._queries)
+            self._timeline.run_task(task, settings)
         except DomainError as error:
             self.error = error
-            follow_ups = []
-        timeline.end_task(task, follow_ups)
 
     def run_schedule(self, name: str, *, at: datetime | None = None) -> None:
         """Call the function of a schedule for one planned time. The clock does not move.
@@ -340,8 +303,7 @@ class World:
             (reconcile,) = world.tasks
             ```
         """
-        runs = self.facade.timeline.schedule_runs
-        self._apply_run(runs.requested_run(self._schedule_named(name), at, self.now))
+        self._timeline.run_schedule(name, at, self._apply_run)
 
     def start_schedule(self, name: str) -> None:
         """Let `advance` run a schedule at each of its planned times from now on.
@@ -352,57 +314,105 @@ class World:
         Raises:
             KeyError: No schedule has that name.
         """
-        self.facade.timeline.schedule_runs.start(self._schedule_named(name), self.now)
+        self._timeline.start_schedule(name)
+
+    def replace(self, handler: type[CommandHandler[Any]], /, **dependencies: Any) -> None:
+        """Give a command handler other dependencies, for the rest of the scenario.
+
+        The entry's function `dependencies` is still called, and provides the remaining values.
+
+        Args:
+            handler: The class of the handler, as an entry of `AGGREGATES` names it.
+            **dependencies: Values for parameters of its constructor.
+
+        Raises:
+            LookupError: No entry has this handler.
+            TypeError: Its constructor has no such parameter.
+
+        Example:
+            ```python
+            world.replace(OrderHandler, prices=FixedPrices(tea=450))
+            ```
+        """
+        self.facade.replace(handler, dependencies)
+
+    @overload
+    def queries(self, name: type[ViewT]) -> QueryHandler[ViewT]: ...
+
+    @overload
+    def queries(self, name: str) -> QueryHandler[Any]: ...
+
+    def queries(self, name: str | type[Any]) -> QueryHandler[Any]:
+        """Create the query handler that reads one kind of aggregate in the scenario's database.
+
+        Args:
+            name: The name of the aggregate, or the class that its entry has as `view`.
+
+        Returns:
+            The query handler, which also sees later changes.
+
+        Raises:
+            KeyError: No aggregate has that name or view.
+        """
+        return create_query_handler(self._timeline.component, self.database, name)
 
     def view(self, aggregate_id: AggregateId | None = None, of: str | None = None) -> Any:
         """Read the committed state of an aggregate, as a query returns it.
 
         Args:
             aggregate_id: The id of the aggregate. By default, `id`.
-            of: The name of the kind of aggregate. By default, the kind under test.
+            of: The name of the kind of aggregate. By default, that of the fixture `kind`, or else
+                the one that has this id.
 
         Returns:
             An instance of the aggregate's view.
 
         Raises:
             NotFound: The aggregate does not exist.
+            LookupError: Aggregates of several kinds have this id, and none is named.
         """
-        facade = self.facade
+        if aggregate_id is None:
+            aggregate_id = self.id
         if of:
-            facade = Facade(aggregate_named(of), facade.backend)
-        return facade.queries.get(self.id if aggregate_id is None else aggregate_id)
+            return self.queries(of).get(aggregate_id)
+        if self.facade.has_kind:
+            return self.facade.queries.get(aggregate_id)
+        return self._view_of_any_kind(aggregate_id)
 
-    @cached_property
-    def _event_source(self) -> ForeignEventSource:
-        return ForeignEventSource(self.facade.timeline.component)
+    def _view_of_any_kind(self, aggregate_id: AggregateId) -> Any:
+        views = {}
+        for entry in self._timeline.component.aggregates:
+            if isinstance(aggregate_id, entry.id_type):
+                view = self.queries(entry.name).views.find(aggregate_id)
+                if view is not None:
+                    views[entry.name] = view
+        if not views:
+            raise NotFound("aggregate", aggregate_id)
+        first_name, *other_names = views
+        if other_names:
+            raise LookupError(
+                f"Several aggregates have the id {aggregate_id!r}: {', '.join(views)}. Name one, as"
+                f" in `view({aggregate_id!r}, {first_name!r})`."
+            )
+        return views[first_name]
 
-    def _apply_event(self, item: DecodedMessage) -> None:
-        if item.command_id in self._delivered_command_ids:
-            return
-        error = translation_error(item)
-        if isinstance(error, DomainError | Undecodable):
-            self.error = error
-        elif error is not None:
-            raise error
-        elif isinstance(item.command, Task):
-            task = item.command
-            self.facade.timeline.add([WaitingFollowUp(task, self.now, task.command_id)])
-        elif item.command is not None:
-            self.handle(item.command)
-        if item.command_id is not None:
-            self._delivered_command_ids.add(item.command_id)
+    def _apply_new(self, item: DecodedMessage) -> None:
+        self.error = None
+        self._apply(item)
 
-    def _queries(self, name: str | type[Any]) -> QueryHandler[Any]:
-        kind = self.facade.timeline.component.aggregate_with_name_or_view(name)
-        return QueryHandler(self.facade.backend.views(kind))
-
-    def _schedule_named(self, name: str) -> Schedule:
-        return schedule_named(self.facade.timeline.component.definition.schedules, name)
+    def _apply(self, item: DecodedMessage) -> None:
+        ending = self.facade.apply(item)
+        if ending.has_ended and item.command is not None:
+            self.commands.append(item.command)
+        self._record(ending)
 
     def _apply_run(self, run: RunSchedule) -> None:
-        try:
-            follow_ups = self._schedule_named(run.schedule).follow_ups(run.planned_at)
-        except DomainError as error:
-            self.error = error
-            follow_ups = []
-        self.facade.timeline.end_run(run, follow_ups)
+        component = self._timeline.component
+        message = encode_run(component, run).message
+        self._record(self.facade.apply(decode_stored_command(component, message)))
+
+    def _record(self, ending: Ending) -> None:
+        if ending.error is not None:
+            self.error = ending.error
+        elif ending.events:
+            self.outcomes.append(ending.events[0])

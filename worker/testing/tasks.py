@@ -3,21 +3,26 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
+from typing import Any
+from unittest.mock import patch
 
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.messages import Command, Task
 from domain.plain_errors import rejection_code
+from domain.query_handler import QueryHandler
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.engine.database import Database
 from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command, to_storable_text
 from worker.component import Component
-from worker.definition.task_handler import QueryHandlerFactory, check_task_handler_settings
+from worker.definition.task_handler import TaskQueries, check_task_handler_settings
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.attempt import FailedForGood, FinishedAttempt, Succeeded, isolated_context
 from worker.tasks.recording import record_attempts
 from worker.team import TeamSettings
-from worker.testing.backends import read_test_settings
+from worker.testing.backends import open_reader, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
 
 TaskResult = Command | FollowUp | Sequence[Command | FollowUp] | None
@@ -59,10 +64,7 @@ def follow_ups_of_given_result(task: Task, result: TaskResult) -> list[FollowUp]
 
 
 def call_task_handler(
-    component: Component,
-    task: Task,
-    project_settings: TeamSettings | None,
-    queries: QueryHandlerFactory,
+    component: Component, task: Task, project_settings: TeamSettings | None
 ) -> list[FollowUp]:
     """Run a task with a new instance of its handler, and return its follow-ups.
 
@@ -79,9 +81,21 @@ def call_task_handler(
         )
     handler_class = component.handler_by_task[type(task)]
     check_task_handler_settings(handler_class, replace(component.settings, team=project_settings))
-    context = isolated_context()
-    handler = context.run(handler_class, project_settings, queries)
-    return context.run(handler.handle, task)
+    with (
+        open_reader(component.database) as reader,
+        patch.object(reader, "now", component.database.now),
+    ):
+        queries = TaskQueries(partial(create_query_handler, component, reader), reader)
+        context = isolated_context()
+        handler = context.run(handler_class, project_settings, queries)
+        return context.run(handler.handle, task)
+
+
+def create_query_handler(
+    component: Component, reader: Database, name: str | type[Any]
+) -> QueryHandler[Any]:
+    """Do what `Component.queries` does, without comparing the columns with the migrations."""
+    return QueryHandler(component.aggregate_with_name_or_view(name).views(reader))
 
 
 def record_task_success(component: Component, task: Task, follow_ups: Sequence[FollowUp]) -> None:

@@ -1,120 +1,167 @@
-"""The clock of a scenario, and the commands, tasks and schedules that wait for it."""
+"""The clock of a test, and the commands, tasks and schedules that wait for it."""
 
-from bisect import insort
-from collections.abc import Callable, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
+from threading import RLock
+from unittest.mock import patch
+from uuid import UUID
 
-from domain.follow_ups import FollowUp
-from domain.messages import Command, RunSchedule, Task
-from persistence.stored_messages import StoredCommand
-from worker.amqp.wire import message_from_stored_command
+from domain.exceptions import DomainError
+from domain.messages import RunSchedule, Task
+from persistence.engine.marks import EARLIEST_TIME
+from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.reader import read_all_waiting
 from worker.component import Component
-from worker.composition import build_message_codec, import_definition
-from worker.definition.aggregate import Aggregate
-from worker.processing.follow_ups import FollowUpEncoder
-from worker.testing.backends import read_test_settings
+from worker.operations.decoding import decode_stored_command
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
+from worker.processing.follow_ups import FIRST_ATTEMPT
+from worker.processing.scheduler import Scheduler
+from worker.team import TeamSettings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
-from worker.testing.schedules import ScheduleRunTracker
+from worker.testing.foreign_events import ForeignEventSource
+from worker.testing.schedules import ScheduleRunTracker, schedule_named
+from worker.testing.tasks import (
+    TaskResult,
+    call_task_handler,
+    due_tasks,
+    follow_ups_of_given_result,
+    record_task_rejection,
+    record_task_success,
+    require_due_task,
+)
 
-_MESSAGE_WITHOUT_HEADERS = message_from_stored_command(StoredCommand(b"", {}))
+ApplyCommand = Callable[[DecodedMessage], None]
+ApplyRun = Callable[[RunSchedule], None]
 
 
-class ScenarioTimeline:
-    """Holds the clock of a scenario, and the follow-ups that wait for it.
+class Timeline:
+    """Runs what waits in a component's database by the clock of a test, for `World` and `Wire`.
+
+    Args:
+        create_component: Called at the first need, so that a test can first set its variables.
 
     Attributes:
-        now: The time of the scenario. Only `advance` changes it.
-        schedule_runs: The runs of schedules that have happened, and those that come next.
+        now: The time of the test. Only `advance` changes it.
     """
 
-    def __init__(self, kind: Aggregate) -> None:
-        self._kind = kind
+    def __init__(self, create_component: Callable[[], Component]) -> None:
         self.now = datetime.now(UTC)
-        self.schedule_runs = ScheduleRunTracker()
-        # Both lists are ordered by due time, and then by creation.
-        self._commands: list[WaitingFollowUp] = []
-        self._tasks: list[WaitingFollowUp] = []
+        self._create_component = create_component
+        self._schedule_runs = ScheduleRunTracker()
+        self._lock = RLock()  # A web server under test may send from several threads.
+
+    @cached_property
+    def component(self) -> Component:
+        return self._create_component()
+
+    @cached_property
+    def decoder(self) -> CommandDecoder:
+        return CommandDecoder(self.component.codec, self.component.settings.max_message_bytes)
+
+    @cached_property
+    def event_source(self) -> ForeignEventSource:
+        return ForeignEventSource(self.component)
 
     @property
     def waiting(self) -> list[WaitingFollowUp]:
         """The follow-ups by due time. Commands come before the tasks with the same time."""
-        return sorted([*self._commands, *self._tasks], key=lambda each: each.due_at)
+        follow_ups = []
+        for row, message in read_all_waiting(self.component.database):
+            item = decode_stored_command(self.component, message)
+            cause_id = item.message.cause_id
+            if cause_id is None and isinstance(item.command, Task):
+                cause_id = item.command.command_id  # A foreign event has become this task.
+            if cause_id is None or item.command is None:
+                continue
+            # One that only waits behind others of its aggregate is due already.
+            due_at = row.wait.due_at or self.now
+            follow_ups.append(WaitingFollowUp(item.command, due_at, cause_id))
+        return sorted(follow_ups, key=lambda each: (each.due_at, isinstance(each.command, Task)))
 
-    @cached_property
-    def component(self) -> Component:
-        """The project's parts, in which the entry under test replaces its namesake."""
-        project = import_definition()
-        own_commands = self._kind.handler.commands()
-        other_kinds = [
-            other
-            for other in project.aggregates
-            if other.name != self._kind.name and own_commands.isdisjoint(other.handler.commands())
-        ]
-        definition = replace(project, aggregates=(self._kind, *other_kinds))
-        return Component(read_test_settings(), definition, build_message_codec(definition))
+    @property
+    def tasks(self) -> list[Task]:
+        """The tasks that are due, oldest first."""
+        return due_tasks(self.waiting, self.now)
 
-    def encode(self, follow_ups: Sequence[FollowUp], cause: Command) -> list[WaitingFollowUp]:
-        """Encode the follow-ups of a command and read them back, as a consumer does.
+    @contextmanager
+    def running(self) -> Iterator[None]:
+        """Replace the database's clock by `now` for the duration of a block."""
+        with self._lock, patch.object(self.component.database, "now", lambda: self.now):
+            yield
 
-        Raises:
-            InvalidFollowUp: There are too many, or one cannot be encoded and read back.
-        """
-        if not follow_ups:
-            return []
-        encoder = FollowUpEncoder(self.component)
-        encoded = encoder.encode(follow_ups, cause, _MESSAGE_WITHOUT_HEADERS, self.now)
-        return [WaitingFollowUp(each.command, each.due_at, cause.command_id) for each in encoded]
+    def find_waiting(self, command_id: UUID) -> DecodedMessage | None:
+        """Return the command with this id, if it waits for its first attempt."""
+        with self.component.unit_of_work() as unit:
+            stored = unit.waiting.find(command_id, FIRST_ATTEMPT.number, lock=False)
+        return self.decoder.finish_decoding(undecoded_row(*stored)) if stored else None
 
-    def add(self, follow_ups: Sequence[WaitingFollowUp]) -> None:
-        """Let the follow-ups of a committed command wait for their time."""
-        for follow_up in follow_ups:
-            waiting = self._tasks if isinstance(follow_up.command, Task) else self._commands
-            insort(waiting, follow_up, key=lambda each: each.due_at)
-
-    def end_task(self, task: Task, follow_ups: Sequence[FollowUp]) -> None:
-        """Replace a waiting task by its follow-ups. It keeps waiting if one of them is invalid."""
-        encoded = self.encode(follow_ups, task)
-        self._tasks = [each for each in self._tasks if each.command is not task]
-        self.add(encoded)
-
-    def end_run(self, run: RunSchedule, follow_ups: Sequence[FollowUp]) -> None:
-        """Let the follow-ups of a schedule's run wait. The run stays open if one is invalid."""
-        self.add(self.encode(follow_ups, run))
-        self.schedule_runs.finish(run)
-
-    def advance(
-        self,
-        by: timedelta,
-        apply_command: Callable[[Command], None],
-        apply_run: Callable[[RunSchedule], None],
-    ) -> None:
+    def advance(self, by: timedelta, apply_command: ApplyCommand, apply_run: ApplyRun) -> None:
         """Move the clock, and stop at each due command and each run of a started schedule.
 
         A command comes before a run with the same time. Tasks keep waiting.
         """
         end = time_after_advance(self.now, by)
+        database = self.component.database
+        name = self.component.settings.component_name
+        scheduler = Scheduler(database, name, lambda: True)
+        due_commands = DueCommands(database, name)
         guard = EndlessFollowUpGuard()
-        while True:
-            run = self.schedule_runs.next_due_run(end)
-            if self._commands and self._commands[0].due_at <= (run.planned_at if run else end):
-                self._apply_first_command(apply_command, guard)
-            elif run:
-                self.now = run.planned_at
-                guard.count(f"the schedule {run.schedule!r}", run.command_id, None, self.now)
-                apply_run(run)
-            else:
-                break
-        self.now = end
+        with self.running():
+            while True:
+                due_at = due_commands.next_due_at(EARLIEST_TIME, end)
+                run = self._schedule_runs.next_due_run(end)
+                if due_at and due_at <= (run.planned_at if run else end):
+                    self.now = max(self.now, due_at)
+                    self._apply_due_command(scheduler, guard, apply_command)
+                elif run:
+                    self.now = run.planned_at
+                    guard.count(f"the schedule {run.schedule!r}", run.command_id, None, self.now)
+                    apply_run(run)
+                    self._schedule_runs.finish(run)
+                else:
+                    break
+            self.now = end
 
-    def _apply_first_command(
-        self, apply: Callable[[Command], None], guard: EndlessFollowUpGuard
+    def complete_task(self, task: Task, result: TaskResult) -> None:
+        """Replace a due task by a given result. It keeps waiting if that is invalid."""
+        task = require_due_task(task, self.waiting, self.now)
+        with self.running():
+            record_task_success(self.component, task, follow_ups_of_given_result(task, result))
+
+    def run_task(self, task: Task, settings: TeamSettings | None) -> None:
+        """Make one attempt of a due task, and raise its exception. A `DomainError` ends it."""
+        task = require_due_task(task, self.waiting, self.now)
+        with self.running():
+            try:
+                follow_ups = call_task_handler(self.component, task, settings)
+            except DomainError as rejection:
+                record_task_rejection(self.component, task, rejection)
+                raise
+            record_task_success(self.component, task, follow_ups)
+
+    def run_schedule(self, name: str, at: datetime | None, apply_run: ApplyRun) -> None:
+        """Apply the run of a schedule for a planned time. It stays open if `apply_run` raises."""
+        schedule = schedule_named(self.component.definition.schedules, name)
+        run = self._schedule_runs.requested_run(schedule, at, self.now)
+        with self.running():
+            apply_run(run)
+        self._schedule_runs.finish(run)
+
+    def start_schedule(self, name: str) -> None:
+        """Let `advance` run a schedule at each of its planned times from now on."""
+        schedule = schedule_named(self.component.definition.schedules, name)
+        self._schedule_runs.start(schedule, self.now)
+
+    def _apply_due_command(
+        self, scheduler: Scheduler, guard: EndlessFollowUpGuard, apply_command: ApplyCommand
     ) -> None:
-        follow_up = self._commands[0]
-        command = follow_up.command
-        self.now = follow_up.due_at
-        guard.count(type(command).__name__, command.command_id, follow_up.cause_id, self.now)
-        apply(command)
-        # It is still the first: its own follow-ups are not due before it.
-        del self._commands[0]
+        batch = scheduler.take_due(limit=1)
+        if not batch:  # The scheduler has only put rows into their wait list.
+            guard.count("a waiting command", None, None, self.now)
+            return
+        (item,) = batch
+        message = item.message
+        guard.count(message.type or "", item.command_id, message.cause_id, self.now)
+        apply_command(self.decoder.finish_decoding(item))

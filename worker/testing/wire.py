@@ -2,48 +2,30 @@
 
 import json
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager
-from dataclasses import replace
+from contextlib import contextmanager
 from datetime import datetime, timedelta
-from functools import partial
 from importlib import import_module
 from typing import Any, NamedTuple
-from unittest.mock import patch
 from uuid import uuid4
 
-from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import RunSchedule, Task
 from persistence.engine.database import Database
-from persistence.engine.marks import EARLIEST_TIME
 from persistence.outbox.reader import read_whole_outbox
-from persistence.stored_messages import StoredCommand
-from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.reader import read_all_waiting
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from worker.amqp.wire import message_from_stored_command
 from worker.composition import compose_definition
 from worker.definition.component import read_definition
-from worker.definition.schedule import Schedule
-from worker.operations.decoding import decode_stored_command
-from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
-from worker.processing.follow_ups import FIRST_ATTEMPT, store_follow_up
+from worker.processing.decoding import DecodedMessage
+from worker.processing.follow_ups import store_follow_up
 from worker.processing.processor import Processor
 from worker.processing.schedule_planner import encode_run
-from worker.processing.scheduler import Scheduler
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
-from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
-from worker.testing.foreign_events import ForeignEventSource, translation_error
-from worker.testing.schedules import ScheduleRunTracker, schedule_named
-from worker.testing.tasks import (
-    TaskResult,
-    call_task_handler,
-    due_tasks,
-    follow_ups_of_given_result,
-    record_task_rejection,
-    record_task_success,
-    require_due_task,
-)
+from worker.testing.follow_ups import WaitingFollowUp
+from worker.testing.foreign_events import translation_error
+from worker.testing.tasks import TaskResult
+from worker.testing.timeline import Timeline
 
 
 class Published(NamedTuple):
@@ -58,6 +40,11 @@ class Published(NamedTuple):
     type: str
     body: dict[str, Any]
     headers: dict[str, Any]
+
+
+def to_published(message: OutgoingMessage) -> Published:
+    """Convert a message of the outbox to the form that tests see."""
+    return Published(message.type, json.loads(message.body), message.headers)
 
 
 class Wire:
@@ -81,40 +68,26 @@ class Wire:
     """
 
     def __init__(self, database: Database, aggregates: str) -> None:
-        url = database.url.render_as_string(hide_password=False)
-        settings = replace(read_test_settings(), database_url=url, read_database_url=url)
+        settings = read_test_settings(database)
         self.component = compose_definition(settings, read_definition(import_module(aggregates)))
         self.component.database.dispose()
         self.component.database = database
-        self._now = database.now()
-        self._schedule_runs = ScheduleRunTracker()
-        self._event_source = ForeignEventSource(self.component)
+        self._timeline = Timeline(lambda: self.component)
 
     @property
     def now(self) -> datetime:
         """The time of the test, in UTC. It starts at the real time; only `advance` moves it."""
-        return self._now
+        return self._timeline.now
 
     @property
     def follow_ups(self) -> list[WaitingFollowUp]:
         """The commands and tasks that wait, by due time. After a failure, that of the retry."""
-        follow_ups = []
-        for row, message in read_all_waiting(self.component.database):
-            item = decode_stored_command(self.component, message)
-            cause_id = item.message.cause_id
-            if cause_id is None and isinstance(item.command, Task):
-                cause_id = item.command.command_id  # A foreign event has become this task.
-            if cause_id is None or item.command is None:
-                continue
-            # One that only waits behind others of its aggregate is due already.
-            due_at = row.wait.due_at or self._now
-            follow_ups.append(WaitingFollowUp(item.command, due_at, cause_id))
-        return sorted(follow_ups, key=lambda follow_up: follow_up.due_at)
+        return self._timeline.waiting
 
     @property
     def tasks(self) -> list[Any]:
         """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
-        return due_tasks(self.follow_ups, self._now)
+        return self._timeline.tasks
 
     def send(self, type: str, *, version: int = 1, **fields: Any) -> list[Published]:
         """Handle one command, and return the events that it publishes.
@@ -170,7 +143,7 @@ class Wire:
             (shipped,) = wire.deliver("parcel.Dispatched", {"order_id": 7})
             ```
         """
-        item = self._event_source.publish(event, body, message_id, exchange, version)
+        item = self._timeline.event_source.publish(event, body, message_id, exchange, version)
         return self._apply_event(item)
 
     def deliver_again(self) -> list[Published]:
@@ -182,7 +155,7 @@ class Wire:
         Raises:
             LookupError: No event has been delivered.
         """
-        return self._apply_event(self._event_source.repeat())
+        return self._apply_event(self._timeline.event_source.repeat())
 
     def advance(self, by: timedelta = timedelta(0)) -> list[Published]:
         """Move the clock, and apply each waiting command that is due by then, at its due time.
@@ -207,27 +180,8 @@ class Wire:
             (expired,) = wire.advance(timedelta(minutes=30))
             ```
         """
-        end = time_after_advance(self._now, by)
-        component = self.component
-        name = component.settings.component_name
-        scheduler = Scheduler(component.database, name, lambda: True)
-        due_commands = DueCommands(component.database, name)
-        processor = Processor(component)
-        guard = EndlessFollowUpGuard()
-        with self._record_events_at_test_time() as events:
-            while True:
-                due_at = due_commands.next_due_at(EARLIEST_TIME, end)
-                run = self._schedule_runs.next_due_run(end)
-                if due_at and due_at <= (run.planned_at if run else end):
-                    self._now = max(self._now, due_at)
-                    self._apply_due_command(scheduler, processor, guard)
-                elif run:
-                    self._now = run.planned_at
-                    guard.count(f"the schedule {run.schedule!r}", run.command_id, None, self._now)
-                    self._apply_run(run)
-                else:
-                    break
-        self._now = end
+        with self._recording_events() as events:
+            self._timeline.advance(by, self._apply, self._apply_run)
         return events
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
@@ -252,9 +206,7 @@ class Wire:
             (paid,) = wire.advance()
             ```
         """
-        task = require_due_task(task, self.follow_ups, self.now)
-        with self._at_test_time():
-            record_task_success(self.component, task, follow_ups_of_given_result(task, result))
+        self._timeline.complete_task(task, result)
 
     def run_task(self, task: Task, *, settings: TeamSettings | None = None) -> None:
         """Make one attempt of a task, with a new instance of its handler and in this thread.
@@ -271,16 +223,7 @@ class Wire:
             ValueError: The task has ended, or is not due yet.
             SettingsError: The handler needs settings of another class.
         """
-        task = require_due_task(task, self.follow_ups, self.now)
-        component = self.component
-        queries = partial(component.queries, database=component.database)
-        with self._at_test_time():
-            try:
-                follow_ups = call_task_handler(component, task, settings, queries)
-            except DomainError as rejection:
-                record_task_rejection(component, task, rejection)
-                raise
-            record_task_success(component, task, follow_ups)
+        self._timeline.run_task(task, settings)
 
     def run_schedule(self, name: str, *, at: datetime | None = None) -> None:
         """Apply the run of a schedule for one planned time. The clock does not move.
@@ -296,10 +239,7 @@ class Wire:
             KeyError: No schedule has that name.
             ValueError: `at` is not a planned time, or has had its run.
         """
-        now = self.now
-        run = self._schedule_runs.requested_run(self._schedule_named(name), at, now)
-        with self._at_test_time():
-            self._apply_run(run)
+        self._timeline.run_schedule(name, at, self._apply_run)
 
     def start_schedule(self, name: str) -> None:
         """Let `advance` run a schedule at each of its planned times from now on.
@@ -310,15 +250,14 @@ class Wire:
         Raises:
             KeyError: No schedule has that name.
         """
-        now = self.now
-        self._schedule_runs.start(self._schedule_named(name), now)
+        self._timeline.start_schedule(name)
 
-    def _schedule_named(self, name: str) -> Schedule:
-        return schedule_named(self.component.definition.schedules, name)
+    def _apply(self, item: DecodedMessage) -> None:
+        Processor(self.component).apply([item])
 
     def _apply_event(self, item: DecodedMessage) -> list[Published]:
-        with self._record_events_at_test_time() as events:
-            Processor(self.component).apply([item])
+        with self._recording_events() as events:
+            self._apply(item)
         error = translation_error(item)
         if error is not None:
             raise error
@@ -327,31 +266,13 @@ class Wire:
     def _apply_run(self, run: RunSchedule) -> None:
         """Store a run as due now, and apply it alone: other due commands keep waiting."""
         component = self.component
-        encoded = encode_run(component, run)._replace(due_at=self._now)
+        encoded = encode_run(component, run)._replace(due_at=self.now)
         with component.unit_of_work() as unit:
             store_follow_up(unit, component, encoded)
             unit.commit()
-        with component.unit_of_work() as unit:
-            stored = unit.waiting.find(run.command_id, FIRST_ATTEMPT.number, lock=False)
+        stored = self._timeline.find_waiting(run.command_id)
         assert stored is not None
-        item = undecoded_row(*stored)
-        Processor(component).apply([item])
-        self._schedule_runs.finish(run)
-
-    def _apply_due_command(
-        self,
-        scheduler: Scheduler,
-        processor: Processor,
-        guard: EndlessFollowUpGuard,
-    ) -> None:
-        batch = scheduler.take_due(limit=1)
-        if not batch:  # The scheduler has only put rows into their wait list.
-            guard.count("a waiting command", None, None, self._now)
-            return
-        (item,) = batch
-        message = item.message
-        guard.count(message.type or "", item.command_id, message.cause_id, self._now)
-        processor.apply(batch)
+        self._apply(stored)
 
     def _apply_command_and_return_events(
         self, type: str, body: dict[str, Any], headers: dict[str, Any]
@@ -359,29 +280,22 @@ class Wire:
         """Apply a sender's message as a batch of one command, and return the new outbox rows."""
         command = StoredCommand(json.dumps(body).encode(), {"type": type, "headers": headers})
         message = message_from_stored_command(command)._replace(is_stored=False)
-        item = self._create_decoder().decode(message)
+        item = self._timeline.decoder.decode(message)
         has_reserved_id = item.command_id is not None and is_derived_command_id(item.command_id)
         if has_reserved_id or type in self.component.codec.internal_command_types:
             # The refusal is not published to subscribers, so ask for it as a reply.
             item = item._replace(message=message._replace(reply_to="sender"))
-        with self._record_events_at_test_time() as events:
-            Processor(self.component).apply([item])
+        with self._recording_events() as events:
+            self._apply(item)
         return events
 
     @contextmanager
-    def _record_events_at_test_time(self) -> Iterator[list[Published]]:
-        """Replace the database's clock by `now`; after the block, the list has its events."""
+    def _recording_events(self) -> Iterator[list[Published]]:
+        """Run a block at the time of the test; afterwards, the list has its events."""
         database = self.component.database
         count_before = len(read_whole_outbox(database))
         events: list[Published] = []
-        with self._at_test_time():
+        with self._timeline.running():
             yield events
         new_rows = read_whole_outbox(database)[count_before:]
-        events += [Published(row.type, json.loads(row.body), row.headers) for row in new_rows]
-
-    def _at_test_time(self) -> AbstractContextManager[object]:
-        """Replace the database's clock by `now` for the duration of a block."""
-        return patch.object(self.component.database, "now", lambda: self._now)
-
-    def _create_decoder(self) -> CommandDecoder:
-        return CommandDecoder(self.component.codec, self.component.settings.max_message_bytes)
+        events += [to_published(row.message) for row in new_rows]

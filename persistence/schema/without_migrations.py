@@ -1,0 +1,101 @@
+"""Makes the SQLite database of tests that must pass before their migrations are written."""
+
+import logging
+from collections.abc import Iterable, Iterator
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence.columns import metadata
+from persistence.config.project import aggregates_module_name_from_env
+from persistence.engine.database import Database
+from persistence.mapping import Mapping, aggregate_mappings
+from persistence.schema.inspection import missing_tables_and_columns
+from persistence.schema.migrating import apply_migrations
+
+log = logging.getLogger(__name__)
+
+
+class UnsuitableForSQLite(Exception):
+    """SQLite cannot create the table of an aggregate."""
+
+
+def create_sqlite_file(path: Path) -> None:
+    """Write a database with all tables of `metadata`.
+
+    The tables of aggregates are made from their classes. The other tables are taken from the
+    migrations if these have all columns, because a migration may also have filled them.
+    """
+    migrated = _migrated_content(aggregates_module_name_from_env())  # imports further tables
+    path.write_bytes(_with_tables(migrated, tuple(metadata.tables.values())))
+
+
+def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> None:
+    """Add the tables of aggregates that the file lacks, such as those of another `MetaData`.
+
+    Raises:
+        UnsuitableForSQLite: One of them needs PostgreSQL.
+    """
+    with database.engine.begin() as connection:
+        for table in _tables_of(mappings):
+            tables = [table] if table.metadata is metadata else None
+            try:
+                table.metadata.create_all(connection, tables)
+            except sa.exc.SQLAlchemyError as error:
+                raise UnsuitableForSQLite(f"SQLite cannot hold {table.name}: {error}") from error
+
+
+def turn_off_fsync(database: Database) -> None:
+    """Let the commits of a test's SQLite database return without waiting for the disk."""
+
+    def configure(connection: Any, _record: object) -> None:
+        connection.execute("PRAGMA synchronous = OFF")
+
+    sa.event.listen(database.engine, "connect", configure)
+
+
+def _tables_of(mappings: Iterable[Mapping]) -> Iterator[sa.Table]:
+    for mapping in mappings:
+        yield mapping.table
+        yield from _tables_of(mapping.parts)
+
+
+@cache
+def _migrated_content(project: str | None) -> bytes:
+    """Apply the migrations as far as they work. The other runs of a test report the rest."""
+    with TemporaryDirectory() as folder:
+        path = Path(folder, "migrated.db")
+        path.touch()
+        with Database(f"sqlite:///{path}") as database:
+            try:
+                apply_migrations(database)
+            except Exception as error:  # A project's migration can raise anything.
+                log.warning("Not all migrations of %s were applied: %s", project, error)
+        return path.read_bytes()
+
+
+@cache
+def _with_tables(content: bytes, tables: tuple[sa.Table, ...]) -> bytes:
+    of_aggregates = set(_tables_of(aggregate_mappings().values()))
+    with TemporaryDirectory() as folder:
+        path = Path(folder, "template.db")
+        path.write_bytes(content)
+        with (
+            Database(f"sqlite:///{path}", deadline=None) as database,
+            database.engine.begin() as connection,
+        ):
+            for table in tables:
+                if table in of_aggregates or missing_tables_and_columns(connection, [table]):
+                    _recreate(connection, table)
+        return path.read_bytes()
+
+
+def _recreate(connection: sa.Connection, table: sa.Table) -> None:
+    try:
+        table.drop(connection, checkfirst=True)
+        table.create(connection)
+    except sa.exc.SQLAlchemyError as error:  # Most tests may not need this table.
+        log.warning("SQLite cannot hold %s: %s", table.name, error)

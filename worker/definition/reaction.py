@@ -1,0 +1,139 @@
+"""A reaction: an entry of `REACTIONS`, with which one aggregate answers the event of another."""
+
+from collections.abc import Iterable, Sequence
+from inspect import Parameter
+from types import UnionType
+from typing import Any, Union, get_args, get_origin
+from uuid import UUID
+
+from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.introspection import DefinitionError
+from domain.introspection.annotations import parse_annotation, qualified_class_name, signature
+from domain.introspection.functions import (
+    called_function,
+    check_is_synchronous,
+    resolve_parameter_type,
+)
+from domain.introspection.public_events import is_generated_event
+from persistence.aggregates.identity_map import SavedEvent
+from worker.definition.aggregate import Aggregate
+from worker.runtime.exceptions import SettingsError
+
+_EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
+
+
+class Reaction:
+    """A function of `REACTIONS`, with what its parameters say.
+
+    Attributes:
+        function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups.
+        name: The function's name without its module. The ids of its results are derived from it.
+        event_classes: It is called with the instances of these classes.
+        id_type: The annotated type of its second parameter, if it has one.
+
+    Raises:
+        DefinitionError: The function cannot take an event, or does not name its class.
+        SettingsError: The entry is not a function.
+    """
+
+    def __init__(self, function: Any) -> None:
+        if not callable(function) or isinstance(function, type):
+            raise SettingsError(
+                f"REACTIONS lists {function!r}, which is not a function. List one such as"
+                f" {_EXAMPLE}, without calling it."
+            )
+        self.function = function
+        called = called_function(function)
+        self.name: str = getattr(called, "__qualname__", type(called).__qualname__)
+        self._subject = f"The reaction {self.name}"
+        check_is_synchronous(function, self._subject)
+        event_parameter, *id_parameters = self._find_parameters()
+        self.event_classes = self._read_event_classes(event_parameter)
+        self._takes_id = bool(id_parameters)
+        self.id_type = resolve_parameter_type(function, *id_parameters) if id_parameters else None
+
+    def follow_ups(self, events: Iterable[SavedEvent]) -> list[FollowUp]:
+        """Call the function with each event of its classes, and return all its results.
+
+        Raises:
+            TypeError: The function has returned something else than commands.
+        """
+        follow_ups = []
+        for saved in events:
+            if isinstance(saved.event, self.event_classes):
+                arguments = (saved.event, saved.aggregate_id) if self._takes_id else (saved.event,)
+                follow_ups += follow_ups_from_result(self.function(*arguments), self._subject)
+        return follow_ups
+
+    def _find_parameters(self) -> list[Parameter]:
+        """Return the parameter for the event, and that for the id if there is one."""
+        for arguments in (("event", "id"), ("event",)):
+            try:
+                declared = signature(self.function)
+                bound = declared.bind(*arguments)
+            except (TypeError, ValueError):
+                continue
+            return [declared.parameters[name] for name in bound.arguments]
+        raise DefinitionError(
+            f"{self._subject} must take the event, and may take the id of its aggregate, as in"
+            f" {_EXAMPLE}."
+        )
+
+    def _read_event_classes(self, parameter: Parameter) -> tuple[type[Any], ...]:
+        hint = resolve_parameter_type(self.function, parameter)
+        members = get_args(hint) if get_origin(hint) in (Union, UnionType) else (hint,)
+        classes = [parse_annotation(member).type for member in members]
+        if not all(isinstance(cls, type) and cls not in (Parameter.empty, Any) for cls in classes):
+            raise DefinitionError(
+                f"{self._subject} does not say which event it answers. Annotate its parameter"
+                f" {parameter.name!r} with the class of an event, or a union of such classes."
+            )
+        # An entry may replace a generated class by another, which extends the same domain event.
+        return tuple(cls.__bases__[0] if is_generated_event(cls) else cls for cls in classes)
+
+
+def check_reactions(reactions: Sequence[Reaction], aggregates: Sequence[Aggregate]) -> None:
+    """Check that each reaction has a name of its own, and answers events that exist.
+
+    Raises:
+        DefinitionError: No handler saves an event, or the id has another type.
+        SettingsError: Two reactions have one name.
+    """
+    names: set[str] = set()
+    for reaction in reactions:
+        if reaction.name in names:
+            raise SettingsError(
+                f"REACTIONS has two functions with the name {reaction.name}. The ids of their"
+                " results are derived from it: rename one, or list it only once."
+            )
+        names.add(reaction.name)
+        for event_class in reaction.event_classes:
+            _check_event_is_saved(reaction, event_class, aggregates)
+            _check_id_type(reaction, event_class, aggregates)
+
+
+def _check_event_is_saved(
+    reaction: Reaction, event_class: type[Any], aggregates: Sequence[Aggregate]
+) -> None:
+    events = (event for entry in aggregates for event in entry.handler.events)
+    if not any(issubclass(event, event_class) for event in events):
+        raise DefinitionError(
+            f"The reaction {reaction.name} takes {qualified_class_name(event_class)}, which is not"
+            " an event of any aggregate in AGGREGATES. For an event of another system, write a"
+            " `Subscription`."
+        )
+
+
+def _check_id_type(
+    reaction: Reaction, event_class: type[Any], aggregates: Sequence[Aggregate]
+) -> None:
+    if reaction.id_type not in (UUID, int, str):
+        return
+    for entry in aggregates:
+        has_event = any(issubclass(event, event_class) for event in entry.events)
+        if has_event and entry.id_type is not reaction.id_type:
+            raise DefinitionError(
+                f"The second parameter of the reaction {reaction.name} gets the id of the"
+                f" {entry.name}, which has the type {entry.id_type.__name__}, and not"
+                f" {reaction.id_type.__name__}. Correct its annotation."
+            )

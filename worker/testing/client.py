@@ -1,0 +1,51 @@
+"""The `Client` of a scenario, which needs no broker."""
+
+from uuid import uuid4
+
+from persistence.outbox.reader import read_whole_outbox
+from persistence.stored_messages import StoredCommand
+from worker.amqp.wire import ReceivedMessage, message_from_pika, message_from_stored_command
+from worker.client.client import Client
+from worker.client.encoding import CommandEncoder
+from worker.client.requests import ClientClosed, Request
+from worker.testing.timeline import ApplyCommand, Timeline
+
+# A program catches these as errors of the client, and so would hide those of a handler.
+_ERRORS_OF_CLIENT = (ValueError, TypeError, TimeoutError, PermissionError)
+
+
+class ScenarioClient(Client):
+    """Checks and encodes a command as `Client` does, and has a scenario apply it."""
+
+    def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
+        component = timeline.component
+        self._encoder = CommandEncoder(component.codec, component.settings.max_message_bytes)
+        self._timeline = timeline
+        self._apply = apply
+        self._is_closed = False
+
+    def close(self) -> None:
+        self._is_closed = True
+
+    def _perform(self, request: Request, timeout: float | None) -> None:
+        if self._is_closed:
+            raise ClientClosed("The client is closed. The command was not sent.")
+        command = request.message
+        reply_to = f"replies.{uuid4()}" if request.wants_outcome else None
+        message = message_from_pika(command.properties(reply_to), command.body)
+        try:
+            with self._timeline.running():
+                self._apply(self._timeline.decoder.decode(message))
+        except _ERRORS_OF_CLIENT as error:
+            raise AssertionError(f"Applying {command.type} has raised {error!r}.") from error
+        if reply_to:
+            request.reply = self._read_reply(reply_to)
+
+    def _read_reply(self, queue: str) -> ReceivedMessage:
+        for row in read_whole_outbox(self._timeline.component.database):
+            if row.reply_to == queue:
+                properties = {"type": row.message.type, "headers": row.headers}
+                return message_from_stored_command(
+                    StoredCommand(row.message.body.encode(), properties)
+                )
+        raise TimeoutError("The command waits for its `deliver_at`, which only `advance` reaches.")

@@ -1,0 +1,49 @@
+"""Writes the command that a scenario handles as the message that the component would get."""
+
+from typing import Any
+
+from domain.messages import Command, InternalCommand
+from persistence.waiting.encoding import INTERNAL_COMMAND_HEADER, encode_origin
+from persistence.waiting.kinds import FromCommand
+from schemas.base import CommandSchema
+from schemas.codec import MessageCodec
+from worker.amqp.command_channel import CommandMessage
+from worker.amqp.wire import ReceivedMessage, message_from_pika
+from worker.testing.foreign_events import to_json
+
+
+def encode_command(codec: MessageCodec, command: Command) -> ReceivedMessage:
+    """Build a sender's message, or for an internal command that of a follow-up."""
+    schema = codec.newest_schema(command)
+    body = _encode_body(codec, schema, command).encode()
+    sent = CommandMessage(schema.type, schema.version, str(command.command_id), body)
+    message = message_from_pika(sent.properties(reply_to=None), body)
+    if not isinstance(command, InternalCommand):
+        return message
+    headers = message.headers | encode_origin(FromCommand(command.command_id))
+    return message._replace(headers=headers | {INTERNAL_COMMAND_HEADER: 1}, is_stored=True)
+
+
+def _encode_body(codec: MessageCodec, schema: CommandSchema, command: Command) -> str:
+    """Write the JSON. Unlike `Client`, also write what the component will refuse."""
+    if any(field.load_only for field in schema.fields.values()):
+        return _encode_each_field(schema, command)
+    try:
+        _, _, body = codec.encode(command)
+    except Exception:  # The decoder will name the invalid field.
+        return _encode_each_field(schema, command)
+    return body
+
+
+def _encode_each_field(schema: CommandSchema, command: Command) -> str:
+    content: dict[str, Any] = {}
+    for name, field in schema.load_fields.items():
+        attribute = field.attribute or name
+        if not hasattr(command, attribute):
+            continue
+        try:
+            value = field.serialize(attribute, command)
+        except Exception:  # A project's field can raise anything for an invalid value.
+            value = getattr(command, attribute)
+        content[field.data_key or name] = value
+    return to_json(content)
