@@ -107,6 +107,7 @@ nav:
           - Aggregates: reference/aggregates.md
           - Fields and columns: reference/fields.md
           - Follow-ups: reference/follow-ups.md
+          - Reactions: reference/reactions.md
           - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
           - Subscriptions: reference/subscriptions.md

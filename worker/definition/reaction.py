@@ -1,6 +1,7 @@
 """A reaction: an entry of `REACTIONS`, with which one aggregate answers the event of another."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 from inspect import Parameter
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
@@ -22,6 +23,7 @@ from worker.runtime.exceptions import SettingsError
 _EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
 
 
+@dataclass(init=False)
 class Reaction:
     """A function of `REACTIONS`, with what its parameters say.
 
@@ -36,6 +38,11 @@ class Reaction:
         SettingsError: The entry is not a function.
     """
 
+    function: Callable[..., object]
+    name: str
+    event_classes: tuple[type[Any], ...]
+    id_type: Any
+
     def __init__(self, function: Any) -> None:
         if not callable(function) or isinstance(function, type):
             raise SettingsError(
@@ -44,7 +51,7 @@ class Reaction:
             )
         self.function = function
         called = called_function(function)
-        self.name: str = getattr(called, "__qualname__", type(called).__qualname__)
+        self.name = getattr(called, "__qualname__", type(called).__qualname__)
         self._subject = f"The reaction {self.name}"
         check_is_synchronous(function, self._subject)
         event_parameter, *id_parameters = self._find_parameters()

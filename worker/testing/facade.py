@@ -1,6 +1,6 @@
 """Runs the commands of a scenario with the consumer's code, and tells how each has ended."""
 
-from collections import defaultdict
+from collections import defaultdict, deque
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -15,6 +15,7 @@ from domain.messages import Command, Event, Task
 from persistence.engine.database import Database
 from persistence.inbox.results import DUPLICATE, IGNORED, RETRYING
 from persistence.unit_of_work import UnitOfWork
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from worker.component import Component
 from worker.composition import build_message_codec, import_definition
@@ -212,6 +213,19 @@ class Facade:
             register(handler, listener)
 
 
+_recent_codecs = deque[tuple[ComponentDefinition, MessageCodec]](maxlen=8)
+
+
+def _codec_of(definition: ComponentDefinition) -> MessageCodec:
+    """Reuse the codec of an earlier scenario, because building one takes longer than most tests."""
+    for known, codec in _recent_codecs:
+        if known == definition:
+            return codec
+    codec = build_message_codec(definition)
+    _recent_codecs.append((definition, codec))
+    return codec
+
+
 class _ScenarioComponent(Component):
     """A component on a test's database, whose handlers a function creates. Anybody may send."""
 
@@ -222,7 +236,7 @@ class _ScenarioComponent(Component):
         create_handlers: Callable[[UnitOfWork], Dispatcher],
     ) -> None:
         settings = replace(read_test_settings(database), allowed_senders={})
-        super().__init__(settings, definition, build_message_codec(definition))
+        super().__init__(settings, definition, _codec_of(definition))
         self.database = database
         self._create_handlers = create_handlers
 

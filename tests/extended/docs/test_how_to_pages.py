@@ -59,6 +59,7 @@ AGGREGATES = join_entries("AGGREGATES")
 TASK_HANDLERS = join_entries("TASK_HANDLERS")
 SCHEDULES = join_entries("SCHEDULES")
 SUBSCRIPTIONS = join_entries("SUBSCRIPTIONS")
+REACTIONS = join_entries("REACTIONS")
 MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
 
 
@@ -211,12 +212,11 @@ def test_the_tests_of_each_page_pass_in_memory_and_on_both_databases(
     backends_by_module: dict[str, set[str]] = {}
     for case in report.iter("testcase"):
         backend = case.attrib["name"].partition("[")[2].removesuffix("]")
-        backends_by_module.setdefault(case.attrib["classname"], set()).add(backend)
+        if backend:
+            backends_by_module.setdefault(case.attrib["classname"], set()).add(backend)
     assert len(backends_by_module) == len(JOINED_PAGES)
     for module, backends in backends_by_module.items():
-        source = (project / f"{module.replace('.', '/')}.py").read_text()
-        in_memory = {"memory"} if "world: World" in source else set()  # `wire` needs a database.
-        assert backends == {"sqlite", "postgresql"} | in_memory, module
+        assert backends == {"memory", "sqlite", "postgresql"}, module
 
 
 @pytest.mark.slow

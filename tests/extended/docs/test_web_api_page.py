@@ -16,11 +16,12 @@ PAGE = "how-to/web-api.md"
 def test_the_api_sends_a_command_and_reads_its_own_write(
     make_system, sqlite_database, amqp_url, tmp_path
 ):
-    generate, serve, send_requests = pages.commands(PAGE)
+    generate, test, serve, send_requests = pages.commands(PAGE)
     project = NewProject(tmp_path, DATABASE_URL=sqlite_database, AMQP_URL=amqp_url)
     project.run(generate)
     for path, text in pages.files(PAGE).items():
         project.write(path, text)
+    assert "4 passed" in project.run(test)
     project.run("shop migrate")  # With the two processes below, this is what `shop dev` does.
     system = make_system(sqlite_database, PYTHONPATH=str(ROOT))
     # The API gets no `AGGREGATES`: it must find the component by itself.

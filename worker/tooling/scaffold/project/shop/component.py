@@ -9,6 +9,9 @@ NAME = "shop"  # the prefix of the queue and exchange names
 
 AGGREGATES: tuple[Aggregate, ...] = ()
 
+# Functions that answer an event of one aggregate by a command for another. For example: (reserve,)
+REACTIONS = ()
+
 # Subclasses of `worker.TaskHandler`, which call other systems. For example: (Payments,)
 TASK_HANDLERS = ()
 
