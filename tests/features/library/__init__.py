@@ -1,0 +1,1 @@
+"""Scenarios of the sample library: reactions, the clock, and what `world` offers."""
