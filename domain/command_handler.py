@@ -17,6 +17,7 @@ from typing import (
 )
 
 from domain.aggregate_root import A, HasID
+from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
 from domain.introspection.annotations import qualified_class_name
 from domain.introspection.public_events import (
@@ -149,15 +150,6 @@ def handles(command: type[C]) -> HandlesDecorator[C]:
     return mark_method
 
 
-class _Clock:
-    """The attribute `now`. Unlike a property, it lets a handler assign a value of its own."""
-
-    def __get__(self, handler: "CommandHandler[Any] | None", owner: object = None) -> datetime:
-        if handler is None:  # A dataclass would otherwise take it for the default of a field.
-            raise AttributeError("Only an instance of a handler has `now`.")
-        return handler.repository.now()
-
-
 class CommandHandler(Generic[A]):
     """The base class of the handler that executes the commands of one kind of aggregate.
 
@@ -192,7 +184,7 @@ class CommandHandler(Generic[A]):
     if TYPE_CHECKING:
         now: datetime
     else:
-        now = _Clock()
+        now = FallbackAttribute(lambda handler: handler.repository.now())
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
     _event_factories: ClassVar[dict[type[Any], "_PublicEventFactory"]] = {}
@@ -255,6 +247,11 @@ class CommandHandler(Generic[A]):
             raise TypeError(f"no command handler for {type(command).__name__}")
 
         result = method(self, command)
+        if result is None:
+            raise TypeError(
+                f"{type(self).__qualname__}.{method.__name__} returned None. Return the result of"
+                " `saved`, `removed` or `unchanged`."
+            )
         changes = (result,) if isinstance(result, Change) else result
         events: list[Event] = []
         is_unchanged = False

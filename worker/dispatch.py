@@ -7,6 +7,7 @@ from typing import Any, NoReturn
 
 from domain import CommandHandler, Listener
 from domain.ids import AggregateId
+from domain.introspection import DefinitionError
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.engine.errors import LockTimeout
@@ -177,9 +178,22 @@ def _create_listeners(
         for factory in aggregate.listeners:
             if factory not in factories:
                 factories.append(factory)
-                listeners.append(factory(unit_of_work))
+                listeners.append(_create_listener(factory, unit_of_work))
             by_aggregate.setdefault(aggregate.name, []).append(listeners[factories.index(factory)])
     return by_aggregate
+
+
+def _create_listener(
+    factory: Callable[[UnitOfWork], Listener], unit_of_work: UnitOfWork
+) -> Listener:
+    listener = factory(unit_of_work)
+    if not callable(listener):
+        name = getattr(factory, "__qualname__", repr(factory))
+        raise DefinitionError(
+            f"{name} is in `listeners`, but has returned {listener!r}. Let it return the function"
+            " that takes each event."
+        )
+    return listener
 
 
 class ProjectCodeGuard(AbstractContextManager[None]):

@@ -95,6 +95,7 @@ class Database(AbstractContextManager["Database"]):
             sa.event.listen(self.engine, "begin", self._begin_sqlite_transaction)
         if refuses_writes:
             sa.event.listen(self.engine, "connect", self._make_session_read_only)
+            sa.event.listen(self.engine, "handle_error", _explain_refused_write)
         sa.event.listen(self.engine, "checkout", self._sync_clock_if_due)
         sa.event.listen(self.engine, "handle_error", self._count_error_and_drop_bad_connection)
         self.errors = Counter(
@@ -298,6 +299,14 @@ def _resolve_paths(url: sa.URL, folder: Path) -> sa.URL:
         if name in _FILE_PARAMETERS and path != "system"
     }
     return url.update_query_dict(paths)
+
+
+def _explain_refused_write(context: sa.ExceptionContext) -> None:
+    """Keep a write in a session that we have made read-only from counting as an outage."""
+    if errors.is_write_to_read_only(context.original_exception):
+        raise errors.StatementRefused(
+            "This connection only reads. To change something, return a command."
+        )
 
 
 def _execute_if_copy_statement(

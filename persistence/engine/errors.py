@@ -248,6 +248,11 @@ def is_database_failure(error: BaseException) -> bool:
     )
 
 
+def is_write_to_read_only(error: BaseException) -> bool:
+    """Tell whether a driver's error says that a read-only session has tried to write."""
+    return _database_error_code(error) in ("25006", "SQLITE_READONLY")
+
+
 def is_ctrl_c(error: BaseException) -> bool:
     """Tell whether a person may have interrupted. A service handles that signal itself."""
     is_interrupt = issubclass(type(error), KeyboardInterrupt)

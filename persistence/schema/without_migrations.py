@@ -19,10 +19,6 @@ from persistence.schema.migrating import apply_migrations
 log = logging.getLogger(__name__)
 
 
-class UnsuitableForSQLite(Exception):
-    """SQLite cannot create the table of an aggregate."""
-
-
 def create_sqlite_file(path: Path) -> None:
     """Write a database with all tables of `metadata`.
 
@@ -34,18 +30,13 @@ def create_sqlite_file(path: Path) -> None:
 
 
 def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> None:
-    """Add the tables of aggregates that the file lacks, such as those of another `MetaData`.
-
-    Raises:
-        UnsuitableForSQLite: One of them needs PostgreSQL.
-    """
-    with database.engine.begin() as connection:
-        for table in _tables_of(mappings):
-            tables = [table] if table.metadata is metadata else None
-            try:
-                table.metadata.create_all(connection, tables)
-            except sa.exc.SQLAlchemyError as error:
-                raise UnsuitableForSQLite(f"SQLite cannot hold {table.name}: {error}") from error
+    """Add the tables of aggregates that the file lacks, such as those of another `MetaData`."""
+    existing = set(sa.inspect(database.engine).get_table_names())
+    for own in _tables_of(mappings):
+        for table in [own] if own.metadata is metadata else own.metadata.tables.values():
+            if table.name not in existing:
+                _create(database, table)
+                existing.add(table.name)
 
 
 def turn_off_fsync(database: Database) -> None:
@@ -83,19 +74,49 @@ def _with_tables(content: bytes, tables: tuple[sa.Table, ...]) -> bytes:
     with TemporaryDirectory() as folder:
         path = Path(folder, "template.db")
         path.write_bytes(content)
-        with (
-            Database(f"sqlite:///{path}", deadline=None) as database,
-            database.engine.begin() as connection,
-        ):
+        with Database(f"sqlite:///{path}", deadline=None) as database:
             for table in tables:
-                if table in of_aggregates or missing_tables_and_columns(connection, [table]):
-                    _recreate(connection, table)
+                if table in of_aggregates or _is_incomplete(database, table):
+                    _create(database, table)
         return path.read_bytes()
 
 
-def _recreate(connection: sa.Connection, table: sa.Table) -> None:
+def _is_incomplete(database: Database, table: sa.Table) -> bool:
+    with database.engine.connect() as connection:
+        return bool(missing_tables_and_columns(connection, [table]))
+
+
+def _create(database: Database, table: sa.Table) -> None:
+    """Create or replace a table: as it is declared, or else without what only PostgreSQL has."""
     try:
+        _replace_table(database, table)
+    except sa.exc.SQLAlchemyError as error:
+        log.warning("SQLite gets only the columns and the keys of %s: %s", table.name, error)
+        _replace_table(database, _portable_copy(table, database.engine.dialect))
+
+
+def _replace_table(database: Database, table: sa.Table) -> None:
+    with database.engine.begin() as connection:
         table.drop(connection, checkfirst=True)
         table.create(connection)
-    except sa.exc.SQLAlchemyError as error:  # Most tests may not need this table.
-        log.warning("SQLite cannot hold %s: %s", table.name, error)
+
+
+def _portable_copy(table: sa.Table, dialect: sa.Dialect) -> sa.Table:
+    columns = [
+        sa.Column(column.name, _portable_type(column, dialect), primary_key=column.primary_key)
+        for column in table.columns
+    ]
+    unique_keys = [
+        sa.UniqueConstraint(*(column.name for column in constraint.columns))
+        for constraint in table.constraints
+        if isinstance(constraint, sa.UniqueConstraint)
+    ]
+    return sa.Table(table.name, sa.MetaData(), *columns, *unique_keys)
+
+
+def _portable_type(column: sa.Column[Any], dialect: sa.Dialect) -> sa.types.TypeEngine[Any]:
+    try:
+        column.type.compile(dialect)
+    except sa.exc.CompileError:
+        return sa.Text()
+    return column.type

@@ -154,18 +154,28 @@ def test_a_bug_in_a_follow_up_is_raised_and_it_keeps_waiting(world: World) -> No
     assert [type(each.command) for each in world.follow_ups] == [Tinker, Ring]
 
 
-def test_a_follow_up_that_causes_itself_for_ever_fails_the_test() -> None:
-    world = World(Facade(with_follow_ups.TIMER, MemoryBackend()))
-    world.handle(Start(timer_id=world.id, seconds=0, times=1_500))
+@pytest.fixture
+def world_with_short_chains(monkeypatch: pytest.MonkeyPatch) -> World:
+    monkeypatch.setattr("worker.testing.follow_ups.MAX_CHAIN_LENGTH_WITHOUT_DELAY", 20)
+    return World(Facade(with_follow_ups.TIMER, MemoryBackend()))
+
+
+def test_a_follow_up_that_causes_itself_for_ever_fails_the_test(
+    world_with_short_chains: World,
+) -> None:
+    world = world_with_short_chains
+    world.handle(Start(timer_id=world.id, seconds=0, times=30))
     with pytest.raises(AssertionError, match="Ring seems to cause itself for ever"):
         world.advance()
 
 
-def test_a_long_series_with_delays_is_not_taken_for_an_endless_one() -> None:
-    world = World(Facade(with_follow_ups.TIMER, MemoryBackend()))
-    world.handle(Start(timer_id=world.id, times=1_500))
-    world.advance(1_500 * MINUTE)
-    assert world.view().rings == 1_500
+def test_a_long_series_with_delays_is_not_taken_for_an_endless_one(
+    world_with_short_chains: World,
+) -> None:
+    world = world_with_short_chains
+    world.handle(Start(timer_id=world.id, times=30))
+    world.advance(30 * MINUTE)
+    assert world.view().rings == 30
 
 
 @pytest.mark.parametrize(("by", "error"), [(-MINUTE, ValueError), (60, TypeError)])

@@ -12,7 +12,7 @@ from tests.support.waiting import wait_for
 
 SAMPLE = {"AGGREGATES": with_reactions.__name__}
 BOOK_COUNT = 3
-WAVE = 6
+PATRON_COUNT = 18
 
 
 def command(type, **fields):
@@ -26,39 +26,48 @@ def library(either_system):
     return either_system
 
 
-def hold_and_give_back(patron_id):
-    """Return a hold and its end: by the patron's handler, or by that of the book."""
-    book_id = patron_id % BOOK_COUNT
-    hold = command("patron.PlaceHold", patron_id=patron_id, book_id=book_id)
+def hold(patron_id):
+    return command("patron.PlaceHold", patron_id=patron_id, book_id=patron_id % BOOK_COUNT)
+
+
+def end_of_hold(patron_id):
+    """Return a command for the patron's handler, or one for that of the book."""
     if patron_id % 2:
-        return hold, command("book.Recall", patron_id=patron_id, book_id=book_id)
-    return hold, command("patron.CancelHold", patron_id=patron_id)
+        return command("book.Recall", patron_id=patron_id, book_id=patron_id % BOOK_COUNT)
+    return command("patron.CancelHold", patron_id=patron_id)
 
 
 @pytest.mark.parametrize("point", ["before commit", "after commit before ack"])
 def test_a_reaction_takes_effect_once_under_kills(library, tmp_path, point):
-    subscriber, sender = library.subscriber(), library.sender()
-    library.start("relay", **SAMPLE)
-    patron_count = 0
-    for kill in (1, 2, 3, 4):
-        for patron_id in range(patron_count, patron_count + WAVE):
-            sender.send(hold_and_give_back(patron_id))
-        patron_count += WAVE
-        mark = tmp_path / f"mark {kill}"
-        kill_settings = {"KILL_POINT": point, "KILL_AT": str(kill), "KILL_MARK": str(mark)}
-        consumer = library.start(
-            "consume", module="tests.support.kill_points", BATCH_SIZE="2", **kill_settings, **SAMPLE
-        )
+    def kill_consumer_in_batch(number):
+        mark = tmp_path / str(uuid4())
+        kill = {"KILL_POINT": point, "KILL_AT": str(number), "KILL_MARK": str(mark)}
+        module = "tests.support.kill_points"
+        consumer = library.start("consume", module=module, BATCH_SIZE="2", **kill, **SAMPLE)
         assert consumer.wait() == -9, consumer.log()
         assert mark.read_text() == point
 
-    library.start("consume", **SAMPLE)
-    wait_for(lambda: subscriber.distinct() >= 4 * patron_count, "all events")
-    wait_for(lambda: library.count("retries") == 2 * patron_count, "only deadlines and tasks")
+    def applied_count():
+        return library.count("inbox", "status = 'applied'")
+
+    def apply_under_kills(commands, total):
+        library.sender().send(commands)
+        for number in (1, 2, 4):
+            kill_consumer_in_batch(number)
+        library.start("consume", **SAMPLE)
+        wait_for(lambda: applied_count() >= total, "the commands and their results")
+        library.stop("consume")
+
+    subscriber = library.subscriber()
+    library.start("relay", **SAMPLE)
+    apply_under_kills([hold(number) for number in range(PATRON_COUNT)], 2 * PATRON_COUNT)
+    apply_under_kills([end_of_hold(number) for number in range(PATRON_COUNT)], 4 * PATRON_COUNT)
+
+    wait_for(lambda: subscriber.distinct() >= 4 * PATRON_COUNT, "all events")
     counters = library.query("SELECT reservations, releases FROM books")
-    assert counters == [(patron_count // BOOK_COUNT,) * 2] * BOOK_COUNT
-    assert library.count("dead_letters") == 0
-    assert library.count("inbox") == 4 * patron_count
+    assert counters == [(PATRON_COUNT // BOOK_COUNT,) * 2] * BOOK_COUNT
+    assert applied_count() == 4 * PATRON_COUNT
+    assert library.count("retries") == 2 * PATRON_COUNT, "only a deadline and a task for each hold"
 
 
 def test_a_handler_has_the_time_of_its_deadline_and_a_task_reads_a_projection(library):

@@ -1,11 +1,11 @@
 """A reaction: an entry of `REACTIONS`, with which one aggregate answers the event of another."""
 
 from collections.abc import Callable, Iterable, Sequence
+from copy import deepcopy
 from dataclasses import dataclass
 from inspect import Parameter
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
-from uuid import UUID
 
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.introspection import DefinitionError
@@ -31,7 +31,7 @@ class Reaction:
         function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups.
         name: The function's name without its module. The ids of its results are derived from it.
         event_classes: It is called with the instances of these classes.
-        id_type: The annotated type of its second parameter, if it has one.
+        id_type: The class that the annotation of its second parameter names, if any.
 
     Raises:
         DefinitionError: The function cannot take an event, or does not name its class.
@@ -41,7 +41,7 @@ class Reaction:
     function: Callable[..., object]
     name: str
     event_classes: tuple[type[Any], ...]
-    id_type: Any
+    id_type: type[Any] | None
 
     def __init__(self, function: Any) -> None:
         if not callable(function) or isinstance(function, type):
@@ -57,7 +57,7 @@ class Reaction:
         event_parameter, *id_parameters = self._find_parameters()
         self.event_classes = self._read_event_classes(event_parameter)
         self._takes_id = bool(id_parameters)
-        self.id_type = resolve_parameter_type(function, *id_parameters) if id_parameters else None
+        self.id_type = self._read_id_type(*id_parameters) if id_parameters else None
 
     def follow_ups(self, events: Iterable[SavedEvent]) -> list[FollowUp]:
         """Call the function with each event of its classes, and return all its results.
@@ -68,7 +68,8 @@ class Reaction:
         follow_ups = []
         for saved in events:
             if isinstance(saved.event, self.event_classes):
-                arguments = (saved.event, saved.aggregate_id) if self._takes_id else (saved.event,)
+                event = deepcopy(saved.event)  # It may share a list with the aggregate.
+                arguments = (event, saved.aggregate_id) if self._takes_id else (event,)
                 follow_ups += follow_ups_from_result(self.function(*arguments), self._subject)
         return follow_ups
 
@@ -97,6 +98,16 @@ class Reaction:
             )
         # An entry may replace a generated class by another, which extends the same domain event.
         return tuple(cls.__bases__[0] if is_generated_event(cls) else cls for cls in classes)
+
+    def _read_id_type(self, parameter: Parameter) -> type[Any] | None:
+        if parameter.default is not Parameter.empty:
+            raise DefinitionError(
+                f"{self._subject} would get the id of the event's aggregate as {parameter.name!r}."
+                " Remove the default of this parameter, or put `*` before it."
+            )
+        hint = resolve_parameter_type(self.function, parameter)
+        is_specific = isinstance(hint, type) and hint not in (Parameter.empty, Any, object)
+        return hint if is_specific else None
 
 
 def check_reactions(reactions: Sequence[Reaction], aggregates: Sequence[Aggregate]) -> None:
@@ -134,7 +145,7 @@ def _check_event_is_saved(
 def _check_id_type(
     reaction: Reaction, event_class: type[Any], aggregates: Sequence[Aggregate]
 ) -> None:
-    if reaction.id_type not in (UUID, int, str):
+    if reaction.id_type is None:
         return
     for entry in aggregates:
         has_event = any(issubclass(event, event_class) for event in entry.events)

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
+from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.introspection import DefinitionError, class_checks
 from domain.introspection.annotations import (
@@ -53,6 +53,16 @@ class TaskQueries:
         return self.create_query_handler(name)
 
 
+def _database_of(handler: "TaskHandler[Any]") -> Database:
+    queries = handler._create_query_handler
+    if isinstance(queries, TaskQueries):
+        return queries.database
+    raise AttributeError(
+        f"{type(handler).__qualname__} has no database, because it was given `queries` of your own."
+        " Run its task with `world.run_task`, or assign `database`."
+    )
+
+
 class TaskHandler(Generic[SettingsT]):
     """The base class of the handlers that run tasks, outside any transaction.
 
@@ -82,6 +92,9 @@ class TaskHandler(Generic[SettingsT]):
             those of `RETRY_DELAYS`, and the last one repeats. Then the task becomes a dead letter.
         schemas: Schemas and upcasters for tasks whose JSON form you define yourself.
         settings: The project's own settings, as `read_team_settings` has returned them.
+        database: The database that `queries` reads, for SQL of your own. It refuses to write.
+            `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
+            projection. All threads of a process share four connections.
 
     Example:
         ```python
@@ -105,6 +118,11 @@ class TaskHandler(Generic[SettingsT]):
     retry_for: ClassVar[timedelta] = timedelta(hours=12)
     schemas: ClassVar[Sequence[type[CommandSchema]]] = ()
 
+    if TYPE_CHECKING:
+        database: Database
+    else:
+        database = FallbackAttribute(_database_of)
+
     _methods: ClassVar[dict[type[Task], Callable[[Any, Any], object]]] = {}
 
     def __init_subclass__(cls, **options: Any) -> None:
@@ -125,21 +143,6 @@ class TaskHandler(Generic[SettingsT]):
             The classes that its methods name in `@handles`, including inherited methods.
         """
         return set(cls._methods)
-
-    @cached_property
-    def database(self) -> Database:
-        """The database that `queries` reads, for SQL of your own. It refuses to write.
-
-        `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
-        projection. All threads of a process share four connections.
-        """
-        queries = self._create_query_handler
-        if not isinstance(queries, TaskQueries):
-            raise TypeError(
-                f"{type(self).__qualname__} has no database, because it was given `queries` of your"
-                " own. Run its task with `world.run_task`, or assign `database`."
-            )
-        return queries.database
 
     @overload
     def queries(self, name: type[ViewT]) -> QueryHandler[ViewT]: ...

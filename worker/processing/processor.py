@@ -238,7 +238,7 @@ class Processor:
             unit, self._component, dispatcher, wait_lists, now, self._activity, observer
         )
         context = self._context(now)
-        is_logged = log.is_enabled_for(DEBUG)
+        is_logged = observer is None and log.is_enabled_for(DEBUG)
         settled: list[tuple[DecodedMessage, CommandResult]] = []
         with self._activity.running_commands(partial(self._describe_running_command, batch)):
             for item in self._until_deadline(batch):

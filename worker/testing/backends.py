@@ -9,13 +9,10 @@ from pathlib import Path
 from tempfile import mkdtemp
 from typing import Any
 
-import pytest
-
 from domain import Repository, Views
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.without_migrations import (
-    UnsuitableForSQLite,
     create_missing_tables,
     create_sqlite_file,
     turn_off_fsync,
@@ -121,10 +118,7 @@ class MemoryBackend(Backend):
         new = [each.mapping for each in aggregates if each.mapping not in self._prepared_mappings]
         if not new:
             return
-        try:
-            create_missing_tables(self.database, new)
-        except UnsuitableForSQLite as error:
-            pytest.skip(f"This test runs only on PostgreSQL. {error}")
+        create_missing_tables(self.database, new)
         self._prepared_mappings += new
 
     def _create_file(self) -> None:

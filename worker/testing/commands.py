@@ -1,7 +1,9 @@
 """Writes the command that a scenario handles as the message that the component would get."""
 
 from typing import Any
+from uuid import UUID
 
+from domain.ids import is_derived_command_id
 from domain.messages import Command, InternalCommand
 from persistence.waiting.encoding import INTERNAL_COMMAND_HEADER, encode_origin
 from persistence.waiting.kinds import FromCommand
@@ -13,15 +15,23 @@ from worker.testing.foreign_events import to_json
 
 
 def encode_command(codec: MessageCodec, command: Command) -> ReceivedMessage:
-    """Build a sender's message, or for an internal command that of a follow-up."""
+    """Build a sender's message, or that of a follow-up if only a follow-up can be this command."""
     schema = codec.newest_schema(command)
     body = _encode_body(codec, schema, command).encode()
     sent = CommandMessage(schema.type, schema.version, str(command.command_id), body)
     message = message_from_pika(sent.properties(reply_to=None), body)
-    if not isinstance(command, InternalCommand):
+    is_internal = isinstance(command, InternalCommand)
+    if not is_internal and not has_derived_id(command):
         return message
     headers = message.headers | encode_origin(FromCommand(command.command_id))
-    return message._replace(headers=headers | {INTERNAL_COMMAND_HEADER: 1}, is_stored=True)
+    if is_internal:
+        headers[INTERNAL_COMMAND_HEADER] = 1
+    return message._replace(headers=headers, is_stored=True)
+
+
+def has_derived_id(command: Command) -> bool:
+    """Tell whether a test has taken a command, or its id, from a follow-up."""
+    return isinstance(command.command_id, UUID) and is_derived_command_id(command.command_id)
 
 
 def _encode_body(codec: MessageCodec, schema: CommandSchema, command: Command) -> str:

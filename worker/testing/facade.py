@@ -9,24 +9,26 @@ from uuid import UUID
 
 from domain import CommandHandler, QueryHandler, Repository
 from domain.exceptions import DomainError
-from domain.ids import is_derived_command_id
 from domain.introspection.annotations import signature
 from domain.messages import Command, Event, Task
 from persistence.engine.database import Database
 from persistence.inbox.results import DUPLICATE, IGNORED, RETRYING
 from persistence.unit_of_work import UnitOfWork
+from schemas.catalogue import derive_missing_schemas_and_fields
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from worker.component import Component
 from worker.composition import build_message_codec, import_definition
 from worker.definition.aggregate import Aggregate
+from worker.definition.aggregate_checks import check_handler_dependencies
 from worker.definition.component import ComponentDefinition
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
 from worker.runtime.exceptions import Quit
+from worker.settings import Settings
 from worker.testing.backends import Backend, read_test_settings
-from worker.testing.commands import encode_command
+from worker.testing.commands import encode_command, has_derived_id
 from worker.testing.memory import MemoryRepository
 from worker.testing.timeline import Timeline
 
@@ -124,8 +126,10 @@ class Facade:
             )
         timeline = self.timeline
         if timeline.component.aggregate_for(command) is None:
-            raise TypeError(f"no command handler for {name}")
-        if isinstance(command.command_id, UUID) and is_derived_command_id(command.command_id):
+            error = TypeError(f"no command handler for {name}")
+            error.add_note("Check that its aggregate is in AGGREGATES.")
+            raise error
+        if has_derived_id(command):
             waiting = timeline.find_waiting(command.command_id)
             if waiting and waiting.command == command:
                 return waiting
@@ -170,6 +174,8 @@ class Facade:
         kind = self._kind
         if kind is None:
             return project
+        if kind not in project.aggregates:
+            kind = _with_schemas_of_all_commands(kind)
         own_commands = kind.handler.commands()
         other_kinds = [
             other
@@ -189,14 +195,14 @@ class Facade:
         settings = component.settings
         if any(entry.dependencies for entry in entries):
             settings = read_test_settings(component.database)  # The test may have set a variable.
-        dispatcher = Dispatcher(
-            entries,
-            component.aggregate_by_command,
-            settings,
-            unit,
-            noop_heartbeat,
-            self._replacements,
-        )
+        entry_by_command = component.aggregate_by_command
+        try:
+            dispatcher = Dispatcher(
+                entries, entry_by_command, settings, unit, noop_heartbeat, self._replacements
+            )
+        except TypeError:
+            self._check_dependencies(unit, settings)  # The start has a clearer error.
+            raise
         self.backend.unit_of_work = unit
         if self._kind:
             entries = entries[:1]
@@ -205,12 +211,26 @@ class Facade:
             self._register_listeners(dispatcher.handler_of(entry))
         return dispatcher
 
+    def _check_dependencies(self, unit: UnitOfWork, settings: Settings) -> None:
+        for entry in self._definition.aggregates:
+            dependencies = entry.dependencies(unit, settings) if entry.dependencies else {}
+            check_handler_dependencies(entry, {**dependencies, **self._replacements[entry.name]})
+
     def _register_listeners(self, handler: CommandHandler[Any]) -> None:
         # A handler may have given this name to a command's method.
         is_hidden = hasattr(handler.register, "handles")
         register = CommandHandler.register if is_hidden else type(handler).register
         for listener in self.commands._listeners:
             register(handler, listener)
+
+
+def _with_schemas_of_all_commands(kind: Aggregate) -> Aggregate:
+    """Add schemas for the commands that a test has defined for its own subclass of a handler."""
+    known = {schema.message for schema in kind.schemas}
+    names = {cls: f"{kind.name}.{cls.__name__}" for cls in kind.handler.commands() - known}
+    if not names:
+        return kind
+    return replace(kind, schemas=(*kind.schemas, *derive_missing_schemas_and_fields((), names, {})))
 
 
 _recent_codecs = deque[tuple[ComponentDefinition, MessageCodec]](maxlen=8)

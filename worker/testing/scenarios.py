@@ -1,6 +1,6 @@
 """`World`, the state of a test scenario."""
 
-from collections.abc import Iterable
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, TypeVar, overload
@@ -23,6 +23,7 @@ from worker.testing.client import ScenarioClient
 from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.tasks import TaskResult, create_query_handler
+from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
 
 ViewT = TypeVar("ViewT")
@@ -50,15 +51,32 @@ def aggregate_named(name: str) -> Aggregate:
     return {aggregate.name: aggregate for aggregate in import_aggregate_definitions()}[name]
 
 
-def _example_id(id_type: type[Any], number: int) -> AggregateId:
-    """Return an id of the given type. Different numbers give different ids."""
-    if id_type is int:
-        return 1000 + number
-    if id_type is str:
-        return f"id-{number}"
-    return uuid4()
+class _ExampleId:
+    """An id of the type that `kind` has. It is made at its first use, as `kind` may be missing."""
+
+    def __init__(self, number: int) -> None:
+        self._number = number
+        self._key = f"_example_id_{number}"
+
+    def __get__(self, world: "World | None", owner: object = None) -> Any:
+        if world is None:
+            return None  # the default of the field
+        if vars(world).get(self._key) is None:
+            vars(world)[self._key] = self._create(world.facade.kind.id_type)
+        return vars(world)[self._key]
+
+    def __set__(self, world: "World", value: Any) -> None:
+        vars(world)[self._key] = value
+
+    def _create(self, id_type: type[Any]) -> AggregateId:
+        if id_type is int:
+            return 1000 + self._number
+        if id_type is str:
+            return f"id-{self._number}"
+        return uuid4()
 
 
+@dataclass(repr=False, eq=False)
 class World:
     """The state of one test scenario: the commands that it has run, and their outcomes.
 
@@ -67,6 +85,8 @@ class World:
 
     Attributes:
         facade: Runs the commands. `facade.commands.register` adds a listener.
+        id: An id for the aggregate that the fixture `kind` returns. You may assign another.
+        other_id: An id of the same type for a second aggregate.
         commands: All commands that `handle`, `client`, `deliver` and `advance` have run, in order.
         outcomes: The first event of each accepted command, in order. After `unchanged()`, that is
             a `CommandAccepted`.
@@ -82,34 +102,17 @@ class World:
         ```
     """
 
-    def __init__(
-        self,
-        facade: Facade,
-        id: AggregateId | None = None,
-        other_id: AggregateId | None = None,
-        commands: Iterable[Command] = (),
-        outcomes: Iterable[Event] = (),
-        error: Exception | None = None,
-    ) -> None:
-        self.facade = facade
-        self.commands = list(commands)
-        self.outcomes = list(outcomes)
-        self.error = error
-        self._timeline = facade.timeline
-        if id is not None:
-            self.id = id
-        if other_id is not None:
-            self.other_id = other_id
+    facade: Facade
+    id: Any = _ExampleId(1)
+    other_id: Any = _ExampleId(2)
+    commands: list[Command] = field(default_factory=list)
+    outcomes: list[Event] = field(default_factory=list)
+    error: Exception | None = None
 
-    @cached_property
-    def id(self) -> Any:
-        """An id for the aggregate that the fixture `kind` returns. You may assign another."""
-        return _example_id(self.facade.kind.id_type, 1)
-
-    @cached_property
-    def other_id(self) -> Any:
-        """An id of the same type for a second aggregate."""
-        return _example_id(self.facade.kind.id_type, 2)
+    def __repr__(self) -> str:
+        """Show in a failed assertion what a test most often overlooks."""
+        due = [type(each.command).__name__ for each in self.follow_ups if each.due_at <= self.now]
+        return f"World(error={self.error!r}, due={due})"
 
     @property
     def now(self) -> datetime:
@@ -379,6 +382,10 @@ class World:
             return self.facade.queries.get(aggregate_id)
         return self._view_of_any_kind(aggregate_id)
 
+    @property
+    def _timeline(self) -> Timeline:
+        return self.facade.timeline
+
     def _view_of_any_kind(self, aggregate_id: AggregateId) -> Any:
         views = {}
         for entry in self._timeline.component.aggregates:
@@ -401,9 +408,11 @@ class World:
         self._apply(item)
 
     def _apply(self, item: DecodedMessage) -> None:
+        if item.command is not None:
+            self.commands.append(item.command)  # first, so that it is there after an exception
         ending = self.facade.apply(item)
-        if ending.has_ended and item.command is not None:
-            self.commands.append(item.command)
+        if item.command is not None and not ending.has_ended:
+            self.commands.pop()
         self._record(ending)
 
     def _apply_run(self, run: RunSchedule) -> None:

@@ -7,6 +7,7 @@ from pytest_bdd import given, parsers, then, when
 
 from domain.exceptions import DomainError
 from domain.messages import Task
+from schemas.errors import Undecodable
 from worker.testing.foreign_events import to_json
 from worker.testing.scenarios import World
 
@@ -93,6 +94,7 @@ def _oldest_due_task(world: World, name: str) -> Task:
 @then(parsers.parse('the outcome is "{name}"'))
 def the_outcome_is(world: World, name: str) -> None:
     """Assert that the last accepted command's first event has this class name (a BDD step)."""
+    assert not isinstance(world.error, Undecodable), f"The last message is invalid: {world.error}"
     assert type(world.outcomes[-1]).__name__ == name
 
 

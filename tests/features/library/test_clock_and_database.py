@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from domain import handles
-from persistence.engine.errors import PersistenceError
+from persistence.engine.errors import StatementRefused
 from tests.sample import with_reactions
 from tests.sample.with_reactions import (
     BOOK,
@@ -58,7 +58,15 @@ class WithProperty(PatronHandler):
         return NEW_YEAR
 
 
-@pytest.mark.parametrize("handler", [Assigning, WithProperty])
+class FixedClock:
+    now = NEW_YEAR
+
+
+class WithMixin(PatronHandler, FixedClock):
+    pass
+
+
+@pytest.mark.parametrize("handler", [Assigning, WithProperty, WithMixin])
 def test_a_handler_may_define_now_itself(world, monkeypatch, handler):
     monkeypatch.setattr(with_reactions, "AGGREGATES", (replace(PATRON, handler=handler), BOOK))
     world.handle(PlaceHold(patron_id=ANN, book_id=ATLAS, days=1))
@@ -72,6 +80,22 @@ def test_a_handler_that_is_a_dataclass_may_have_a_required_field_now():
         fee: int
 
     assert WithField(NEW_YEAR, 5).now == NEW_YEAR
+
+
+def test_a_task_handler_may_have_database_as_a_field_or_from_a_mixin():
+    @dataclass
+    class WithField(TaskHandler):
+        database: str
+        port: int
+
+    class Warehouse:
+        def database(self):
+            return "warehouse"
+
+    class Exporting(TaskHandler, Warehouse):
+        pass
+
+    assert WithField("warehouse", 5).database == Exporting(None, None).database() == "warehouse"
 
 
 def test_a_task_reads_a_projection_of_the_scenario(world):
@@ -96,7 +120,7 @@ def test_the_database_of_a_task_refuses_to_write(world, monkeypatch):
         def count_demand(self, task: CountDemand) -> None:
             self.database.read(holds.delete().returning(holds.c.book_id))
 
-    with pytest.raises(PersistenceError, match=r"read-?only"):
+    with pytest.raises(StatementRefused, match=r"To change something, return a command"):
         run_with(world, monkeypatch, Writing)
     assert world.database.read(holds.select()) == [(ATLAS,)]
 
@@ -118,5 +142,5 @@ def test_a_task_handler_may_define_database_itself(world, monkeypatch):
 
 
 def test_a_task_handler_that_a_test_has_created_says_why_it_has_no_database():
-    with pytest.raises(TypeError, match=r"Run its task with `world\.run_task`"):
+    with pytest.raises(AttributeError, match=r"Run its task with `world\.run_task`"):
         Statistics(None, lambda name: None).handle(CountDemand(book_id=ATLAS))

@@ -129,6 +129,15 @@ def test_results_come_in_the_order_of_the_list_and_may_have_a_delay(world, use_r
     assert world.view(ATLAS).releases == 2
 
 
+def test_a_reaction_cannot_change_the_event_that_is_published(world, use_reactions):
+    def waive_fee(event: Patron.HoldPlaced) -> None:
+        vars(event)["fee"] = 0
+
+    use_reactions(waive_fee)
+    world.handle(PlaceHold(patron_id=ANN, book_id=ATLAS))
+    assert world.published[0].body["fee"] == 130
+
+
 def test_a_new_reaction_changes_no_other_id(use_reactions, monkeypatch):
     def reserve_too(event: Patron.HoldPlaced, patron_id: int) -> list[Reserve | ExpireHold]:
         return [reserve(event, patron_id), ExpireHold(patron_id=patron_id)]

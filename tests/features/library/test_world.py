@@ -1,12 +1,17 @@
 """`world` checks, applies and publishes a command as production does."""
 
 import sys
+from dataclasses import dataclass, replace
 from datetime import timedelta
+from uuid import uuid4
 
 import pytest
 
-from domain import NotFound
+from domain import Command, NotFound, handles
+from domain.ids import derive_command_id
+from domain.introspection import DefinitionError
 from tests.sample.with_reactions import (
+    PATRON,
     AlreadyHolding,
     BookHandler,
     CancelHold,
@@ -17,9 +22,18 @@ from tests.sample.with_reactions import (
     Statistics,
     holds,
 )
+from worker.runtime.exceptions import SettingsError
+from worker.testing import World
+from worker.testing.facade import Facade
+from worker.testing.steps import the_outcome_is
 
 DAY = timedelta(days=1)
 ANN, BOB, ATLAS = 1, 2, 70
+
+
+@dataclass(frozen=True, kw_only=True)
+class Seed(Command):
+    patron_id: int
 
 
 def hold(patron_id=ANN, **fields):
@@ -106,6 +120,80 @@ def test_a_waiting_follow_up_that_a_test_handles_is_not_applied_again(world):
     assert world.view(ATLAS).reservations == 1
     world.advance()
     assert world.view(ATLAS).reservations == 1
+
+
+def test_a_changed_copy_of_a_public_follow_up_can_be_handled(world):
+    world.handle(hold(command_id=derive_command_id(uuid4(), "patron.PlaceHold", 0)))
+    assert published_types(world) == ["patron.HoldPlaced"]
+
+
+def test_a_follow_up_that_has_raised_is_among_the_commands(world):
+    world.handle(hold())
+    world.facade.commands.register(lambda event: 1 / 0)
+    with pytest.raises(ZeroDivisionError):
+        world.advance()
+    assert [type(command) for command in world.commands] == [PlaceHold, Reserve]
+
+
+def test_the_step_for_an_outcome_does_not_pass_after_an_invalid_command(world):
+    world.handle(hold(ANN))
+    world.handle(hold(BOB, days=61))
+    with pytest.raises(AssertionError, match=r"The last message is invalid: .*days"):
+        the_outcome_is(world, "HoldPlaced")
+
+
+def test_a_failed_assertion_shows_what_is_due_and_nothing_is_printed(world, capsys):
+    world.handle(hold())
+    assert repr(world) == "World(error=None, due=['Reserve'])"
+    assert capsys.readouterr().out == ""
+
+
+def test_a_project_may_extend_world_as_a_dataclass(world):
+    @dataclass
+    class Library(World):
+        patron_id: int = ANN
+
+    library = replace(Library(world.facade, id=ATLAS, other_id=BOB), patron_id=BOB)
+    library.handle(hold(library.patron_id))
+    library.advance()
+    assert library.view().reservations == 1
+
+
+def test_kind_may_have_a_handler_with_a_command_of_the_test(world):
+    class Seeding(PatronHandler):
+        @handles(Seed)
+        def seed(self, command: Seed):
+            return self.place_hold(hold(command.patron_id))
+
+    world = World(Facade(replace(PATRON, handler=Seeding), world.facade.backend))
+    world.handle(Seed(patron_id=world.id))
+    assert world.view().book_id == ATLAS
+
+
+def test_a_handler_without_return_is_named(world):
+    class Forgetful(PatronHandler):
+        @handles(PlaceHold)
+        def place_hold(self, command: PlaceHold):
+            super().place_hold(command)
+
+    world = World(Facade(replace(PATRON, handler=Forgetful), world.facade.backend))
+    with pytest.raises(TypeError, match=r"Forgetful\.place_hold returned None"):
+        world.handle(hold())
+
+
+def test_a_missing_dependency_has_the_error_of_the_start(world):
+    world = World(Facade(replace(PATRON, dependencies=None), world.facade.backend))
+    with pytest.raises(SettingsError, match="name it in `dependencies`"):
+        world.handle(hold())
+
+
+def test_a_factory_that_returns_no_listener_is_named(world):
+    def record_nothing(unit_of_work):
+        pass
+
+    world = World(Facade(replace(PATRON, listeners=(record_nothing,)), world.facade.backend))
+    with pytest.raises(DefinitionError, match="record_nothing is in `listeners`, but has returned"):
+        world.handle(hold())
 
 
 def test_replace_overrides_only_the_named_dependency_from_then_on(world):

@@ -40,6 +40,15 @@ class Notifier(TaskHandler):
         pass
 
 
+AGGREGATES = (DELIVERY,)
+TASK_HANDLERS = (Notifier,)
+
+
+@pytest.fixture(autouse=True)
+def this_module_is_the_project(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("AGGREGATES", __name__)
+
+
 def start(entry: Aggregate) -> None:
     compose(read_test_settings(), [entry], task_handlers=[Notifier]).database.dispose()
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from datetime import timedelta
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Annotated, Any
 from uuid import UUID
@@ -14,6 +16,7 @@ from tests.sample.with_reactions import AGGREGATES, Patron, PlaceHold, Statistic
 from tests.support.component import settings
 from worker.composition import compose
 from worker.runtime.exceptions import SettingsError
+from worker.tooling.contract.document import build_asyncapi_document
 
 if TYPE_CHECKING:
     from tests.sample.with_reactions import Reserve
@@ -34,6 +37,8 @@ def takes_any(event: Any) -> None: ...
 def takes_command(event: PlaceHold) -> None: ...
 def takes_foreign_event(event: Patron.HoldPlaced | Ticket.Paid) -> None: ...
 def takes_other_id(event: Patron.HoldPlaced, patron_id: UUID) -> None: ...
+def takes_delay(event: Patron.HoldPlaced, after: timedelta) -> None: ...
+def takes_default(event: Patron.HoldPlaced, copies: int = 1) -> None: ...
 async def asynchronous(event: Patron.HoldPlaced) -> None: ...
 
 
@@ -66,6 +71,8 @@ def test_any_callable_has_a_name_and_an_event_class(function, name):
         (takes_command, "PlaceHold, which is not an event of any aggregate"),
         (takes_foreign_event, "Ticket.Paid, which is not an event of any aggregate"),
         (takes_other_id, "id of the patron, which has the type int, and not UUID"),
+        (takes_delay, "id of the patron, which has the type int, and not timedelta"),
+        (takes_default, "would get the id of the event's aggregate as 'copies'"),
         (asynchronous, "The reaction asynchronous .*async"),
     ],
 )
@@ -85,3 +92,9 @@ def test_a_wrong_function_stops_the_start(function, words):
 def test_a_wrong_list_stops_the_start(entries, words):
     with pytest.raises(SettingsError, match=words):
         start_with(*entries)
+
+
+def test_the_catalogue_records_internal_results_for_its_check_but_does_not_offer_them():
+    offered = build_asyncapi_document(start_with(reserve), "1")
+    assert "book.Reserve" in offered.pop("x-internal-commands")
+    assert '"book.Reserve"' not in json.dumps(offered)
