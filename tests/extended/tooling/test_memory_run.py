@@ -16,7 +16,7 @@ mails = sa.Table(
     "mails",
     metadata,
     sa.Column("address", CITEXT, primary_key=True),
-    sa.Column("text", sa.Text, sa.CheckConstraint("text ~ '^Dear'")),
+    sa.Column("text", sa.Text, sa.CheckConstraint("text ~ '^Dear'", name="polite")),
 )
 """
 TEST = """
