@@ -87,7 +87,7 @@ def _is_incomplete(database: Database, table: sa.Table) -> bool:
 
 
 def _create(database: Database, table: sa.Table) -> None:
-    """Create or replace a table: as it is declared, or else without what only PostgreSQL has."""
+    """Create or replace a table. If it needs PostgreSQL, create only its columns and keys."""
     try:
         _replace_table(database, table)
     except sa.exc.SQLAlchemyError as error:

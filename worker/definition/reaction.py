@@ -25,7 +25,7 @@ _EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
 
 @dataclass(init=False)
 class Reaction:
-    """A function of `REACTIONS`, with what its parameters say.
+    """A function of `REACTIONS`, with the types of its parameters.
 
     Attributes:
         function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups.

@@ -35,7 +35,7 @@ def has_derived_id(command: Command) -> bool:
 
 
 def _encode_body(codec: MessageCodec, schema: CommandSchema, command: Command) -> str:
-    """Write the JSON. Unlike `Client`, also write what the component will refuse."""
+    """Write the JSON. Unlike `Client`, also write values that the component will refuse."""
     if any(field.load_only for field in schema.fields.values()):
         return _encode_each_field(schema, command)
     try:

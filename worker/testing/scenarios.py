@@ -110,7 +110,7 @@ class World:
     error: Exception | None = None
 
     def __repr__(self) -> str:
-        """Show in a failed assertion what a test most often overlooks."""
+        """Show the error and the due follow-ups, which often explain a failed assertion."""
         due = [type(each.command).__name__ for each in self.follow_ups if each.due_at <= self.now]
         return f"World(error={self.error!r}, due={due})"
 

@@ -37,7 +37,7 @@ ApplyRun = Callable[[RunSchedule], None]
 
 
 class Timeline:
-    """Runs what waits in a component's database by the clock of a test, for `World` and `Wire`.
+    """Runs a component's waiting commands by the clock of a test, for `World` and `Wire`.
 
     Args:
         create_component: Called at the first need, so that a test can first set its variables.
