@@ -8,7 +8,13 @@ from rich.console import Console
 
 from worker.cli import printing
 
-NOW = datetime.now(UTC)
+NOW = datetime(2030, 6, 15, 12, 30, 45, tzinfo=UTC)
+
+
+class StoppedClock(datetime):
+    @classmethod
+    def now(cls, tz=None):
+        return NOW
 
 
 def shown(*items: dict[str, object], width: int = 100) -> str:
@@ -44,12 +50,12 @@ def test_what_others_wrote_neither_steers_the_terminal_nor_is_markup():
     assert "\\x9b31m[bold]x[/bold]" in text
 
 
-def test_times_are_short_and_parameters_are_words():
-    day = datetime(NOW.year, 11 if NOW.month < 6 else 2, 25, 21, 5, 9, 5, UTC)
-    assert f" {day.month:02}-25 21:05" in shown({"id": 7, "what": day})
-    of_another_year = shown({"id": 7, "what": day.replace(year=NOW.year + 1)})
-    assert f" {NOW.year + 1}-{day.month:02}-25 21:05" in of_another_year
-    assert f" {NOW:%H:%M:%S}" in shown({"id": 7, "what": NOW})
+def test_times_are_short_and_parameters_are_words(monkeypatch):
+    monkeypatch.setattr(printing, "datetime", StoppedClock)
+    day = StoppedClock(2030, 2, 25, 21, 5, 9, 5, UTC)
+    assert " 02-25 21:05" in shown({"id": 7, "what": day})
+    assert " 2031-02-25 21:05" in shown({"id": 7, "what": day.replace(year=2031)})
+    assert " 21:05:09" in shown({"id": 7, "what": day.replace(month=6, day=15)})
     told = {"ids": ["\x85", 7], "up_to": 9}
     assert r" ids \x85 7, up to 9" in shown({"id": 7, "what": told})
 
