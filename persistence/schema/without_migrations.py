@@ -33,7 +33,8 @@ def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> No
     """Add the tables of aggregates that the file lacks, such as those of another `MetaData`."""
     existing = set(sa.inspect(database.engine).get_table_names())
     for own in _tables_of(mappings):
-        for table in [own] if own.metadata is metadata else own.metadata.tables.values():
+        tables = [own] if own.metadata is metadata else own.metadata.tables.values()
+        for table in tables:
             if table.name not in existing:
                 _create(database, table)
                 existing.add(table.name)
@@ -88,6 +89,9 @@ def _is_incomplete(database: Database, table: sa.Table) -> bool:
 
 def _create(database: Database, table: sa.Table) -> None:
     """Create or replace a table. If it needs PostgreSQL, create only its columns and keys."""
+    if table.schema:  # Without its schema, it could take the place of another table.
+        log.warning("SQLite has no schemas, so it does not get %s.", table.fullname)
+        return
     try:
         _replace_table(database, table)
     except sa.exc.SQLAlchemyError as error:
@@ -106,12 +110,20 @@ def _portable_copy(table: sa.Table, dialect: sa.Dialect) -> sa.Table:
         sa.Column(column.name, _portable_type(column, dialect), primary_key=column.primary_key)
         for column in table.columns
     ]
-    unique_keys = [
-        sa.UniqueConstraint(*(column.name for column in constraint.columns))
-        for constraint in table.constraints
-        if isinstance(constraint, sa.UniqueConstraint)
-    ]
+    unique_keys = [sa.UniqueConstraint(*names) for names in _unique_column_names(table)]
     return sa.Table(table.name, sa.MetaData(), *columns, *unique_keys)
+
+
+def _unique_column_names(table: sa.Table) -> Iterator[list[str]]:
+    """Yield the unique keys, except for indexes on expressions or on a part of the rows."""
+    for constraint in table.constraints:
+        if isinstance(constraint, sa.UniqueConstraint):
+            yield [column.name for column in constraint.columns]
+    for index in table.indexes:
+        has_only_columns = all(isinstance(part, sa.Column) for part in index.expressions)
+        is_partial = index.dialect_options["postgresql"]["where"] is not None
+        if index.unique and has_only_columns and not is_partial:
+            yield [column.name for column in index.columns]
 
 
 def _portable_type(column: sa.Column[Any], dialect: sa.Dialect) -> sa.types.TypeEngine[Any]:

@@ -73,6 +73,6 @@ def test_wire_passes_ids_unchanged(database: Database) -> None:
 def test_an_invalid_id_is_refused_on_every_backend(world_of: WorldFactory) -> None:
     world = world_of("article")
     world.handle(AddArticle(sku=Sku("")))
-    assert "sku" in str(world.error)
-    world.handle(AddArticle(sku=7))  # type: ignore[arg-type]
-    assert "sku" in str(world.error)
+    assert str(world.error) == "sku: Has 0 characters: 1 to 200 are allowed."
+    world.handle(AddArticle(sku=7))  # type: ignore[arg-type]  # the wrong type is under test
+    assert str(world.error) == "sku: Not a valid string."

@@ -17,7 +17,21 @@ mails = sa.Table(
     metadata,
     sa.Column("address", CITEXT, primary_key=True),
     sa.Column("text", sa.Text, sa.CheckConstraint("text ~ '^Dear'", name="polite")),
+    sa.Column("number", sa.Integer, unique=True, index=True),
 )
+sa.Table("inbox", metadata, sa.Column("id", sa.Integer, primary_key=True), schema="legacy")
+"""
+UNIQUE_KEY_TEST = """
+import pytest
+from sqlalchemy.exc import IntegrityError
+
+from shop.tables import mails
+
+
+def test_a_number_is_unique(backend):
+    rows = [{"address": "ann", "number": 1}, {"address": "bob", "number": 1}]
+    with pytest.raises(IntegrityError), backend.database.engine.begin() as connection:
+        connection.execute(mails.insert(), rows)
 """
 TEST = """
 from shop import tables
@@ -50,7 +64,8 @@ def test_it_needs_no_migration_and_survives_a_table_for_postgresql(project):
     migration.unlink()
     project.write("shop/tables.py", TABLES + POSTGRESQL_TABLE)
     project.write("tests/test_rows.py", TEST.format(table="mails", rows=[]))
-    assert "1 passed" in project.run("pytest tests/test_rows.py -k memory")
+    project.write("tests/test_key.py", UNIQUE_KEY_TEST)
+    assert "2 passed" in project.run("pytest tests/test_rows.py tests/test_key.py -k memory")
 
 
 def test_it_has_the_rows_that_a_migration_inserts(project):

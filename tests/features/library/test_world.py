@@ -212,7 +212,7 @@ def test_replace_names_an_unknown_handler_or_parameter(world):
 
 def test_without_kind_only_the_example_id_is_refused(world):
     with pytest.raises(LookupError, match="fixture `kind`"):
-        world.id  # noqa: B018
+        world.view()  # reads `world.id`
     with pytest.raises(NotFound):
         world.view(ATLAS)
     world.handle(hold(patron_id=ATLAS))
