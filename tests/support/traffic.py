@@ -1,5 +1,6 @@
 """Send a steady stream of commands, and observe the consumers that apply them."""
 
+import re
 from collections.abc import Iterable, Sequence
 from uuid import uuid4
 
@@ -67,6 +68,12 @@ def start_consumers(
 def batches(consumer: Process) -> int:
     """Return how many batches a consumer has settled."""
     return consumer.log().count('"batch"')
+
+
+def settled(consumer: Process) -> int:
+    """Return how many commands a consumer has committed and acknowledged."""
+    lines = (line for line in consumer.log().splitlines() if '"batch"' in line)
+    return sum(int(count) for line in lines for count in re.findall(r'"commands": ?(\d+)', line))
 
 
 def working(consumers: Sequence[Process], more: int = 1) -> Process:

@@ -17,7 +17,7 @@ from tests.support.foreign import update
 from tests.support.health import get
 from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
-from tests.support.traffic import Traffic, start_consumers
+from tests.support.traffic import Traffic, settled, start_consumers
 from tests.support.waiting import wait_for
 from worker.tooling.dev.ports import find_free_port
 
@@ -34,7 +34,8 @@ class MonitoredComponent:
 
     def begin(self, **settings: str):
         (consumer,) = start_consumers(self.system, 1, **MISBEHAVING, **settings)
-        wait_for(lambda: self.system.count("inbox") == 20, "the things")
+        # The inbox has a command before its consumer has heard of the commit, and acknowledged it.
+        wait_for(lambda: settled(consumer) == len(self.traffic.things), "the things")
         return consumer
 
     def headline(self, *words: str) -> str:
