@@ -216,6 +216,30 @@ sa.Index(
     **_partial_index_options(DEADLINE_SQL),
 )
 
+# The periods in which an operator has paused a type of task.
+task_pauses = _table_with_component_primary_key(
+    "task_pauses",
+    sa.Column("type", sa.Text, primary_key=True),
+    sa.Column("paused_at", Timestamp, primary_key=True),
+    # NULL while the pause lasts.
+    sa.Column("resumed_at", Timestamp),
+    sa.Index(
+        "ix_task_pauses_open",
+        "component",
+        "type",
+        unique=True,
+        **_partial_index_options("resumed_at IS NULL"),
+    ),
+)
+
+# The state of the rate limit of each task handler class that has one.
+task_rates = _table_with_component_primary_key(
+    "task_rates",
+    sa.Column("handler", sa.Text, primary_key=True),
+    # The Unix time of the next claim, if claims were spaced evenly.
+    sa.Column("next_at", sa.Float, nullable=False),
+)
+
 # Messages that could not be processed, kept until an operator replays or discards them. A new
 # column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
 # and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the import of dead
@@ -401,6 +425,8 @@ processes = sa.Table(
     sa.Column("aggregate_id", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # The main thread's stack when the handler of `hung_command` timed out.
     sa.Column("hung_stack", sa.Text),
+    # A task process's recent attempts. Releases that know no rates and pauses leave NULL.
+    sa.Column("tasks", OrjsonColumnType),
     sa.Index(None, "component"),
 )
 

@@ -43,29 +43,35 @@ class MessageCodec:
     Args:
         catalogue: The schemas.
         checked_keys: For each command class, the fields whose values must be valid ids.
+        aliases: Further types under which commands are decoded, by the type of their schemas.
     """
 
     def __init__(
         self,
         catalogue: SchemaCatalogue,
         checked_keys: Mapping[type[Command], IdTypesByField] | None = None,
+        aliases: Mapping[str, str] | None = None,
     ) -> None:
         self._catalogue = catalogue
+        self._commands = dict(catalogue.commands)
+        for (name, version), schema in catalogue.commands.items():
+            if aliases and name in aliases:
+                self._commands[aliases[name], version] = schema
         self._checked_keys = checked_keys or {}
         self.internal_command_types = frozenset(
             type
-            for (type, _), schema in catalogue.commands.items()
+            for (type, _), schema in self._commands.items()
             if issubclass(schema.message, InternalCommand)
         )
         self.task_class_by_type: dict[str, type[Task]] = {
             type: schema.message
-            for (type, _), schema in sorted(catalogue.commands.items())
+            for (type, _), schema in sorted(self._commands.items())
             if issubclass(schema.message, Task)
         }
 
     def command_types(self) -> list[str]:
         """Return the public names of the commands that senders may send, sorted."""
-        return sorted({type for type, _ in self._catalogue.commands} - self.internal_command_types)
+        return sorted({type for type, _ in self._commands} - self.internal_command_types)
 
     def command_id_name(self, type: str, version: object = 1) -> str:
         """Return the JSON key of `command_id` in a command, whose schema may have renamed it.
@@ -74,7 +80,7 @@ class MessageCodec:
         """
         if not isinstance(version, int | float):
             return "command_id"
-        schema = self._catalogue.commands.get((type, to_int_if_whole(version)))
+        schema = self._commands.get((type, to_int_if_whole(version)))
         return schema.wire_name("command_id") if schema else "command_id"
 
     def decode(self, type: str, content: dict[str, Any], version: int = 1) -> Command:
@@ -90,7 +96,7 @@ class MessageCodec:
         Raises:
             Undecodable: The name or version is unknown, or the content is invalid.
         """
-        schema = self._catalogue.commands.get((type, version))
+        schema = self._commands.get((type, version))
         if schema is None:
             raise self._unknown_command_type_error(type, version)
         try:
@@ -122,7 +128,7 @@ class MessageCodec:
                 raise invalid_content_error(ValidationError({wire_name: [broken_rule]}))
 
     def _unknown_command_type_error(self, type: str, version: int) -> Undecodable:
-        versions = [str(number) for name, number in self._catalogue.commands if name == type]
+        versions = [str(number) for name, number in self._commands if name == type]
         if versions:
             hint = f"Its versions: {', '.join(versions)}."
         else:
@@ -135,11 +141,11 @@ class MessageCodec:
 
     def command_schema(self, type: str, version: int) -> CommandSchema:
         """Return the schema of a known command, by its public name and version."""
-        return self._catalogue.commands[type, version]
+        return self._commands[type, version]
 
     def has_upcaster(self, type: str, version: int) -> bool:
         """Tell whether this is an older version of a command, which an upcaster converts."""
-        schema = self._catalogue.commands.get((type, version))
+        schema = self._commands.get((type, version))
         return schema is not None and schema.__class__.upcast is not None
 
     def newest_schema(self, command: Command) -> CommandSchema:
@@ -150,7 +156,7 @@ class MessageCodec:
 
     def command_class(self, type: str, version: int) -> Any:
         """Return the class of the command with this public name and version, or None."""
-        schema = self._catalogue.commands.get((type, version))
+        schema = self._commands.get((type, version))
         return schema.message if schema else None
 
     def read_id_field(
@@ -163,7 +169,7 @@ class MessageCodec:
         """
         if id_type is UUID:
             return self.read_uuid_field(type, version, content, field)
-        schema = self._catalogue.commands[type, version]
+        schema = self._commands[type, version]
         wire_names = _wire_names_by_attribute(schema)
         former_fields = wire_names.keys() - schema.message.__dataclass_fields__.keys()
         candidates = [field] if field in wire_names else former_fields
@@ -179,7 +185,7 @@ class MessageCodec:
         An older version may have another name for the field. In that case, return the first UUID
         in a field that the command's class no longer has.
         """
-        schema = self._catalogue.commands[type, version]
+        schema = self._commands[type, version]
         wire_names = _wire_names_by_attribute(schema)
         if field in wire_names:
             return uuid_or_none(content.get(wire_names[field]))

@@ -23,6 +23,8 @@ OWNER_BY_TABLE = {
     "senders": "persistence/inbox",
     "outbox": "persistence/outbox",
     "retries": "persistence/waiting",
+    "task_pauses": "persistence/waiting",
+    "task_rates": "persistence/waiting",
     "dead_letters": "persistence/dead_letters",
     "dead_letter_groups": "persistence/dead_letters",
     "processes": "persistence/processes",

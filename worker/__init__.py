@@ -15,7 +15,9 @@ __all__ = [
     "Component",
     "Outcome",
     "QueueMissing",
+    "Rate",
     "Result",
+    "RetryLater",
     "Schedule",
     "Settings",
     "Subscription",
@@ -24,6 +26,7 @@ __all__ = [
     "compose",
     "json_text",
     "main",
+    "on_give_up",
     "read_settings",
 ]
 
@@ -36,7 +39,9 @@ _MODULE_BY_LAZY_EXPORT = {
     "Component": "worker.component",
     "Outcome": "worker.client.outcome",
     "QueueMissing": "worker.runtime.exceptions",
+    "Rate": "worker.definition.rate",
     "Result": "worker.client.outcome",
+    "RetryLater": "worker.definition.task_handler",
     "Schedule": "worker.definition.schedule",
     "Settings": "worker.settings",
     "Subscription": "worker.definition.subscription",
@@ -45,6 +50,7 @@ _MODULE_BY_LAZY_EXPORT = {
     "compose": "worker.composition",
     "json_text": "worker.runtime.showing",
     "main": "worker.__main__",
+    "on_give_up": "worker.definition.give_up",
     "read_settings": "worker.settings",
 }
 
@@ -56,9 +62,11 @@ if TYPE_CHECKING:
     from worker.component import Component
     from worker.composition import compose
     from worker.definition.aggregate import Aggregate
+    from worker.definition.give_up import on_give_up
+    from worker.definition.rate import Rate
     from worker.definition.schedule import Schedule
     from worker.definition.subscription import Subscription
-    from worker.definition.task_handler import TaskHandler
+    from worker.definition.task_handler import RetryLater, TaskHandler
     from worker.runtime.exceptions import QueueMissing
     from worker.runtime.showing import json_text
     from worker.settings import Settings, read_settings

@@ -23,6 +23,7 @@ from worker.definition.component import (
     check_task_definitions,
     read_definition,
 )
+from worker.definition.give_up import give_up_type
 from worker.definition.reaction import Reaction, check_reactions
 from worker.definition.schedule import Schedule, check_schedules
 from worker.definition.subscription import (
@@ -34,6 +35,7 @@ from worker.definition.task_handler import (
     TaskHandlerClass,
     check_task_handler_settings,
     derive_task_schemas,
+    tasks_with_give_up_method,
 )
 from worker.settings import Settings, import_aggregates_module
 
@@ -156,7 +158,17 @@ def build_message_codec(definition: ComponentDefinition) -> MessageCodec:
         }
         if keys:
             checked_keys |= dict.fromkeys(entry.handler.commands(), keys)
-    return MessageCodec(catalogue, checked_keys)
+    return MessageCodec(catalogue, checked_keys, aliases=_give_up_types(definition))
+
+
+def _give_up_types(definition: ComponentDefinition) -> dict[str, str]:
+    """Return the type of the give-up task for each type of task that has `@on_give_up`."""
+    return {
+        schema.type: give_up_type(schema.type)
+        for handler in definition.task_handlers
+        for schema in derive_task_schemas(handler)
+        if schema.message in tasks_with_give_up_method(handler)
+    }
 
 
 def build_message_catalogue(

@@ -35,7 +35,7 @@ _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an i
 
 
 def check_handler_methods(handler: type[Any]) -> None:
-    """Check that each `@handles` method is synchronous and the only one for a `Command` class."""
+    """Check that each `@handles` method is the only one for a `Command` class."""
     method_names: dict[type[Command], str] = {}
     methods = methods_decorated_with_handles(handler)
     for name, method in methods.items():
@@ -45,7 +45,6 @@ def check_handler_methods(handler: type[Any]) -> None:
             raise DefinitionError(
                 f"{place} handles {command!r}, which is not a command. Derive it from `Command`."
             )
-        check_is_synchronous(method, place)
         # Of two methods for a command, the alphabetically last one is used. That is intended
         # only if a subclass has added it.
         earlier_name = method_names.get(command, name)
@@ -58,6 +57,12 @@ def check_handler_methods(handler: type[Any]) -> None:
                 " replaces."
             )
         method_names[command] = name
+
+
+def check_handler_methods_are_synchronous(handler: type[Any]) -> None:
+    """Check that no `@handles` method is `async`."""
+    for name, method in methods_decorated_with_handles(handler).items():
+        check_is_synchronous(method, f"{qualified_class_name(handler)}.{name}")
 
 
 def check_names_are_not_hidden(handler: type[Any], base: type[Any], names: Collection[str]) -> None:

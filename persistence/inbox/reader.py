@@ -16,6 +16,7 @@ from persistence.aggregates.reference import (
 )
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
+from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.outbox.reader import find_unsent_events
@@ -84,6 +85,14 @@ class CommandReader:
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         return next(iter(self._fetch_command_statuses(query)), None)
+
+    def find_many(self, command_ids: Sequence[UUID]) -> list[CommandStatus]:
+        """Return those of these commands that the inbox has, in no special order."""
+        query = _SELECT_INBOX_ENTRIES.where(
+            inbox.c.component == self._component_name,
+            ColumnInListCondition(inbox.c.command_id).params(ids=command_ids),
+        )
+        return self._fetch_command_statuses(query)
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
         """Return the inbox entry of a command without its outcome, or None if there is none."""

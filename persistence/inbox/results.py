@@ -5,8 +5,9 @@ from typing import Final, Literal, get_args
 # The status of a command in the inbox.
 InboxStatus = Literal["applied", "rejected", "failed", "retrying"]
 # Besides these: `duplicate`, a command that the inbox knew already; `dead`, a dead letter without
-# an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue.
-CommandResult = Literal[InboxStatus, "duplicate", "dead", "ignored"]
+# an inbox row of its own; `ignored`, an event that came because a `reply_to` named our queue;
+# `deferred`, an attempt of a task that has raised `RetryLater`.
+CommandResult = Literal[InboxStatus, "duplicate", "dead", "ignored", "deferred"]
 
 APPLIED: Final = "applied"
 REJECTED: Final = "rejected"
@@ -16,5 +17,7 @@ RETRYING: Final = "retrying"
 DUPLICATE: Final = "duplicate"
 DEAD: Final = "dead"
 IGNORED: Final = "ignored"
+DEFERRED: Final = "deferred"
 
+# Those that any command can have.
 COMMAND_RESULTS: tuple[CommandResult, ...] = (*get_args(InboxStatus), DUPLICATE, DEAD, IGNORED)

@@ -21,7 +21,7 @@ from persistence.operations import states
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
 from persistence.tables import operation_commands, operations
-from persistence.waiting.reader import has_task_among
+from persistence.waiting.reader import task_types_among
 
 # Replayed commands whose results are counted in one transaction.
 REPLAY_RESULTS_PER_TRANSACTION = 500
@@ -320,12 +320,12 @@ def tally_finished_replayed_commands(
     return counted
 
 
-def has_waiting_replayed_tasks(database: Database, component_name: str, operation_id: int) -> bool:
-    """Return whether a task is among the commands of a replay that have not ended."""
+def replayed_task_types(database: Database, component_name: str, operation_id: int) -> set[str]:
+    """Return the types of the tasks among the commands of a replay that have not ended."""
     replayed_ids = select(_replayed_command_columns.command_id).where(
         _replayed_command_columns.operation_id == operation_id
     )
-    return has_task_among(database, component_name, replayed_ids)
+    return task_types_among(database, component_name, replayed_ids)
 
 
 def update_replay_counts(database: Database, component: str) -> None:

@@ -6,7 +6,7 @@ Every function here may raise `PersistenceError`.
 import json
 import os
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -24,6 +24,13 @@ from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.engine.queries import select_filtered_by_component
 from persistence.processes.states import ProcessState, StatePeriod
+from persistence.processes.task_reports import (
+    AttemptReport,
+    AttemptReports,
+    add_up,
+    decode_reports,
+    encode_reports,
+)
 from persistence.tables import processes as process_table
 
 ROLE_CONSUMER = "consumer"
@@ -129,6 +136,8 @@ class ProcessStatusReport:
         command_type: The type of `command`.
         aggregate_type: The kind of that command's aggregate.
         aggregate_id: The id of that aggregate.
+        tasks: The recent attempts of each type of task that it can run. None if its release knows
+            no rates and pauses.
     """
 
     id: UUID
@@ -150,6 +159,7 @@ class ProcessStatusReport:
     command_type: str | None = field(default=None, kw_only=True)
     aggregate_type: str | None = field(default=None, kw_only=True)
     aggregate_id: str | None = field(default=None, kw_only=True)
+    tasks: AttemptReports | None = field(default=None, kw_only=True)
 
 
 @dataclass(frozen=True)
@@ -199,6 +209,20 @@ class ProcessStatus(ProcessStatusReport):
         return f"{self.name} (process {self.pid} on {self.host})"
 
 
+def running_task_processes(processes: Iterable[ProcessStatus]) -> list[ProcessStatus]:
+    """Return the task processes among these that have neither stopped nor died."""
+    ended_states = (ProcessState.STOPPED, ProcessState.GONE)
+    return [
+        each for each in processes if each.role == ROLE_TASKS and each.state not in ended_states
+    ]
+
+
+def recent_attempts(processes: Iterable[ProcessStatus], types: Iterable[str]) -> AttemptReport:
+    """Add up what the running task processes report of these types of task."""
+    reports = [process.tasks for process in running_task_processes(processes) if process.tasks]
+    return add_up(each[name] for name in types for each in reports if name in each)
+
+
 def store_status_report(
     database: Database, component_name: str, report: ProcessStatusReport
 ) -> None:
@@ -217,6 +241,8 @@ def store_status_report(
     values = vars(report) | {"spans": [list(span) for span in report.spans], "seen_at": now}
     if report.subscriptions:
         values["subscriptions"] = report.subscriptions.to_json()
+    if report.tasks:
+        values["tasks"] = encode_reports(report.tasks)
     dialect = postgresql if database.is_postgresql else sqlite
     insert = dialect.insert(process_table).values(component=component_name, began_at=now, **values)
     changes = {name: insert.excluded[name] for name in values if name != "id"}
@@ -336,6 +362,8 @@ def list_processes(
         row["spans"] = [StatePeriod(*span) for span in row["spans"]]
         if row["subscriptions"]:
             row["subscriptions"] = SubscriptionReport.from_json(row["subscriptions"])
+        if row["tasks"]:
+            row["tasks"] = decode_reports(row["tasks"])
         row["silent"] = max(0.0, (now - row["seen_at"]).total_seconds())
     return [ProcessStatus(**row) for row in rows.values()]
 

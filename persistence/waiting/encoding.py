@@ -134,6 +134,9 @@ INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `In
 DEFAULTS_HEADER = "retry-defaults"
 # In a stored task: 1 if its next failure makes it a dead letter, as after a replay of many.
 LAST_TASK_ATTEMPT_HEADER = "retry-last"
+# In the dead letter of a task, and so in its replay: its give-up task has been stored.
+GIVEN_UP_HEADER = "retry-given-up"
+GIVE_UP_REASON_HEADER = "retry-reason"  # in a give-up task: the reason of that dead letter
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 REPLAY_ORIGIN_HEADER = "retry-origin"
 

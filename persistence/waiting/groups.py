@@ -50,11 +50,13 @@ class WaitingCommandGroup(NamedTuple):
         commands: The number of commands.
         since: When the first of them began to wait.
         follow_ups: How many of the commands are follow-ups.
-        due: How many of the commands have reached their due time. Running tasks do not count.
+        due: How many of the commands have reached their due time. Running and paused tasks do not
+            count.
         failed: How many of the commands have failed, and wait for another attempt.
         planned: How many of the commands only wait for a date that has not come: all or none.
         is_estimate: Whether the commands were too many to be read. Their number is then estimated,
             and `since` and `follow_ups` come from a sample.
+        paused: How many of the commands are tasks that would be due if their type were not paused.
     """
 
     id: str
@@ -68,6 +70,7 @@ class WaitingCommandGroup(NamedTuple):
     failed: int = 0
     planned: int = 0
     is_estimate: bool = False
+    paused: int = 0
 
 
 def read_groups(
@@ -88,6 +91,7 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
         retries.c.command_id,
         case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
         case((now >= NEXT_TIME, retries.c.command_id)).label("due_id"),
+        case((state_at(now) == WaitState.PAUSED, retries.c.command_id)).label("paused_id"),
         awaited_since(retries).label("recorded_at"),
         ATTEMPT_TIMES.label("attempt_times"),
         *cause_columns(now),
@@ -98,15 +102,16 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
     command_count = func.count(columns.command_id.distinct())
     follow_up_count = func.count(columns.follow_up_id.distinct())
     due_count = func.count(columns.due_id.distinct())
+    paused_count = func.count(columns.paused_id.distinct())
     earliest_times = (func.min(columns.recorded_at), func.min(columns.attempt_times))
     query = (
-        select(*cause, command_count, follow_up_count, due_count, *earliest_times)
+        select(*cause, command_count, follow_up_count, due_count, paused_count, *earliest_times)
         .group_by(*cause)
         .order_by(command_count.desc(), columns.error)
         .limit(MAX_GROUPED_ERRORS)
     )
     for row in database.read_by_index(query):
-        message_type, reason, error, progress, rows, follow_ups, due, *times = row
+        message_type, reason, error, progress, rows, follow_ups, due, paused, *times = row
         count = rows * part.weight
         yield WaitingCommandGroup(
             id=hash_cause(message_type, reason, error, progress),
@@ -116,7 +121,8 @@ def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[Wa
             commands=count,
             since=start_of_wait(*times),
             follow_ups=follow_ups * part.weight,
-            due=due,
+            due=due - paused,
+            paused=paused,
             failed=count if progress == _Progress.FAILED else 0,
             planned=count if progress == _Progress.PLANNED else 0,
         )
@@ -128,6 +134,7 @@ def _merge(group: WaitingCommandGroup, other: WaitingCommandGroup) -> WaitingCom
         since=min(group.since, other.since),
         follow_ups=group.follow_ups + other.follow_ups,
         due=group.due + other.due,
+        paused=group.paused + other.paused,
         failed=group.failed + other.failed,
         planned=group.planned + other.planned,
     )

@@ -9,7 +9,7 @@ from itertools import islice
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select, true
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine import paging
@@ -94,7 +94,7 @@ class WaitingCommandView(NamedTuple):
         has_failed: Whether it has failed, and waits for another attempt.
         is_planned: Whether it only waits for a date that has not come.
         wait_state: The state under which it is counted.
-        overdue: The seconds since `due_at`, if that has passed.
+        overdue: The seconds since `due_at`, if that has passed and it is not paused.
     """
 
     id: UUID
@@ -413,6 +413,7 @@ class WaitingCommands:
         commands = {}
         for row in rows:
             first_id = first_id_by_key.get(row.list_key)
+            is_paused = row.state == WaitState.PAUSED
             commands[row.id] = WaitingCommandView(
                 id=row.command_id,
                 attempt=row.attempt,
@@ -429,7 +430,7 @@ class WaitingCommands:
                 has_failed=bool(row.has_failed),
                 is_planned=row.state == WaitState.PLANNED,
                 wait_state=WaitState(row.state),
-                overdue=overdue_seconds(row.next_at, now),
+                overdue=0.0 if is_paused else overdue_seconds(row.next_at, now),
             )
         return commands
 
@@ -485,12 +486,14 @@ def walk_waiting_messages(database: Database, component_name: str) -> Iterator[S
         yield from (StoredCommand(row.body, row.properties) for row in page)
 
 
-def has_task_among(database: Database, component_name: str, command_ids: Select[Any]) -> bool:
-    """Tell whether a waiting task has one of the ids that a subquery selects."""
-    query = select(retries.c.id).where(
-        retries.c.component == component_name, retries.c.command_id.in_(command_ids), IS_TASK
+def task_types_among(database: Database, component_name: str, command_ids: Select[Any]) -> set[str]:
+    """Return the types of the waiting tasks that have one of the ids that a subquery selects."""
+    query = select(retries.c.task_type).where(
+        retries.c.component == component_name,
+        retries.c.command_id.in_(command_ids),
+        IS_TASK.is_(true()),  # Otherwise the planner might read the index of all tasks.
     )
-    return bool(database.read_by_index(query.limit(1)))
+    return {task_type for (task_type,) in database.read_by_index(query)}
 
 
 def select_waiting_of_types(types: Collection[str]) -> Select[Any]:

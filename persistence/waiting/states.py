@@ -9,6 +9,7 @@ from sqlalchemy import or_
 from persistence.tables import retries
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
 from persistence.waiting.kinds import Reason
+from persistence.waiting.task_pauses import IS_PAUSED_TASK
 
 # The error of a waiting command that was stored because its consumer exited.
 INTERRUPTED_COMMAND_ERROR = "a consumer exited while this command was unacknowledged"
@@ -25,6 +26,10 @@ MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
 # "failing" commands and tasks count these.
 IS_FAILING_COMMAND = (retries.c.reason == Reason.ATTEMPT) & retries.c.error.is_not(None)
 IS_FAILING_TASK = IS_TASK & retries.c.error.is_not(None)
+# A task whose latest attempt has raised `RetryLater`. Earlier failures no longer count.
+_IS_DEFERRED_TASK = sa.and_(
+    retries.c.task_began_at.is_not(None), retries.c.error.is_(None), retries.c.starts == 0
+)
 
 _Time = datetime | sa.BindParameter[datetime]
 
@@ -37,7 +42,8 @@ class WaitState(StrEnum):
         RUNNING: It is a task that a process has claimed, and whose lease has not ended.
         RETRYING: It has failed, and the time of its next attempt has not come.
         BLOCKED: It waits for a lock, or for an earlier command of its aggregate.
-        PLANNED: It only waits for its date.
+        PLANNED: It only waits for its date, which may be the one that `RetryLater` has given.
+        PAUSED: It is a task whose time has come, and whose type an operator has paused.
     """
 
     DUE = "due"
@@ -45,6 +51,7 @@ class WaitState(StrEnum):
     RETRYING = "retrying"
     BLOCKED = "blocked"
     PLANNED = "planned"
+    PAUSED = "paused"
 
 
 def state_at(now: _Time) -> sa.ColumnElement[str]:
@@ -53,6 +60,7 @@ def state_at(now: _Time) -> sa.ColumnElement[str]:
     return sa.case(
         (is_running_task(now), WaitState.RUNNING.value),
         (retries.c.reason == Reason.LOCK, WaitState.BLOCKED.value),
+        ((retries.c.task_due_at <= now) & IS_PAUSED_TASK, WaitState.PAUSED.value),
         (now >= NEXT_TIME, WaitState.DUE.value),
         (retries.c.reason == Reason.TURN, WaitState.BLOCKED.value),
         (has_failed(now), WaitState.RETRYING.value),
@@ -86,7 +94,7 @@ def has_failed(now: _Time) -> sa.ColumnElement[bool]:
         IS_POISON_MESSAGE,
         IS_FAILING_TASK,
         IS_TASK & has_lost_attempt,
-        (retries.c.reason != Reason.DATE) & has_earlier_attempts,
+        (retries.c.reason != Reason.DATE) & ~_IS_DEFERRED_TASK & has_earlier_attempts,
     )
 
 

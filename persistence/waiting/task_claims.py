@@ -25,6 +25,8 @@ from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, start
 from persistence.waiting.encoding import IS_TRIED_TASK, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
+from persistence.waiting.task_pauses import TaskPause, is_type_paused, read_pauses
+from persistence.waiting.task_rates import Pace, RateRow
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     row_id_in_subquery,
@@ -36,6 +38,8 @@ SUSPECT_CRASH_COUNT = 2
 _ANY_CRASH_COUNT = 2**31 - 1
 # Part of the reason of a dead letter, if an attempt of its task may have had an effect.
 UNKNOWN_RESULT_NOTICE = "Its work may have been done."
+# After this time, a process tries again for a rate that another one has locked.
+LOCKED_RATE_RETRY_SECONDS = 0.02
 
 
 class Lease(NamedTuple):
@@ -100,9 +104,43 @@ class TaskClaimer:
     ) -> list[ClaimedTask]:
         """Claim up to `limit` due tasks of one type, in one committed statement.
 
-        At most one of them is a suspect, and none unless `with_suspects` is set.
+        At most one of them is a suspect, and none unless `with_suspects` is set. A paused type has
+        no due tasks.
         """
+        with translate_driver_errors(), self._database.autocommit_connection() as connection:
+            return self._claim(connection, task_type, limit, lease, with_suspects)
+
+    def claim_at_pace(
+        self, task_type: str, limit: int, lease: Lease, pace: Pace, *, with_suspects: bool
+    ) -> tuple[list[ClaimedTask], float]:
+        """Claim as `claim` does, but no more tasks than the rate limit of their class allows.
+
+        Returns:
+            The tasks, and the seconds until the rate limit allows the next claim.
+        """
+        with translate_driver_errors(), self._database.engine.begin() as connection:
+            rate = RateRow(connection, self._component_name, pace)
+            times = rate.lock()
+            if times is None:
+                return [], LOCKED_RATE_RETRY_SECONDS
+            next_at, now = times
+            limit = min(limit, pace.allowed_claims(next_at, now))
+            tasks = self._claim(connection, task_type, limit, lease, with_suspects) if limit else []
+            start = pace.start(next_at, now)
+            if tasks or start < next_at:
+                next_at, now = rate.advance(start, len(tasks) * pace.interval)
+        return tasks, pace.seconds_until_claim(next_at, now)
+
+    def _claim(
+        self,
+        connection: sa.Connection,
+        task_type: str,
+        limit: int,
+        lease: Lease,
+        with_suspects: bool,
+    ) -> list[ClaimedTask]:
         parameters = {
+            "own": self._component_name,
             "type": task_type,
             "limit": limit,
             "now": self._database.now(),
@@ -111,7 +149,7 @@ class TaskClaimer:
             "crash_limit": _crash_limit(with_suspects),
             **self._scan_by_type[task_type].position.as_parameters(),
         }
-        rows = self._execute(_build_claim_statement(self._database.is_postgresql), parameters)
+        statement = _build_claim_statement(self._database.is_postgresql)
         return [
             ClaimedTask(
                 row.command_id,
@@ -120,19 +158,20 @@ class TaskClaimer:
                 lease.id,
                 crash_count=row.starts - 1,
             )
-            for row in rows
+            for row in connection.execute(statement, parameters).all()
         ]
 
     def claim_by_id(self, command_id: UUID) -> ClaimedTask:
         """Claim one task for a test. Its lease has already ended, so it stays due until it ends."""
         lease_id = uuid4()
+        began_at = sa.func.coalesce(retries.c.task_began_at, NOW_BIND_PARAMETER)
         statement = (
             retries.update()
             .where(_IS_OWN_ROW, retries.c.command_id == command_id)
-            .values(task_lease=lease_id)
+            .values(task_lease=lease_id, task_began_at=began_at)
             .returning(retries.c.task_type, retries.c.body, retries.c.properties)
         )
-        (row,) = self._execute(statement, {})
+        (row,) = self._execute(statement, {"now": self._database.now()})
         message = StoredCommand(row.body, row.properties)
         return ClaimedTask(command_id, row.task_type, message, lease_id, crash_count=0)
 
@@ -152,6 +191,7 @@ class TaskRows:
     def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction
         self._component_name = component_name
+        self._pauses_by_type: dict[str, list[TaskPause]] = {}
 
     def lock(self, command_ids: Collection[UUID]) -> tuple[dict[UUID, WaitingCommand], set[UUID]]:
         """Lock the rows of tasks without blocking.
@@ -174,10 +214,17 @@ class TaskRows:
         query = sa.select(retries.c.id).where(retries.c.id == row_id, MAY_HAVE_RUN_CONDITION)
         return bool(self._transaction.read(query, {}))
 
+    def pauses(self, task_type: str) -> list[TaskPause]:
+        """Return the present and the past pauses of a type."""
+        if task_type not in self._pauses_by_type:
+            pauses = read_pauses(self._transaction, self._component_name, task_type)
+            self._pauses_by_type[task_type] = pauses
+        return self._pauses_by_type[task_type]
+
     def schedule_retry(
-        self, row_id: int, message: StoredCommand, attempt: int, due_at: datetime, error: str
+        self, row_id: int, message: StoredCommand, attempt: int, due_at: datetime, error: str | None
     ) -> None:
-        """End a task's lease after a failed attempt, and set the time of the next one.
+        """End a task's lease after a failed or deferred attempt, and set the time of the next one.
 
         The row is updated in place, so that the late success of another attempt still finds it.
         """
@@ -186,7 +233,7 @@ class TaskRows:
             "new_properties": message.properties,
             "new_attempt": attempt,
             "due": due_at,
-            "new_error": mask_secrets(error),
+            "new_error": error and mask_secrets(error),
         }
         with translate_driver_errors():
             self._transaction.execute(_SCHEDULE_RETRY, parameters)
@@ -223,6 +270,7 @@ def _build_claim_statement(is_postgresql: bool) -> sa.Executable:
     candidates = (
         sa.select(retries.c.id, retries.c.starts)
         .where(_IS_OWN_ROW, retries.c.task_type == sa.bindparam("type"), _IS_BELOW_CRASH_LIMIT)
+        .where(~is_type_paused(sa.bindparam("own"), sa.bindparam("type")))
         .where(starts_at(retries.c.task_due_at), retries.c.task_due_at <= NOW_BIND_PARAMETER)
         .order_by(retries.c.task_due_at, retries.c.id)
         .limit(limit_hidden_from_planner("limit"))

@@ -1,6 +1,6 @@
 """Count a component's tasks by type and state, for the metrics, `doctor` and the console."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
@@ -13,6 +13,7 @@ from persistence.tables import retries
 from persistence.waiting.agendas import Agenda, Part, read_agendas
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
+from persistence.waiting.task_pauses import read_paused_types
 
 # An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
 MAX_EXAMINED_DUE_TASKS = 20_000
@@ -24,7 +25,7 @@ class TaskTypeStatus:
 
     Attributes:
         type: The public name, such as `task.Charge`.
-        total: The number of tasks in all states: the sum of the next four.
+        total: The number of tasks in all states: the sum of the next four and of `paused`.
         due: The number of tasks that wait for a free thread.
         running: The number of tasks whose lease has not ended.
         retrying: The number of tasks that wait for the time of their next attempt.
@@ -35,6 +36,9 @@ class TaskTypeStatus:
         error: Their most frequent error. It can contain text from message bodies.
         body_bytes: The size of all bodies; extrapolated if not all tasks were examined.
         is_estimate: Whether `scheduled`, and so `total`, is estimated.
+        paused: The number of tasks that would be due if the type were not paused.
+        paused_at: Since when the type is paused, if it is.
+        due_period: The seconds between the due times of the oldest and the newest due task.
     """
 
     type: str
@@ -49,6 +53,9 @@ class TaskTypeStatus:
     error: str | None = None
     body_bytes: int = 0
     is_estimate: bool = False
+    paused: int = 0
+    paused_at: datetime | None = None
+    due_period: float = 0.0
 
     @property
     def count_by_state(self) -> dict[WaitState, int]:
@@ -58,21 +65,34 @@ class TaskTypeStatus:
             WaitState.RUNNING: self.running,
             WaitState.RETRYING: self.retrying,
             WaitState.PLANNED: self.scheduled,
+            WaitState.PAUSED: self.paused,
         }
 
 
 def read_task_status(database: Database, component_name: str) -> list[TaskTypeStatus]:
-    """Count the tasks of each type that has any, sorted by type. May raise `PersistenceError`."""
+    """Count the tasks of each type that has any or is paused, sorted by type.
+
+    Raises:
+        PersistenceError: The database cannot be read.
+    """
     agendas = read_agendas(database, component_name, Reason.TASK, database.now())
     statuses = map(_read_status_of_type, agendas)
-    return [status for status in statuses if status.total]  # The last one may just have ended.
+    # The last task of a type may just have ended.
+    status_by_type = {status.type: status for status in statuses if status.total}
+    for task_type, paused_at in read_paused_types(database, component_name).items():
+        status = status_by_type.get(task_type, TaskTypeStatus(task_type))
+        status_by_type[task_type] = replace(
+            status, due=0, overdue=0.0, due_period=0.0, paused=status.due, paused_at=paused_at
+        )
+    return [status_by_type[task_type] for task_type in sorted(status_by_type)]
 
 
 def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
+    """Count the tasks of one type as if it were not paused."""
     database = agenda.database
-    due_times = agenda.due.select_counted(retries.c.task_due_at)
-    count_due = sa.select(sa.func.count(), sa.func.min(due_times.c.task_due_at))
-    ((due, first_due_at),) = database.read_by_index(count_due)
+    due_time = agenda.due.select_counted(retries.c.task_due_at).c.task_due_at
+    count_due = sa.select(sa.func.count(), sa.func.min(due_time), sa.func.max(due_time))
+    ((due, first_due_at, last_due_at),) = database.read_by_index(count_due)
 
     tasks = _select_examined_tasks(agenda)
     parameters = {"limit": MAX_EXAMINED_DUE_TASKS}
@@ -89,6 +109,7 @@ def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
         retrying=counts.get(WaitState.RETRYING, 0),
         scheduled=counts.get(WaitState.PLANNED, 0),
         overdue=overdue_seconds(first_due_at, agenda.now),
+        due_period=(last_due_at - first_due_at).total_seconds() if due else 0.0,
         failing=failing,
         failing_since=min(filter(None, (row.failing_since for row in rows)), default=None),
         error=most_frequent_error([row.error for row in error_rows]),
@@ -100,9 +121,9 @@ def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
 def _select_examined_tasks(agenda: Agenda) -> sa.Subquery:
     """Build a subquery for the first due tasks, and for all that stand for those that are not."""
 
-    def columns(part: Part) -> tuple[Any, ...]:
+    def columns(part: Part, state: sa.ColumnElement[str]) -> tuple[Any, ...]:
         return (
-            state_at(agenda.now).label("state"),
+            state.label("state"),
             IS_FAILING_TASK.label("is_failing"),
             retries.c.error,
             retries.c.task_began_at,
@@ -110,9 +131,13 @@ def _select_examined_tasks(agenda: Agenda) -> sa.Subquery:
             sa.literal(part.weight).label("weight"),
         )
 
-    due = sa.select(*columns(agenda.due)).where(agenda.due.condition)
+    due = sa.select(*columns(agenda.due, sa.literal(WaitState.DUE.value)))
+    due = due.where(agenda.due.condition)
     first_due = due.order_by(retries.c.task_due_at).limit(limit_hidden_from_planner("limit"))
-    not_due = [part.select_counted(*columns(part)) for part in agenda.upcoming + agenda.sample]
+    not_due = [
+        part.select_counted(*columns(part, state_at(agenda.now)))
+        for part in agenda.upcoming + agenda.sample
+    ]
     return sa.union_all(*map(sa.select, [first_due.subquery(), *not_due])).subquery()
 
 

@@ -1,6 +1,7 @@
 """`dead replay`: sends the commands of dead letters again, optionally with a corrected body."""
 
 import sys
+from collections.abc import Collection
 from typing import IO, Any
 
 import click
@@ -72,17 +73,17 @@ def replay_dead_letters(
 
 def _replay_one(actions: OperatorActions, letter_id: int) -> None:
     """Replay one dead letter, without waiting for its result."""
-    is_task = tasks.count_task_letters(actions.component, actions.letters, [letter_id]) > 0
+    task_counts = tasks.count_task_letters(actions.component, actions.letters, [letter_id])
     result = actions.replay_letter(letter_id)
-    if is_task:
+    if task_counts:
         click.echo(tasks.REPLAYED_TASK_NOTICE)
-        _warn_if_no_task_process_runs(actions)
+        _warn_if_tasks_cannot_run(actions, task_counts)
     _print_replay_confirmation(letter_id, f"dead letter {letter_id} again", result)
 
 
-def _warn_if_no_task_process_runs(actions: OperatorActions) -> None:
-    if not tasks.is_task_process_running(*actions.scope):
-        click.echo(f"No task process is running. Start `{cli_program_name()} tasks`.", err=True)
+def _warn_if_tasks_cannot_run(actions: OperatorActions, types: Collection[str]) -> None:
+    if obstacle := tasks.why_tasks_cannot_run(*actions.scope, types):
+        click.echo(obstacle, err=True)
 
 
 def _check_corrected_body(
@@ -114,7 +115,7 @@ def _replay_with_corrected_body(
             require_confirmation("Run the corrected task under a new id?")
     result = actions.replay_corrected(letter, corrected_body)
     if is_task:
-        _warn_if_no_task_process_runs(actions)
+        _warn_if_tasks_cannot_run(actions, [letter.type or ""])
     is_event = stored_foreign_event(letter) is not None
     description = "the corrected event" if is_event else "the corrected body as a new command"
     _print_replay_confirmation(letter_id, description, result)
@@ -164,7 +165,7 @@ def _print_replay_preview(actions: OperatorActions, letter_ids: list[int]) -> No
         click.echo(f"{dropped} would be deleted without a command:")
         _print_drop_reasons(preview.dropped)
     sendable_ids = [letter_id for letter_id in letter_ids if letter_id not in preview.left]
-    task_count = tasks.count_task_letters(actions.component, actions.letters, sendable_ids)
+    task_count = tasks.count_task_letters(actions.component, actions.letters, sendable_ids).total()
     if task_count:
         click.echo(tasks.replayed_tasks_notice(task_count))
 
@@ -182,13 +183,13 @@ def _replay_in_batches(
     rate: float | None,
 ) -> None:
     """Replay dead letters in batches; exit with 1 unless each is applied, rejected or dropped."""
-    task_count = tasks.count_task_letters(actions.component, actions.letters, letter_ids)
-    if task_count:
-        click.echo(tasks.replayed_tasks_notice(task_count))
-        _warn_if_no_task_process_runs(actions)
+    task_counts = tasks.count_task_letters(actions.component, actions.letters, letter_ids)
+    if task_counts:
+        click.echo(tasks.replayed_tasks_notice(task_counts.total()))
+        _warn_if_tasks_cannot_run(actions, task_counts)
     if len(letter_ids) > 1:
         require_confirmation(f"Replay {format_count_with_noun(len(letter_ids), 'dead letter')}?")
-    with show_replay_or_snapshot_progress(has_tasks=task_count > 0) as report_progress:
+    with show_replay_or_snapshot_progress(has_tasks=bool(task_counts)) as report_progress:
         _, replay = actions.replay(selection, letter_ids, report_progress, rate)
         operation = replay.finish()
     if operation.state == states.CANCELLED:

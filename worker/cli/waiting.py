@@ -11,6 +11,7 @@ import click
 from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import count_planned
+from persistence.waiting.states import WaitState
 from worker.cli import printing
 from worker.cli.aggregate_report import print_section
 from worker.cli.resources import (
@@ -45,7 +46,16 @@ _WAITING_COMMAND_LIST_COLUMNS = (
     "routing_key",
 )
 _WAIT_CAUSE_LIST_COLUMNS = ("id", "commands", "type", "since", "reason", "follow_ups")
-_SCHEDULE_LIST_COLUMNS = ("schedule", "planned_at", "state", "cron", "zone", "id")
+_SCHEDULE_LIST_COLUMNS = (
+    "schedule",
+    "planned_at",
+    "state",
+    "last_run",
+    "last_state",
+    "cron",
+    "zone",
+    "id",
+)
 
 
 def list_waiting_commands(
@@ -94,6 +104,8 @@ def _waiting_command_for_terminal(item: dict[str, Any]) -> dict[str, Any]:
     # As text, because a table omits a column that has only zeros.
     id_text = None if aggregate_id is None else str(aggregate_id)
     due_at = "running" if item["is_running"] else item["due_at"] or item["explanation"]
+    if item["wait_state"] is WaitState.PAUSED:
+        due_at = "paused"
     # A UUID would leave no room for the error, so it is among the last columns.
     id_column = "aggregate_id" if isinstance(aggregate_id, UUID) else "aggregate"
     id_cells = {"aggregate": None, "aggregate_id": None, id_column: id_text}
@@ -139,7 +151,7 @@ def _group_for_terminal(group: WaitingCommandGroup) -> dict[str, Any]:
 
 
 def list_schedules() -> None:
-    """Print each schedule with its next run."""
+    """Print each schedule with its next and its last run."""
     component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, component_name):
         schedules = read_schedule_status(database, component_name, component.definition.schedules)
@@ -152,6 +164,9 @@ def list_schedules() -> None:
             "planned_at": schedule.planned_at,
             "state": schedule.command_state or schedule.state.value,
             "due_at": schedule.due_at,
+            "last_run": schedule.last_run and schedule.last_run.planned_at,
+            "last_state": schedule.last_run and schedule.last_run.state,
+            "last_id": schedule.last_run and schedule.last_run.command_id,
         }
         for schedule in sorted(schedules, key=lambda schedule: schedule.planned_at)
     ]

@@ -129,8 +129,11 @@ def _task_tile(work: WorkStatus | None, problems: Findings) -> Tile:
     counts = work.tasks_by_state
     failing = sum(status.failing for status in work.tasks)
     is_late = any((status.overdue or 0) >= MAX_NORMAL_DELAY_SECONDS for status in work.tasks)
-    colour = _colour(is_bad=bool(problems), is_warning=bool(failing) or is_late)
-    states = [state for state in WaitState if state is not WaitState.BLOCKED]
+    is_paused = any(status.paused_at for status in work.tasks)
+    colour = _colour(is_bad=bool(problems), is_warning=bool(failing) or is_late or is_paused)
+    states = [WaitState.DUE, WaitState.RUNNING, WaitState.RETRYING, WaitState.PLANNED]
+    if is_paused:
+        states.append(WaitState.PAUSED)
     is_estimate = any(status.is_estimate for status in work.tasks)
     detail = ", ".join(describe_state(counts, state, is_estimate=is_estimate) for state in states)
     total = counts.total()

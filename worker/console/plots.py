@@ -6,6 +6,7 @@ from itertools import pairwise
 from math import floor, log10
 from typing import NamedTuple
 
+from persistence.operations.status import WorkStatus
 from worker.console.samples import POINTS_PER_PLOT, MetricsSample
 
 PLOTTED_COMMAND_RESULTS = ("applied", "rejected", "failed", "retrying")
@@ -21,7 +22,9 @@ class Plot(NamedTuple):
     svg_paths: dict[str, str]
 
 
-def build_plots(samples: list[MetricsSample], step_seconds: float, now: datetime) -> list[Plot]:
+def build_plots(
+    samples: list[MetricsSample], step_seconds: float, now: datetime, *, has_tasks: bool = False
+) -> list[Plot]:
     """Build the plots of command rates, backlog and dead letters. Their right edge is `now`."""
     points = _with_gaps(samples, step_seconds, now)
     rates = {
@@ -34,6 +37,9 @@ def build_plots(samples: list[MetricsSample], step_seconds: float, now: datetime
         "waiting": [point.work.retries if point and point.work else None for point in points],
         "outbox": [point.work.outbox if point and point.work else None for point in points],
     }
+    tasks = [_count_tasks(point.work) if point and point.work else None for point in points]
+    if has_tasks or any(tasks):
+        backlog["tasks"] = tasks
     return [
         _build_plot("Commands per second", rates),
         _build_plot("Backlog", backlog),
@@ -59,6 +65,11 @@ def _commands_per_second_series(points: list[MetricsSample | None], result: str)
         point.rates.get(result, 0.0) if point and not point.database_error else None
         for point in points
     ]
+
+
+def _count_tasks(work: WorkStatus) -> int:
+    """Count the unfinished tasks, except those that only wait for their date."""
+    return sum(tasks.total - tasks.scheduled for tasks in work.tasks)
 
 
 def _count_unacknowledged(sample: MetricsSample) -> int | None:

@@ -17,7 +17,7 @@ from worker.operations.letters import describe_dead_letter
 # The parts of dead letters and events that every user may see.
 UNREDACTED_DEAD_LETTER_FIELDS = frozenset(
     {"id", "kind", "command_id", "type", "attempts", "body_bytes", "died_at", "group"}
-    | {"cause_id", "is_internal"}  # The component writes these for a follow-up; senders cannot.
+    | {"cause_id", "is_internal", "schedule"}  # The component writes these; senders cannot.
     | {"exchange", "routing_key", "is_event"}  # Like `type`, these name a subscribed event.
 )
 UNREDACTED_EVENT_HEADERS = (

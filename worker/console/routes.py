@@ -17,6 +17,7 @@ from worker.console.pages import (
     operations,
     send,
     status,
+    tasks,
     waiting,
 )
 from worker.console.request import ConsoleRequest
@@ -126,6 +127,9 @@ CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("POST", "/waiting/now", (ROLE_REPLAY,), waiting.make_commands_due_now),
     ConsoleRoute("POST", "/waiting/move", (ROLE_REPLAY,), waiting.reschedule_commands),
     ConsoleRoute("POST", "/waiting/cancel", (ROLE_PURGE,), waiting.cancel_commands),
+    ConsoleRoute("POST", "/tasks/pause", (ROLE_REPLAY,), tasks.pause_task_type),
+    ConsoleRoute("POST", "/tasks/resume", (ROLE_REPLAY,), tasks.resume_task_type),
+    ConsoleRoute("POST", "/tasks/retry", (ROLE_REPLAY,), tasks.retry_failed_tasks),
     ConsoleRoute("GET", "/events", (ROLE_READ,), events.show_live_events, ("correlation",)),
     ConsoleRoute("GET", "/events/stream", (ROLE_READ,), events.stream_events, ("correlation",)),
     ConsoleRoute("GET", "/aggregate", (ROLE_READ,), aggregate.show_aggregate, ("id",)),

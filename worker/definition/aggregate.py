@@ -32,6 +32,7 @@ from persistence.table_derivation import plural, table
 from persistence.unit_of_work import UnitOfWork
 from schemas import CommandSchema, EventSchema
 from schemas.catalogue import derive_missing_schemas_and_fields, limit_length_of_text_keys
+from worker.definition.give_up import check_give_up_methods
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
@@ -245,6 +246,8 @@ class Aggregate:
 
     def _derive_commands_and_root_class(self) -> None:
         class_checks.check_handler_methods(self.handler)
+        class_checks.check_handler_methods_are_synchronous(self.handler)
+        check_give_up_methods(self.handler, handled=())
         for command in sorted_command_classes(self.handler):
             class_checks.check_command_class(command)
         if self.commands is DERIVED:

@@ -1,6 +1,7 @@
 """Computes the times at which a cron expression fires in a time zone."""
 
 import re
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta, tzinfo
 from itertools import takewhile
 from typing import NamedTuple
@@ -9,6 +10,7 @@ from cronsim import CronSim, CronSimError
 
 _CRON_FIELD_COUNT = 5  # without the optional first field, which has the seconds
 _ONE_SECOND = timedelta(seconds=1)
+_LONGEST_CLOCK_CHANGE = timedelta(hours=2)
 _ANY_FULL_MINUTE = datetime(2000, 1, 1, tzinfo=UTC)
 
 
@@ -66,6 +68,17 @@ class CronTimes:
                 if time > after:
                     return time
         return None
+
+    def times_until(self, end: datetime) -> Iterator[datetime]:
+        """Yield the times that are not later than `end`, in UTC, the latest first."""
+        end = end.astimezone(UTC)
+        # Within a repeated hour, cronsim may skip times. So it begins after any such hour.
+        start = (end + _LONGEST_CLOCK_CHANGE).astimezone(self._zone)
+        for minute in CronSim(self._minutes_expression, start, reverse=True):
+            times = (
+                minute.astimezone(UTC) + offset for offset in reversed(self._offsets_in_minute)
+            )
+            yield from (time for time in times if time <= end)
 
 
 def _offsets_in_minute(seconds_field: str) -> list[timedelta]:

@@ -1,6 +1,6 @@
 """A schedule: an entry of `SCHEDULES`, its checks, and the commands that are its runs."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
@@ -198,6 +198,11 @@ def run_command(schedule_name: str, planned_at: datetime) -> RunSchedule:
 def next_runs(schedules: Iterable[Schedule], now: datetime) -> list[tuple[Schedule, RunSchedule]]:
     """List each schedule with its first run after `now`, whether or not that is stored yet."""
     return [(each, run_command(each.name, each.next_time(now))) for each in schedules]
+
+
+def past_runs(schedule: Schedule, now: datetime) -> Iterator[RunSchedule]:
+    """Yield a run for each planned time until `now`, the latest first. Not all have happened."""
+    return (run_command(schedule.name, time) for time in schedule._times.times_until(now))
 
 
 def find_schedule_of_run(schedules: Iterable[Schedule], run: RunSchedule) -> Schedule | None:

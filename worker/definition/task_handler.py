@@ -1,8 +1,11 @@
 """A task handler: an entry of `TASK_HANDLERS`, its checks, and the schemas of its tasks."""
 
+import inspect
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.fallback import FallbackAttribute
@@ -23,6 +26,9 @@ from domain.query_handler import QueryHandler
 from persistence.engine.database import Database
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
+from worker.definition.give_up import check_give_up_methods, give_up_methods
+from worker.definition.rate import Rate
+from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 from worker.team import TeamSettings
@@ -37,9 +43,48 @@ else:
 
 MAX_CONCURRENCY = 1000
 MAX_TIMEOUT = timedelta(days=365)
+MAX_RETRY_DELAY = timedelta(days=3653)
 
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
+
+
+class RetryLater(Exception):
+    """Raised by a task's method to end its attempt, and to get another one after a given time.
+
+    The task keeps its `command_id`. The attempt does not count as failed, and does not lengthen the
+    pauses after failures. If the time lies beyond `retry_for`, the next attempt is the last.
+
+    Args:
+        after: How long to wait, for example as a `Retry-After` header says. A negative time counts
+            as none.
+
+    Raises:
+        TypeError: `after` is not a timedelta.
+        ValueError: It is more than ten years.
+
+    Example:
+        ```python
+        if response.status_code == 429:
+            raise RetryLater(after=timedelta(seconds=int(response.headers["Retry-After"])))
+        ```
+    """
+
+    def __init__(self, after: timedelta) -> None:
+        self.after = checked_retry_delay(after)
+        super().__init__(self.after)
+
+    def __str__(self) -> str:
+        return f"The task has asked to wait {self.after.total_seconds():g} s."
+
+
+def checked_retry_delay(after: object) -> timedelta:
+    """Return the delay that `RetryLater` was given, or raise as its constructor does."""
+    if not isinstance(after, timedelta):
+        raise TypeError(f"RetryLater needs a timedelta as `after`, not {type(after).__name__}.")
+    if after > MAX_RETRY_DELAY:
+        raise ValueError(f"RetryLater can wait for ten years at most, not {after.days:,} days.")
+    return max(after, timedelta(0))
 
 
 @dataclass(frozen=True)
@@ -68,13 +113,15 @@ class TaskHandler(Generic[SettingsT]):
 
     Write one method under `@handles` for each class of task, and list the handler class in
     `TASK_HANDLERS`. The process `worker tasks` calls the method, which may do any input and output.
-    It returns `None`, a command or a list of commands: these are its follow-ups.
+    It returns `None`, a command or a list of commands: these are its follow-ups. It may be
+    `async`.
 
     A task runs at least once, always with the same `command_id`, until it succeeds or becomes a
     dead letter. Its result takes effect once. Attempts of one task may overlap, so pass the
     `command_id` to the other system as an idempotency key.
 
-    An exception causes another attempt. A `DomainError` makes a dead letter at once.
+    An exception causes another attempt. A `DomainError` makes a dead letter at once, and
+    `RetryLater` sets the time of the next attempt. `@on_give_up` answers a dead letter.
 
     Each thread has its own instance, so a `functools.cached_property` can hold a client that is not
     thread-safe. The type argument is the class of the project's settings.
@@ -86,8 +133,9 @@ class TaskHandler(Generic[SettingsT]):
     Attributes:
         concurrency: The number of threads for this class in each process. A slow provider
             therefore does not delay the tasks of other classes.
-        timeout: How long one attempt may take. A longer attempt counts as failed, but its thread
-            cannot be stopped: give network calls a shorter timeout of their own.
+        timeout: How long one attempt may take. A longer attempt counts as failed. A coroutine is
+            then cancelled, but a thread cannot be stopped: give blocking calls a shorter timeout.
+        rate_limit: How many attempts may begin in a period, over all processes. By default, any.
         retry_for: How long a failing task is retried, from its first attempt on. The pauses are
             those of `RETRY_DELAYS`, and the last one repeats. Then the task becomes a dead letter.
         schemas: Schemas and upcasters for tasks whose JSON form you define yourself.
@@ -115,6 +163,7 @@ class TaskHandler(Generic[SettingsT]):
 
     concurrency: ClassVar[int] = 8
     timeout: ClassVar[timedelta] = timedelta(seconds=30)
+    rate_limit: ClassVar[Rate | None] = None
     retry_for: ClassVar[timedelta] = timedelta(hours=12)
     schemas: ClassVar[Sequence[type[CommandSchema]]] = ()
 
@@ -124,12 +173,14 @@ class TaskHandler(Generic[SettingsT]):
         database = FallbackAttribute(_database_of)
 
     _methods: ClassVar[dict[type[Task], Callable[[Any, Any], object]]] = {}
+    _give_up_methods: ClassVar[dict[type[Task], Callable[[Any, Any, str], object]]] = {}
 
     def __init_subclass__(cls, **options: Any) -> None:
-        """Collect the methods under `@handles`."""
+        """Collect the methods under `@handles` and `@on_give_up`."""
         super().__init_subclass__(**options)
         methods = methods_decorated_with_handles(cls).values()
         cls._methods = {method.handles: method for method in methods}
+        cls._give_up_methods = {task: method for task, _, method in give_up_methods(cls)}
 
     def __init__(self, settings: SettingsT, queries: QueryHandlerFactory) -> None:
         self.settings = settings
@@ -167,7 +218,7 @@ class TaskHandler(Generic[SettingsT]):
         return self._create_query_handler(name)
 
     def handle(self, task: Task) -> list[FollowUp]:
-        """Run the method for a task, once and in this thread.
+        """Run the method for a task, once and in this thread. A coroutine is run to its end.
 
         Args:
             task: An instance of a class that a method names in `@handles`.
@@ -181,13 +232,45 @@ class TaskHandler(Generic[SettingsT]):
         method = self._methods.get(type(task))
         if method is None:
             raise TypeError(f"{type(self).__qualname__} has no method for {type(task).__name__}.")
-        return follow_ups_from_result(method(self, task), source=method.__qualname__)
+        return _follow_ups_of_call(self, method, task)
+
+    @cached_property
+    def _event_loop_of_tasks(self) -> EventLoop:
+        return EventLoop()
+
+
+def event_loop_of(handler: TaskHandler[Any]) -> EventLoop:
+    """Return the loop that runs a handler's coroutines. Its clients are bound to that loop."""
+    return handler._event_loop_of_tasks
+
+
+def call_give_up_method(handler: TaskHandler[Any], task: Task, reason: str) -> list[FollowUp]:
+    """Run the method under `@on_give_up` for a task, as `handle` runs that under `@handles`."""
+    return _follow_ups_of_call(handler, handler._give_up_methods[type(task)], task, reason)
+
+
+def _follow_ups_of_call(
+    handler: TaskHandler[Any], method: Callable[..., object], *arguments: object
+) -> list[FollowUp]:
+    result = method(handler, *arguments)
+    if inspect.isawaitable(result):
+        result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
+    return follow_ups_from_result(result, source=method.__qualname__)
 
 
 TaskHandlerClass = type[TaskHandler[Any]]
 
-# The worker itself does not use `database`, so a handler may hide that.
-_PUBLIC_NAMES = frozenset(name for name in vars(TaskHandler) if name[0] != "_") - {"database"}
+_NAMES_THAT_MAY_BE_HIDDEN = {"database", "rate_limit"}  # The worker can do without these.
+_PUBLIC_NAMES = {name for name in vars(TaskHandler) if name[0] != "_"} - _NAMES_THAT_MAY_BE_HIDDEN
+
+
+def rate_limit_of(handler: TaskHandlerClass) -> Rate | None:
+    """Return the rate limit of a class, which may use that name for something else."""
+    return handler.rate_limit if isinstance(handler.rate_limit, Rate) else None
+
+
+def tasks_with_give_up_method(handler: TaskHandlerClass) -> set[type[Task]]:
+    return set(handler._give_up_methods)
 
 
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:
@@ -242,7 +325,9 @@ def check_task_handler(handler: Any) -> None:
                 " `Task`, or move the method to the handler of its aggregate."
             )
         _check_task_class(task)
+    _check_methods(handler)
     _check_handler_attributes(handler)
+    _check_rate_limit(handler)
     _check_handler_schemas(handler)
     try:
         signature(handler).bind("settings", "queries")
@@ -260,6 +345,42 @@ def _check_task_class(task: type[Task]) -> None:
             f"{class_checks.describe_field_type(task, 'timestamp')}, but in every task that name is"
             " the datetime at which it was created. Rename the field."
         )
+
+
+def _check_methods(handler: TaskHandlerClass) -> None:
+    name = qualified_class_name(handler)
+    for method_name, method in methods_decorated_with_handles(handler).items():
+        if inspect.isasyncgenfunction(method):
+            raise DefinitionError(
+                f"{name}.{method_name} is `async` with `yield`. Return a list instead."
+            )
+    check_give_up_methods(handler, handler.tasks())
+    for _, method_name, _ in give_up_methods(handler):
+        if method_name in _PUBLIC_NAMES:
+            raise DefinitionError(
+                f"{name}.{method_name} is under `@on_give_up`, but hides"
+                f" `TaskHandler.{method_name}`, which this handler needs. Rename the method."
+            )
+
+
+def _check_rate_limit(handler: TaskHandlerClass) -> None:
+    """Refuse a `rate_limit` that would limit nothing: no `Rate`, and unused by the class itself."""
+    value = inspect.getattr_static(handler, "rate_limit")
+    is_method_or_property = hasattr(type(value), "__get__")
+    if isinstance(value, Rate | None) or is_method_or_property or _reads_rate_limit(handler):
+        return
+    raise DefinitionError(
+        f"{qualified_class_name(handler)}.rate_limit must be a `Rate`, such as"
+        f" `Rate(100, per=timedelta(minutes=1))`, not {value!r}."
+    )
+
+
+def _reads_rate_limit(handler: TaskHandlerClass) -> bool:
+    for cls in set(handler.__mro__) - set(TaskHandler.__mro__):
+        with suppress(OSError, TypeError):  # The class has no source file.
+            if ".rate_limit" in inspect.getsource(cls):
+                return True
+    return False
 
 
 def _check_handler_attributes(handler: TaskHandlerClass) -> None:

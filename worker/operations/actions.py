@@ -30,6 +30,7 @@ from persistence.operations.replays import SnapshotRequest, insert_replay_or_sna
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import reschedule
+from persistence.waiting.task_pauses import pause_type, resume_type
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER
@@ -47,6 +48,7 @@ from worker.operations.replaying import (
     SingleReplayResult,
     replay_single_letter,
 )
+from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
 from worker.runtime.logger import log
@@ -248,6 +250,28 @@ class OperatorActions:
                 ):
                     not_waiting.append(command_id)
         return not_waiting
+
+    # Tasks
+
+    def pause(self, task_type: str) -> bool:
+        """Stop the claims of a type of task. Return False if it is paused already.
+
+        Raises:
+            InvalidInput: There is no such type.
+        """
+        require_pausable_type(self.component, self.reader, task_type)
+        self.record("pause", type=task_type)
+        return pause_type(*self.scope, task_type)
+
+    def resume(self, task_type: str) -> bool:
+        """Allow the claims of a type of task again. Return False if it is not paused.
+
+        Raises:
+            InvalidInput: There is no such type.
+        """
+        require_pausable_type(self.component, self.reader, task_type)
+        self.record("resume", type=task_type)
+        return resume_type(*self.scope, task_type)
 
     # Personal data
 

@@ -113,8 +113,9 @@ def _is_task(component: Component, message: ReceivedMessage) -> bool:
 def _attributes_by_json_key(component: Component, task_type: str) -> dict[str, str]:
     """Return the name in Python of each field of a task, in all versions and at any depth."""
     handler = component.handler_by_task_type[task_type]
+    task_class = component.codec.task_class_by_type[task_type]
     schemas: list[FastSchema] = [
-        each() for each in derive_task_schemas(handler) if each.type == task_type
+        each() for each in derive_task_schemas(handler) if each.message is task_class
     ]
     attributes = {}
     while schemas:

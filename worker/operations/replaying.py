@@ -8,7 +8,6 @@ from time import monotonic, sleep
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from persistence.config.project import cli_program_name
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.errors import PersistenceError
@@ -17,13 +16,13 @@ from persistence.operations import states
 from persistence.operations.replays import (
     Operation,
     OperationStore,
-    has_waiting_replayed_tasks,
+    replayed_task_types,
     tally_finished_replayed_commands,
 )
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
 from worker.operations.resending import DeadLetterResender
-from worker.operations.tasks import is_task_process_running
+from worker.operations.tasks import why_tasks_cannot_run
 from worker.runtime.exceptions import NotReplayable, StopRequested
 from worker.runtime.units import format_count_with_noun
 
@@ -32,7 +31,7 @@ REPLAY_BATCH_SIZES = (1, 2, 5, 20, 50, 200, 500)  # the last size is used for al
 MIN_REPLAY_RESULT_POLL_SECONDS = 0.01
 MAX_REPLAY_RESULT_POLL_SECONDS = 0.25
 REPLAY_ROW_KEEPALIVE_SECONDS = 20.0  # a waiting replay updates its row, or it would seem abandoned
-# A replay without progress looks for a task process at this interval. A restart takes less time.
+# A replay without progress checks its tasks at this interval. A restart takes less time.
 TASK_PROCESS_CHECK_SECONDS = 5.0
 
 # Called with a replay's progress and the seconds since its last change. May raise `StopRequested`.
@@ -57,8 +56,8 @@ class SingleReplayResult(NamedTuple):
     drop_reason: str | None
 
 
-class _NoTaskProcessError(Exception):
-    """A replayed task waits, and no process is there to run it."""
+class _TasksCannotRunError(Exception):
+    """A replayed task waits, and nothing will run it. The message says why, and what to do."""
 
 
 class Replay:
@@ -66,7 +65,7 @@ class Replay:
 
     Each batch is sent when all commands of the previous one have ended, so a consumer must be
     running. Each command gets one attempt. The replay stops when a known failure occurs again,
-    and when it waits for a task while no task process is running.
+    and when it waits for a task that is paused or has no process to run it.
 
     Args:
         component: The component that owns the dead letters.
@@ -158,12 +157,9 @@ class Replay:
             if recurring_cause:
                 state = states.STOPPED
                 reason = self._recurring_failure_message(recurring_cause)
-        except _NoTaskProcessError:
+        except _TasksCannotRunError as error:
             state = states.STOPPED
-            reason = (
-                "No task process is running. The tasks that were sent wait for one."
-                f" Start `{cli_program_name()} tasks`, then replay the remaining dead letters."
-            )
+            reason = f"{error} The tasks that were sent wait for that; afterwards, replay the rest."
         except (KeyboardInterrupt, StopRequested):
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
@@ -258,10 +254,10 @@ class Replay:
                 continue
             seconds_since_check = monotonic() - max(last_change_at, last_process_check_at)
             if seconds_since_check > TASK_PROCESS_CHECK_SECONDS:
-                if self._waits_for_missing_task_process():
+                if obstacle := self._why_tasks_cannot_run():
                     if recurring_cause:
                         return recurring_cause
-                    raise _NoTaskProcessError
+                    raise _TasksCannotRunError(obstacle)
                 last_process_check_at = monotonic()
             sleep(poll_interval)
             poll_interval = min(poll_interval * 1.5, MAX_REPLAY_RESULT_POLL_SECONDS)
@@ -269,10 +265,9 @@ class Replay:
                 self._operations.update(self._operation_id)
                 last_keepalive_at = monotonic()
 
-    def _waits_for_missing_task_process(self) -> bool:
+    def _why_tasks_cannot_run(self) -> str | None:
         scope = (self._component.database, self._component_name)
-        waits_for_task = has_waiting_replayed_tasks(*scope, self._operation_id)
-        return waits_for_task and not is_task_process_running(*scope)
+        return why_tasks_cannot_run(*scope, replayed_task_types(*scope, self._operation_id))
 
     def _record_causes_and_find_repeat(self, results: Sequence[Any]) -> str | None:
         """Remember the error groups of failed replayed commands. Return one seen before, if any."""

@@ -1,15 +1,26 @@
-"""List each schedule with its next run, for the command line, `doctor` and the console."""
+"""List each schedule with its last and next run, for the command line, `doctor` and the console."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
+from itertools import islice
 from uuid import UUID
 
+from domain.messages import RunSchedule
 from persistence.engine.database import Database
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
-from worker.definition.schedule import Schedule, next_runs
+from worker.definition.schedule import Schedule, next_runs, past_runs
+
+# The last run is looked for among this many planned times. An outage skips some.
+MAX_SEARCHED_RUNS = 100
+
+_TEXT_BY_STATE = {
+    "failed": "has failed or was cancelled",
+    "retrying": "has failed, and will be retried",
+    "waiting": "waits for a consumer",
+}
 
 
 class RunState(StrEnum):
@@ -18,6 +29,21 @@ class RunState(StrEnum):
     NOT_STORED = "not stored"  # No consumer has stored it yet.
     WAITING = "waiting"
     ENDED = "ended"  # An operator has cancelled it, or has made it run early.
+
+
+@dataclass(frozen=True)
+class LastRun:
+    """The latest run of a schedule whose time has come, or that has ended early.
+
+    Attributes:
+        planned_at: Its planned time.
+        command_id: Its id.
+        state: `applied`, `failed`, `retrying` after a failed attempt, or else `waiting`.
+    """
+
+    planned_at: datetime
+    command_id: UUID
+    state: str
 
 
 @dataclass(frozen=True)
@@ -33,6 +59,7 @@ class ScheduleStatus:
         state: The state of that run.
         command_state: Its state as a command, such as `applied`, if it is stored.
         due_at: When the waiting run is due. An operator may have moved it from `planned_at`.
+        last_run: The last run, if the inbox has one.
     """
 
     name: str
@@ -43,14 +70,16 @@ class ScheduleStatus:
     state: RunState
     command_state: str | None
     due_at: datetime | None
+    last_run: LastRun | None = None
 
 
 def read_schedule_status(
     database: Database, component_name: str, schedules: Sequence[Schedule]
 ) -> list[ScheduleStatus]:
-    """Look up the next run of each schedule. May raise `PersistenceError`."""
+    """Look up the next and the last run of each schedule. May raise `PersistenceError`."""
     statuses = []
-    for schedule, run in next_runs(schedules, database.now()):
+    now = database.now()
+    for schedule, run in next_runs(schedules, now):
         waiting_run = WaitingCommands(database, component_name).find(run.command_id)
         command = CommandReader(database, component_name).find(run.command_id)
         if waiting_run:
@@ -59,6 +88,8 @@ def read_schedule_status(
             state = RunState.ENDED
         else:
             state = RunState.NOT_STORED
+        earlier_runs = list(islice(past_runs(schedule, now), MAX_SEARCHED_RUNS))
+        runs = [run, *earlier_runs] if state is RunState.ENDED else earlier_runs
         status = ScheduleStatus(
             name=schedule.name,
             cron=schedule.cron,
@@ -68,9 +99,31 @@ def read_schedule_status(
             state=state,
             command_state=command.state if command else None,
             due_at=waiting_run.due_at if waiting_run else None,
+            last_run=_find_last_run(database, component_name, runs),
         )
         statuses.append(status)
     return statuses
+
+
+def _find_last_run(
+    database: Database, component_name: str, runs: Sequence[RunSchedule]
+) -> LastRun | None:
+    """Return the first of these runs that the inbox has."""
+    commands = CommandReader(database, component_name).find_many([run.command_id for run in runs])
+    state_by_id = {command.id: command.state for command in commands}
+    run = next((run for run in runs if run.command_id in state_by_id), None)
+    if run is None:
+        return None
+    waiting_run = WaitingCommands(database, component_name).find(run.command_id)
+    is_retrying = waiting_run is not None and waiting_run.has_failed
+    state = "retrying" if is_retrying else state_by_id[run.command_id]
+    return LastRun(run.planned_at, run.command_id, state)
+
+
+def describe_last_run(name: str, run: LastRun) -> str:
+    """Return a sentence with the time and the result of a schedule's last run."""
+    result = _TEXT_BY_STATE.get(run.state, f"was {run.state}")
+    return f"The last run of the schedule {name}, for {_format_time(run.planned_at)}, {result}."
 
 
 def describe_next_run(schedule: ScheduleStatus) -> str:

@@ -1,16 +1,18 @@
 """The facts and warnings that operators get when they replay, correct or cancel tasks."""
 
+from collections import Counter
 from collections.abc import Collection, Sequence
 from uuid import UUID
 
+from persistence.config.project import cli_program_name
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.engine.database import Database
 from persistence.processes import reports
-from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import FROM_SENDER
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.task_pauses import read_paused_types
 from worker.component import Component
 from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter
@@ -37,11 +39,12 @@ def is_task_letter(component: Component, letter: DeadLetterView) -> bool:
 
 def count_task_letters(
     component: Component, reader: DeadLetterReader, letter_ids: Sequence[int]
-) -> int:
-    """Count the tasks among these dead letters."""
+) -> Counter[str]:
+    """Count the tasks among these dead letters, by their type."""
     if not component.codec.task_class_by_type:
-        return 0
-    return sum(is_task_letter(component, letter) for letter in reader.find_many(letter_ids))
+        return Counter()
+    letters = reader.find_many(letter_ids)
+    return Counter(letter.type or "" for letter in letters if is_task_letter(component, letter))
 
 
 def count_cancelled_tasks_that_may_have_run(
@@ -59,11 +62,22 @@ def count_cancelled_tasks_that_may_have_run(
 
 def is_task_process_running(database: Database, component_name: str) -> bool:
     """Return whether a task process has reported recently, and has not stopped since."""
-    ended_states = (ProcessState.STOPPED, ProcessState.GONE)
-    return any(
-        process.role == reports.ROLE_TASKS and process.state not in ended_states
-        for process in reports.list_processes(database, component_name)
-    )
+    return bool(reports.running_task_processes(reports.list_processes(database, component_name)))
+
+
+def why_tasks_cannot_run(
+    database: Database, component_name: str, types: Collection[str]
+) -> str | None:
+    """Return what keeps tasks of these types waiting, and the remedy; None if nothing does."""
+    if not types:
+        return None
+    program = cli_program_name()
+    for task_type in sorted(read_paused_types(database, component_name)):
+        if task_type in types:
+            return f"{task_type} is paused. Run `{program} resume {task_type}`."
+    if not is_task_process_running(database, component_name):
+        return f"No task process is running. Start `{program} tasks`."
+    return None
 
 
 def replayed_tasks_notice(count: int) -> str:

@@ -36,6 +36,7 @@ OMITTED_PLANNED_NOTICE = (
     " Only the next and the newest of them are listed, and the others are estimated."
 )
 
+_PAUSED_TEXT = "its type is paused"
 _TEXT_BY_WAIT_REASON: dict[str, str] = {
     Reason.LOCK: "waits for a lock",
     Reason.ATTEMPT: "waits for a retry",
@@ -54,6 +55,8 @@ def explain_group_wait(group: WaitingCommandGroup) -> str:
     """Return a phrase that says why the commands of a group wait. It never quotes an error."""
     if group.planned:
         return explain_wait_reason(Reason.DATE)
+    if group.paused:
+        return _PAUSED_TEXT
     if group.reason == Reason.TASK and group.failed:
         return explain_wait_reason(Reason.ATTEMPT)
     if group.reason == Reason.DATE:
@@ -85,6 +88,8 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
         return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
     if row.is_running:
         return "running in a task process"
+    if row.wait_state is WaitState.PAUSED:
+        return _PAUSED_TEXT
     if row.unfinished_starts:
         return f"started {row.unfinished_starts} times without a result"
     if row.error == INTERRUPTED_COMMAND_ERROR:

@@ -14,6 +14,7 @@ from persistence.processes.reports import (
     read_handler_timeouts,
     read_hung_commands,
 )
+from persistence.processes.task_reports import AttemptReports
 from persistence.waiting.crash_counts import CommandCrashCounts
 
 # Commands that wait for a lock are retried every two seconds. A longer pause ends the period.
@@ -61,6 +62,7 @@ class Activity:
     lock_wait_periods: tuple[tuple[float, float], ...] = ()
     crash_counts: CommandCrashCounts = field(default_factory=CommandCrashCounts)
     _build_subscription_report: Callable[[], SubscriptionReport] | None = None
+    _build_task_reports: Callable[[], AttemptReports] = dict
 
     def report_subscriptions_with(self, build_report: Callable[[], SubscriptionReport]) -> None:
         """Register the function that describes a consumer's subscriptions."""
@@ -69,6 +71,13 @@ class Activity:
     def describe_subscriptions(self) -> SubscriptionReport | None:
         """Return the report on subscriptions, or None if this process has none."""
         return self._build_subscription_report() if self._build_subscription_report else None
+
+    def report_tasks_with(self, build_reports: Callable[[], AttemptReports]) -> None:
+        """Register the function that describes the recent attempts of a task process."""
+        self._build_task_reports = build_reports
+
+    def describe_tasks(self) -> AttemptReports:
+        return self._build_task_reports()
 
     @contextmanager
     def subscribed(self, intake: HeldDeliveries) -> Iterator[None]:

@@ -71,5 +71,12 @@ class StopRequested(Exception):
     """A wait was interrupted, because the process was asked to stop."""
 
 
+class TaskTimeout(Exception):
+    """An attempt of a task has exceeded the `timeout` of its handler class."""
+
+    def __init__(self, seconds: float) -> None:
+        super().__init__(f"The attempt timed out after {seconds:g} s.")
+
+
 class TaskThreadsStuck(Exception):
     """All threads of a task handler class have exceeded their timeout, so the process must exit."""

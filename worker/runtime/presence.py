@@ -181,6 +181,7 @@ class Presence(Thread):
             project_release=project_release(),
             uses_token=self._activity.uses_token,
             subscriptions=self._activity.describe_subscriptions(),
+            tasks=self._activity.describe_tasks(),
         )
         store_status_report(self._database, self._component_name, status)
         self._past_states += gaps

@@ -3,11 +3,13 @@
 import decimal
 from collections.abc import Callable, Mapping, Sequence
 from contextvars import Context, copy_context
-from dataclasses import dataclass, field
-from functools import cached_property
+from dataclasses import dataclass, field, replace
+from datetime import timedelta
+from math import inf
 from typing import Any, NamedTuple
 
 from domain.exceptions import DomainError
+from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
@@ -15,7 +17,14 @@ from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component
-from worker.definition.task_handler import TaskHandler
+from worker.definition.give_up import is_give_up_type
+from worker.definition.task_handler import (
+    RetryLater,
+    TaskHandler,
+    call_give_up_method,
+    checked_retry_delay,
+    event_loop_of,
+)
 from worker.dispatch import ProjectCodeGuard
 from worker.processing.decoding import CommandDecoder, may_be_known_to_another_release
 from worker.processing.error_texts import (
@@ -25,6 +34,8 @@ from worker.processing.error_texts import (
     traceback_without_messages,
 )
 from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
+from worker.runtime.event_loop import EventLoop
+from worker.tasks.giving_up import given_up_task_and_reason
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +43,13 @@ class Succeeded:
     """The task's method has returned these follow-ups."""
 
     follow_ups: Sequence[EncodedFollowUp]
+
+
+@dataclass(frozen=True, slots=True)
+class Deferred:
+    """The task's method has raised `RetryLater`."""
+
+    after: timedelta
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,12 +61,14 @@ class AttemptFailed:
         reason: The error's class and message.
         traceback: Where the error was raised, or where the thread is stuck.
         loggable_traceback: The same without the messages of exceptions, which may quote data.
+        is_readable: False if the task could not be decoded.
     """
 
     error_name: str
     reason: str
     traceback: str | None
     loggable_traceback: str | None
+    is_readable: bool = True
 
     @classmethod
     def from_error(cls, error: Exception) -> "AttemptFailed":
@@ -66,15 +86,17 @@ class FailedForGood:
         reason: The explanation for people.
         traceback: Where the project's code has raised, if it has.
         errors: The validation errors of each field, if the task cannot be decoded.
+        is_readable: False if the task could not be decoded.
     """
 
     kind: str
     reason: str
     traceback: str | None = None
     errors: Mapping[str, list[str]] = field(default_factory=dict)
+    is_readable: bool = True
 
 
-AttemptResult = Succeeded | AttemptFailed | FailedForGood
+AttemptResult = Succeeded | Deferred | AttemptFailed | FailedForGood
 
 
 class FinishedAttempt(NamedTuple):
@@ -101,21 +123,25 @@ class AttemptRunner:
         self._guard = ProjectCodeGuard()
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._follow_up_encoder = FollowUpEncoder(component)
+        self._handler: TaskHandler[Any] | None = None
+        self._event_loop: EventLoop | None = None
 
-    @cached_property
-    def _handler(self) -> TaskHandler[Any]:
-        return self._create_handler()
+    @property
+    def cancels_at(self) -> float:
+        """The monotonic time at which its latest coroutine times out. Any thread may read this."""
+        return -inf if self._event_loop is None else self._event_loop.cancels_at
 
     def run(self, task: ClaimedTask) -> AttemptResult:
         """Run a task once. Every exception of the project's code becomes a result."""
         try:
-            with self._guard:
-                handler = self._handler  # created in the thread's context, which attempts copy
-            return isolated_context().run(self._run_in_span, handler, task)
-        except DomainError as rejection:
-            return _failure_from_rejection(rejection)
+            if self._handler is None:
+                with self._guard:
+                    # It is created in the thread's context, which attempts copy.
+                    self._handler = self._create_handler()
+                    self._event_loop = event_loop_of(self._handler)
+            return isolated_context().run(self._run_in_span, self._handler, task)
         except Exception as error:  # A handler can raise anything.
-            return AttemptFailed.from_error(error)
+            return _failure_from_error(error)
 
     def _run_in_span(self, handler: TaskHandler[Any], task: ClaimedTask) -> AttemptResult:
         message = message_from_stored_command(task.message)
@@ -127,17 +153,22 @@ class AttemptRunner:
         self, handler: TaskHandler[Any], message: ReceivedMessage
     ) -> AttemptResult:
         decoded = self._decoder.decode(message)
-        error = decoded.error
-        # An unknown version or field is retried: in a rolling update, the next process may know it.
-        if isinstance(error, Undecodable) and not may_be_known_to_another_release(error):
-            traceback = masked_traceback(error.bug) if error.bug else None
-            return FailedForGood(error.kind, error.reason, traceback, error.errors or {})
-        if error is not None:
-            raise error
+        if decoded.error is not None:
+            return replace(_failure_from_decoding(decoded.error), is_readable=False)
         assert isinstance(decoded.command, Task)
-        follow_ups = handler.handle(decoded.command)
+        try:
+            follow_ups = call_method(handler, decoded.command, message)
+        except RetryLater as request:
+            return Deferred(checked_retry_delay(request.after))
         now = self._component.database.last_known_time()
         return Succeeded(self._follow_up_encoder.encode(follow_ups, decoded.command, message, now))
+
+
+def call_method(handler: TaskHandler[Any], task: Task, message: ReceivedMessage) -> list[FollowUp]:
+    """Call the method under `@handles` or, for a give-up task, that under `@on_give_up`."""
+    if is_give_up_type(message.type or ""):
+        return call_give_up_method(handler, *given_up_task_and_reason(task, message))
+    return handler.handle(task)
 
 
 def isolated_context() -> Context:
@@ -147,7 +178,21 @@ def isolated_context() -> Context:
     return context
 
 
-def _failure_from_rejection(rejection: DomainError) -> FailedForGood:
+def _failure_from_decoding(error: Exception) -> AttemptFailed | FailedForGood:
+    # An unknown version or field is retried: in a rolling update, the next process may know it.
+    if isinstance(error, Undecodable) and not may_be_known_to_another_release(error):
+        traceback = masked_traceback(error.bug) if error.bug else None
+        return FailedForGood(error.kind, error.reason, traceback, error.errors or {})
+    return _failure_from_error(error)
+
+
+def _failure_from_error(error: Exception) -> AttemptFailed | FailedForGood:
+    if isinstance(error, DomainError):
+        return failure_from_rejection(error)
+    return AttemptFailed.from_error(error)
+
+
+def failure_from_rejection(rejection: DomainError) -> FailedForGood:
     code = rejection_code(rejection)
     # Unlike the rejection of a command, this one may quote a request to another system.
     reason = to_storable_text(f"{code}: {masked_error_message(rejection)}")

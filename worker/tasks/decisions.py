@@ -1,4 +1,4 @@
-"""Decides what follows a failed attempt of a task. These functions read and change nothing."""
+"""Decides what follows a failed or deferred attempt. These functions read and change nothing."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -15,9 +15,10 @@ MIN_CRASHES_FOR_DEAD_LETTER = 3
 
 @dataclass(frozen=True, slots=True)
 class Retry:
-    """The decision to make another attempt at `due_at`."""
+    """The decision to make another attempt at `due_at`, and whether none may follow that."""
 
     due_at: datetime
+    is_last: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,26 +27,25 @@ class GiveUp:
 
 
 def decide_after_failed_attempt(
-    now: datetime,
-    began_at: datetime,
-    retry_for: timedelta,
-    failed_attempts: int,
-    retry_delays: Sequence[float],
+    now: datetime, time_left: timedelta, failed_attempts: int, retry_delays: Sequence[float]
 ) -> Retry | GiveUp:
     """Decide whether a task gets another attempt. The last one is made when `retry_for` ends.
 
     Args:
         now: The time by the database's clock.
-        began_at: The time of the task's first attempt.
-        retry_for: How long the task is retried from then on.
+        time_left: The rest of `retry_for`.
         failed_attempts: The number of failed attempts, including this one.
         retry_delays: The setting `RETRY_DELAYS`.
     """
-    time_left = retry_for - (now - began_at)
     if time_left <= timedelta(0):
         return GiveUp()
     delay = retry_delay(failed_attempts, retry_delays)
     return Retry(now + min(delay, time_left))
+
+
+def decide_after_deferral(now: datetime, time_left: timedelta, after: timedelta) -> Retry:
+    """Decide on the attempt that `RetryLater` has asked for. Its time is never shortened."""
+    return Retry(now + after, is_last=after > time_left)
 
 
 def with_unknown_result_notice(reason: str) -> str:

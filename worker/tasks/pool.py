@@ -14,6 +14,8 @@ from persistence.config.masking import mask_secrets
 from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
 from worker.processing.error_texts import MAX_TRACEBACK_BYTES
+from worker.runtime.exceptions import TaskTimeout
+from worker.runtime.logger import log
 from worker.tasks.attempt import (
     AttemptFailed,
     AttemptResult,
@@ -22,13 +24,25 @@ from worker.tasks.attempt import (
     Succeeded,
 )
 
+# A cancelled coroutine has this time to clean up, before its thread counts as overdue.
+CANCELLATION_SECONDS = 2.0
+
 
 @dataclass(eq=False)
 class _RunningAttempt:
     task: ClaimedTask
     started_at: float  # by `monotonic`
-    thread_id: int | None = None  # set by the thread that runs it
+    times_out_at: float
+    # The thread that runs it sets these two.
+    thread_id: int | None = None
+    runner: AttemptRunner | None = None
     is_overdue: bool = False
+
+    @property
+    def overdue_at(self) -> float:
+        cancels_at = self.runner.cancels_at if self.runner else -inf
+        is_coroutine = cancels_at >= self.times_out_at  # An earlier time is an earlier attempt's.
+        return cancels_at + CANCELLATION_SECONDS if is_coroutine else self.times_out_at
 
 
 class TaskPool:
@@ -58,6 +72,7 @@ class TaskPool:
         self._create_runner = create_runner
         self._on_finish = on_finish
         self._thread_count = 0
+        self._stuck_since: float | None = None
         self._running: set[_RunningAttempt] = set()
         self._to_run = SimpleQueue[_RunningAttempt]()
         self._finished = SimpleQueue[tuple[_RunningAttempt, AttemptResult, float]]()
@@ -82,14 +97,19 @@ class TaskPool:
         return [attempt.task for attempt in self._running if not attempt.is_overdue]
 
     @property
-    def next_timeout_at(self) -> float:
-        """The monotonic time at which the next attempt times out; infinite if none can."""
-        starts = (attempt.started_at for attempt in self._running if not attempt.is_overdue)
-        return min(starts, default=inf) + self.timeout.total_seconds()
+    def deadlines(self) -> list[float]:
+        """The monotonic times at which the running attempts become overdue, unless they are."""
+        return [attempt.overdue_at for attempt in self._running if not attempt.is_overdue]
+
+    @property
+    def stuck_since(self) -> float | None:
+        """The monotonic time since which all threads are overdue; None if one is not."""
+        return self._stuck_since
 
     def start(self, task: ClaimedTask) -> None:
         """Hand a task to a free thread."""
-        attempt = _RunningAttempt(task, monotonic())
+        now = monotonic()
+        attempt = _RunningAttempt(task, now, now + self.timeout.total_seconds())
         self._running.add(attempt)
         if self._thread_count < len(self._running):
             self._thread_count += 1
@@ -99,7 +119,13 @@ class TaskPool:
 
     def collect(self) -> list[FinishedAttempt]:
         """Return the attempts that have finished or timed out since the last call."""
-        return self._collect_returned() + self._collect_timed_out()
+        attempts = self._collect_returned() + self._collect_timed_out()
+        if self.overdue_threads < self.size:
+            self._stuck_since = None
+        elif self._stuck_since is None:
+            self._stuck_since = monotonic()
+            log.error("all threads of a task handler hang", handler=self.name)
+        return attempts
 
     def _collect_returned(self) -> list[FinishedAttempt]:
         finished: list[FinishedAttempt] = []
@@ -115,12 +141,12 @@ class TaskPool:
 
     def _collect_timed_out(self) -> list[FinishedAttempt]:
         seconds = self.timeout.total_seconds()
-        started_before = monotonic() - seconds
+        now = monotonic()
         timed_out = []
         for attempt in self._running:
-            if not attempt.is_overdue and attempt.started_at <= started_before:
+            if not attempt.is_overdue and attempt.overdue_at <= now:
                 attempt.is_overdue = True
-                reason = f"TaskTimeout: The attempt timed out after {seconds:g} s."
+                reason = f"TaskTimeout: {TaskTimeout(seconds)}"
                 stack = _format_stack(attempt.thread_id)
                 failure = AttemptFailed("TaskTimeout", reason, stack, loggable_traceback=stack)
                 timed_out.append(FinishedAttempt(attempt.task, failure, seconds))
@@ -131,6 +157,7 @@ class TaskPool:
         while True:
             attempt = self._to_run.get()
             attempt.thread_id = threading.get_ident()
+            attempt.runner = runner
             result = runner.run(attempt.task)
             self._finished.put((attempt, result, monotonic() - attempt.started_at))
             self._on_finish()

@@ -6,6 +6,7 @@ transaction open. Any number of these processes may run, and none needs the brok
 
 from contextlib import suppress
 from functools import partial
+from math import inf
 from time import monotonic
 
 from persistence.engine import errors
@@ -24,7 +25,7 @@ from worker.runtime.stop import StopFlag
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tasks.attempt import AttemptRunner
 from worker.tasks.pool import TaskPool
-from worker.tasks.reporter import AttemptLog, TaskReporter
+from worker.tasks.reporter import TaskReporter
 from worker.tasks.result_buffer import ResultBuffer
 from worker.tasks.starter import TaskStarter
 from worker.tasks.wakeup import Wakeup
@@ -33,6 +34,8 @@ POSTGRESQL_POLL_SECONDS = 0.5  # for tasks that become due without a notificatio
 SQLITE_POLL_SECONDS = 0.1
 QUERY_CONNECTIONS = 4  # shared by all threads, for `queries` and `database` of handlers
 DRAIN_POLL_SECONDS = 0.1  # leaves time to release the leases before the watchdog ends the process
+# Only a restart frees overdue threads. The other handler classes go on for this long before it.
+MAX_STUCK_SECONDS = 300.0
 
 _OUTAGE_ERRORS = (errors.DatabaseUnavailable, errors.TransactionConflict, errors.ConcurrentWrite)
 
@@ -74,18 +77,17 @@ class TaskProcess:
             for task_type, handler in component.handler_by_task_type.items()
         }
         self._pools = list(pools.values())
-        self._reporter = TaskReporter(
-            health, AttemptLog(component), self._pools, list(pool_by_type)
-        )
+        self._reporter = TaskReporter(component, health, self._pools)
         self._result_buffer = ResultBuffer(component, self._reporter, health.tick)
         self._starter = TaskStarter(component, pool_by_type, self._result_buffer)
+        self._reporter.export_throttling(self._starter.is_throttled)
 
     def run(self) -> None:
         """Run tasks until asked to stop, then finish the running ones.
 
         Raises:
             UnsuitableDatabase: At the start, if the component cannot work with this database.
-            TaskThreadsStuck: All threads of a handler class have exceeded their timeout.
+            TaskThreadsStuck: All threads of a handler class have been overdue for too long.
         """
         stuck_pool = None
         with suppress(StopRequested), self._query_database:
@@ -119,20 +121,37 @@ class TaskProcess:
     # The loop
 
     def _serve(self) -> TaskPool | None:
-        """Run tasks until a stop is requested, or all threads of a pool hang; return that pool."""
+        """Run tasks until a stop is requested, or a pool needs a restart; return that pool."""
         self._health.set_serving(True)
         log.info("running tasks", threads={pool.name: pool.size for pool in self._pools})
+        stuck_pool = None
         with suppress(StopRequested):  # The time to drain has passed during an outage.
-            while not self._stop:
+            while not self._stop and not stuck_pool:
                 self._wait(self._record_and_claim())
-                if pool := self._find_stuck_pool():
-                    log.error("all threads of a task handler hang; exiting", handler=pool.name)
-                    self._stop.set_after_failure(HUNG_EXIT_CODE)
-                    return pool
-        return None
+                stuck_pool = self._find_pool_that_needs_restart()
+            if stuck_pool:
+                log.error("exiting after the running attempts", handler=stuck_pool.name)
+                self._let_running_attempts_end()
+                self._stop.set_after_failure(HUNG_EXIT_CODE)
+        return stuck_pool
 
-    def _find_stuck_pool(self) -> TaskPool | None:
-        return next((pool for pool in self._pools if pool.overdue_threads == pool.size), None)
+    def _find_pool_that_needs_restart(self) -> TaskPool | None:
+        stuck_since = {pool: pool.stuck_since for pool in self._pools if pool.stuck_since}
+        if not stuck_since:
+            return None
+        first = min(stuck_since, key=stuck_since.__getitem__)
+        others_go_on = len(stuck_since) < len(self._pools)
+        if others_go_on and monotonic() - stuck_since[first] < MAX_STUCK_SECONDS:
+            return None
+        return first
+
+    def _let_running_attempts_end(self) -> None:
+        """Wait until no attempt is within its timeout. Claim only tasks that end sooner."""
+        while not self._stop and (deadlines := self._deadlines()):
+            self._wait(self._record_and_claim(ending_before=max(deadlines)))
+
+    def _deadlines(self) -> list[float]:
+        return [deadline for pool in self._pools for deadline in pool.deadlines]
 
     def _drain(self, stuck_pool: TaskPool | None) -> None:
         """Wait for the running attempts and record them, for `DRAIN_TIMEOUT` at most.
@@ -162,8 +181,11 @@ class TaskProcess:
         is_running = any(pool.pending_tasks for pool in self._pools)
         return is_running or bool(self._result_buffer.tasks)
 
-    def _record_and_claim(self) -> float:
+    def _record_and_claim(self, ending_before: float = inf) -> float:
         """Record the finished attempts, and claim due tasks unless the process is stopping.
+
+        Args:
+            ending_before: Only tasks whose timeout ends before this monotonic time are claimed.
 
         Returns:
             The seconds after which there may be more to do.
@@ -175,7 +197,7 @@ class TaskProcess:
         try:
             self._result_buffer.record_all()
             if not self._stop:
-                seconds = min(seconds, self._starter.start_due_tasks())
+                seconds = min(seconds, self._starter.start_due_tasks(ending_before))
         except errors.PersistenceError as error:  # The results stay in memory.
             self._health.report_problem(ProcessState.CANNOT_WRITE, str(error))
             self._retry_database.record_failure(error)
@@ -190,5 +212,5 @@ class TaskProcess:
     def _wait(self, max_seconds: float) -> None:
         """Wait until a thread finishes or times out, or a task becomes due."""
         self._health.tick()
-        timeouts = (pool.next_timeout_at - monotonic() for pool in self._pools)
+        timeouts = (deadline - monotonic() for deadline in self._deadlines())
         self._wakeup.wait(max(0.0, min([max_seconds, *timeouts])))

@@ -12,17 +12,26 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import LAST_TASK_ATTEMPT_HEADER, encode_attempt
-from persistence.waiting.kinds import TaskWait, WaitingCommand
+from persistence.waiting.encoding import GIVEN_UP_HEADER, LAST_TASK_ATTEMPT_HEADER, encode_attempt
+from persistence.waiting.kinds import CommandAttempt, NewWaitingCommand, TaskWait, WaitingCommand
+from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.task_pauses import paused_time
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.processing.attempts import current_attempt
+from worker.definition.task_handler import RetryLater
+from worker.processing.attempts import current_attempt, uncounted_attempt
 from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import describe_failed_attempt
 from worker.processing.follow_ups import InvalidFollowUp, store_follow_up
 from worker.processing.recorder import Recorder
-from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
-from worker.tasks.decisions import Retry, decide_after_failed_attempt, with_unknown_result_notice
+from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, FinishedAttempt, Succeeded
+from worker.tasks.decisions import (
+    Retry,
+    decide_after_deferral,
+    decide_after_failed_attempt,
+    with_unknown_result_notice,
+)
+from worker.tasks.giving_up import build_give_up_task, give_up_task_id
 
 
 class RecordedAttempts(NamedTuple):
@@ -99,6 +108,16 @@ class _AttemptRecorder:
         result = attempt.result
         if isinstance(result, Succeeded):
             return self._record_success(item, result)
+        return self._record_under_lease(item, task, result)
+
+    def _record_under_lease(
+        self,
+        item: DecodedMessage,
+        task: ClaimedTask,
+        result: Deferred | AttemptFailed | FailedForGood,
+    ) -> CommandResult:
+        locked = self._locked[task.command_id]
+        entry = self._unit.inbox.get(task.command_id)
         wait = locked.wait
         if not isinstance(wait, TaskWait) or wait.lease_id != task.lease_id:
             return results.DUPLICATE
@@ -108,6 +127,8 @@ class _AttemptRecorder:
             if task.crash_count or (entry and entry.attempt > 1):
                 result = replace(result, reason=with_unknown_result_notice(result.reason))
             return self._record_dead_letter(item, result)
+        if isinstance(result, Deferred):
+            return self._defer_or_give_up(item, wait, result)
         return self._retry_or_give_up(item, wait, result)
 
     def refuse_known_follow_ups(self, attempt: FinishedAttempt) -> FinishedAttempt:
@@ -139,44 +160,69 @@ class _AttemptRecorder:
     def _retry_or_give_up(
         self, item: DecodedMessage, wait: TaskWait, failure: AttemptFailed
     ) -> CommandResult:
-        assert item.command_id is not None
-        unit = self._unit
-        attempt = current_attempt(item.message, unit.inbox.get(item.command_id))
-        now = unit.now()
+        attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
         decision = decide_after_failed_attempt(
-            now,
-            wait.began_at or now,
-            self._retry_period(item),
+            self._unit.now(),
+            self._time_left(item, wait),
             attempt.counted_attempts,
             self._component.settings.retry_delays,
         )
         if not isinstance(decision, Retry):
-            reason = with_unknown_result_notice(failure.reason)
-            final_failure = FailedForGood("failed", reason, failure.traceback)
-            return self._record_dead_letter(item, final_failure)
-        next_attempt = attempt.next_attempt()
-        number = next_attempt.number
-        unit.inbox.record(InboxEntry(item.command_id, item.digest, results.RETRYING, number))
-        message = item.message.to_stored_command(**encode_attempt(next_attempt))
+            return self._give_up(item, failure)
         error = describe_failed_attempt(failure.reason, failure.loggable_traceback)
-        locked = self._locked[item.command_id]
-        unit.tasks.schedule_retry(locked.id, message, number, decision.due_at, error)
-        self._locked[item.command_id] = locked._replace(attempt=number)
+        self._schedule(item, attempt.next_attempt(), decision, error)
         return results.RETRYING
 
-    def _retry_period(self, item: DecodedMessage) -> timedelta:
-        if item.message.headers.get(LAST_TASK_ATTEMPT_HEADER):
+    def _defer_or_give_up(
+        self, item: DecodedMessage, wait: TaskWait, deferred: Deferred
+    ) -> CommandResult:
+        if _is_last_attempt(item):
+            return self._give_up(item, AttemptFailed.from_error(RetryLater(deferred.after)))
+        attempt = uncounted_attempt(item.message, self._unit.inbox.get(item.command_id))
+        retry = decide_after_deferral(self._unit.now(), self._time_left(item, wait), deferred.after)
+        self._schedule(item, attempt, retry, error=None)
+        return results.DEFERRED
+
+    def _time_left(self, item: DecodedMessage, wait: TaskWait) -> timedelta:
+        """Return the rest of `retry_for`. The time in which the type was paused does not count."""
+        if _is_last_attempt(item):
             return timedelta(0)
-        return self._component.handler_by_task_type[item.message.type or ""].retry_for
+        task_type = item.message.type or ""
+        now = self._unit.now()
+        began_at = wait.began_at or now
+        used = now - began_at - paused_time(self._unit.tasks.pauses(task_type), began_at, now)
+        return self._component.handler_by_task_type[task_type].retry_for - used
+
+    def _schedule(
+        self, item: DecodedMessage, attempt: CommandAttempt, retry: Retry, error: str | None
+    ) -> None:
+        assert item.command_id is not None
+        number = attempt.number
+        self._unit.inbox.record(InboxEntry(item.command_id, item.digest, results.RETRYING, number))
+        headers = encode_attempt(attempt)
+        if retry.is_last:
+            headers[LAST_TASK_ATTEMPT_HEADER] = 1
+        message = item.message.to_stored_command(**headers)
+        locked = self._locked[item.command_id]
+        self._unit.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
+        self._locked[item.command_id] = locked._replace(attempt=number)
+
+    def _give_up(self, item: DecodedMessage, last: AttemptFailed) -> CommandResult:
+        reason = with_unknown_result_notice(last.reason)
+        failure = FailedForGood("failed", reason, last.traceback, is_readable=last.is_readable)
+        return self._record_dead_letter(item, failure)
 
     def _record_dead_letter(self, item: DecodedMessage, failure: FailedForGood) -> CommandResult:
         assert item.command_id is not None
         attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        headers = {}
+        if failure.is_readable and self._store_give_up_task(item, failure.reason):
+            headers[GIVEN_UP_HEADER] = 1
         dead_letter = DeadLetter(
             kind=failure.kind,
             reason=failure.reason,
             errors=dict(failure.errors),
-            command=item.message.to_stored_command(),
+            command=item.message.to_stored_command(**headers),
             command_id=item.command_id,
             type=item.message.type,
             traceback=failure.traceback,
@@ -184,3 +230,21 @@ class _AttemptRecorder:
         )
         self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
         return self._commands.record_failed(item, dead_letter)
+
+    def _store_give_up_task(self, item: DecodedMessage, reason: str) -> bool:
+        """Store the task that calls `@on_give_up`, if one is needed. Tell whether one is."""
+        assert item.command_id is not None
+        task = build_give_up_task(self._component, item.message, item.command_id, reason)
+        if task is None:
+            return False
+        task_id = give_up_task_id(item.command_id)
+        if not self._unit.inbox.stored_ids_among([task_id]):  # An export may have been edited.
+            message = task.message.to_stored_command()
+            self._unit.inbox.record(InboxEntry(task_id, task.digest, results.RETRYING, 1))
+            new = NewWaitingCommand(message, task_id, attempt=1)
+            self._unit.waiting.schedule_task(new, self._unit.now())
+        return True
+
+
+def _is_last_attempt(item: DecodedMessage) -> bool:
+    return bool(item.message.headers.get(LAST_TASK_ATTEMPT_HEADER))

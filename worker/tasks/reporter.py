@@ -14,8 +14,9 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.log_lines import LogLineFields, command_log_line
 from worker.runtime.health import Health
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
-from worker.tasks.attempt import AttemptFailed, FailedForGood, FinishedAttempt, Succeeded
+from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, FinishedAttempt, Succeeded
 from worker.tasks.pool import TaskPool
+from worker.tasks.recent_attempts import RecentAttempts
 
 REPEATED_FAILURE_WARNING_INTERVAL_SECONDS = 60.0
 
@@ -47,6 +48,10 @@ class AttemptLog:
             case _ if state == results.DUPLICATE:
                 event = "a task attempt failed after it had lost its lease; this does not count"
                 log.info(**self._line(attempt, event))
+            case Deferred(after=after) if state == results.DEFERRED:
+                log.debug(**self._line(attempt, "task deferred", seconds=after.total_seconds()))
+            case Deferred():
+                log.error(**self._line(attempt, "task given up", kind="failed"))
             case FailedForGood(kind=kind):
                 log.error(**self._line(attempt, "task given up", kind=kind))
             case AttemptFailed() as failure if state == results.RETRYING:
@@ -75,17 +80,16 @@ class AttemptLog:
 class TaskReporter:
     """Counts and logs the recorded attempts, and exports the use of each class's threads."""
 
-    def __init__(
-        self,
-        health: Health,
-        attempt_log: AttemptLog,
-        pools: Sequence[TaskPool],
-        task_types: Sequence[str],
-    ) -> None:
+    def __init__(self, component: Component, health: Health, pools: Sequence[TaskPool]) -> None:
         metrics = health.metrics
         self._metrics = metrics
         self._activity = health.activity
-        self._attempt_log = attempt_log
+        self._attempt_log = AttemptLog(component)
+        self._task_types = list(component.handler_by_task_type)
+        self._recent = RecentAttempts(component.database, self._task_types)
+        health.activity.report_tasks_with(self._recent.report)
+        for task_type in self._task_types:
+            metrics.count_commands(task_type, results.DEFERRED, 0)
         self._pools = pools
         self._busy_share = 0.0
         self._load_noted_at = monotonic()
@@ -93,7 +97,7 @@ class TaskReporter:
             "task_seconds",
             "Duration of the attempts of tasks.",
             _ATTEMPT_BUCKETS_SECONDS,
-            type=task_types,
+            type=self._task_types,
         )
 
         def add_gauge(name: str, description: str, read: Callable[[TaskPool], int]) -> None:
@@ -109,6 +113,15 @@ class TaskReporter:
             lambda pool: pool.overdue_threads,
         )
 
+    def export_throttling(self, is_throttled: Callable[[str], bool]) -> None:
+        """Export for each type whether its rate limit holds it back."""
+        self._metrics.add_callback_gauge(
+            "task_throttled",
+            "1 while the rate limit allows no claim of this type.",
+            lambda: {task_type: is_throttled(task_type) for task_type in self._task_types},
+            "type",
+        )
+
     def report(self, attempt: FinishedAttempt, state: CommandResult) -> None:
         """Count and log an attempt whose result is committed, with its task's state afterwards."""
         task = attempt.task
@@ -116,6 +129,7 @@ class TaskReporter:
         if attempt.seconds:
             self._attempt_seconds.labels(task.type).observe(attempt.seconds)
         self._metrics.summary.add({state: 1}, attempt.seconds)
+        self._recent.add(task.type, attempt.result)
         self._attempt_log.write(attempt, state)
 
     def note_load(self, unrecorded_count: int) -> None:

@@ -1,13 +1,18 @@
-"""Claims as many due tasks as there are free threads, and hands them to the threads."""
+"""Claims as many due tasks as threads and rate limits allow, and hands them to the threads."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from math import inf
 from time import monotonic
 from uuid import UUID, uuid4
 
+from domain.introspection.annotations import qualified_class_name
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
+from persistence.waiting.task_pauses import read_paused_types
+from persistence.waiting.task_rates import Pace
 from worker.component import Component
+from worker.definition.give_up import is_give_up_type
+from worker.definition.task_handler import rate_limit_of
 from worker.tasks.attempt import FinishedAttempt
 from worker.tasks.decisions import failure_after_crashes
 from worker.tasks.pool import TaskPool
@@ -21,6 +26,8 @@ LOCKED_TASK_RETRY_SECONDS = 0.05
 # would read the same index entries again and again.
 LOOK_AHEAD_SECONDS = 0.5
 BUSY_LOOK_AHEAD_SECONDS = 0.05
+# How often the paused types are read. Each claim checks its own type too.
+PAUSE_POLL_SECONDS = 0.5
 
 
 class TaskStarter:
@@ -42,20 +49,57 @@ class TaskStarter:
         result_buffer: ResultBuffer,
     ) -> None:
         self._database = component.database
+        self._component_name = component.settings.component_name
         self._max_attempts = component.settings.max_attempts
-        self._claimer = TaskClaimer(component.database, component.settings.component_name)
+        self._claimer = TaskClaimer(component.database, self._component_name)
         self._pool_by_type = pool_by_type
         self._pools = set(pool_by_type.values())
         self._unanswered_lease_ids: set[UUID] = set()
         self._result_buffer = result_buffer
+        self._pace_by_type = _pace_by_type(component)
+        self._paused_types: set[str] = set()
+        # These times are those of `monotonic`.
+        self._throttled_until = dict.fromkeys(self._pace_by_type.values(), -inf)
+        self._pauses_read_at = -inf
         self._looked_at = -inf
 
-    def start_due_tasks(self) -> float:
-        """Claim and start due tasks, the oldest first. Return the seconds until the next look."""
+    def start_due_tasks(self, ending_before: float) -> float:
+        """Claim and start due tasks, the oldest first. Return the seconds until the next look.
+
+        Only tasks whose timeout ends before the monotonic time `ending_before` are claimed.
+        """
         self._release_unanswered_claims()
-        types = [type_ for type_, pool in self._pool_by_type.items() if pool.free_threads]
-        if not types:
-            return inf
+        self._read_pauses_if_due()
+        now = monotonic()
+        types = [
+            task_type
+            for task_type, pool in self._pool_by_type.items()
+            if self._can_claim(task_type) and now + pool.timeout.total_seconds() < ending_before
+        ]
+        seconds = self._start_due_tasks_of(types) if types else inf
+        waits = (until - monotonic() for until in self._throttled_until.values() if until > now)
+        return min([seconds, *waits])
+
+    def is_throttled(self, task_type: str) -> bool:
+        """Tell whether a rate limit allows no claim of a type now. Other threads may call this."""
+        pace = self._pace_by_type.get(task_type)
+        return pace is not None and monotonic() < self._throttled_until[pace]
+
+    def release_unfinished_tasks(self) -> None:
+        """Give up the leases of the tasks without a recorded result, because the process stops."""
+        self._unanswered_lease_ids |= {task.lease_id for task in self._pending_tasks()}
+        self._release_unanswered_claims()
+
+    def _read_pauses_if_due(self) -> None:
+        if self._pools and monotonic() - self._pauses_read_at >= PAUSE_POLL_SECONDS:
+            self._paused_types = set(read_paused_types(self._database, self._component_name))
+            self._pauses_read_at = monotonic()
+
+    def _can_claim(self, task_type: str) -> bool:
+        is_held_back = task_type in self._paused_types or self.is_throttled(task_type)
+        return self._pool_by_type[task_type].free_threads > 0 and not is_held_back
+
+    def _start_due_tasks_of(self, types: Sequence[str]) -> float:
         is_busy = monotonic() - self._looked_at < BUSY_LOOK_AHEAD_SECONDS
         self._looked_at = monotonic()
         seconds_until_due = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
@@ -69,21 +113,14 @@ class TaskStarter:
             seconds_until_due = min(seconds_until_due, seconds)
         return seconds_until_due
 
-    def release_unfinished_tasks(self) -> None:
-        """Give up the leases of the tasks without a recorded result, because the process stops."""
-        self._unanswered_lease_ids |= {task.lease_id for task in self._pending_tasks()}
-        self._release_unanswered_claims()
-
     def _claim_and_start(self, task_type: str) -> float:
         """Claim due tasks of one type. Return the seconds after which to look at it again."""
         pool = self._pool_by_type[task_type]
-        if not pool.free_threads:
+        if not self._can_claim(task_type):  # Another type of its class has been claimed.
             return inf
         lease = Lease(uuid4(), self._database.now() + pool.timeout + LEASE_MARGIN)
         self._unanswered_lease_ids.add(lease.id)
-        tasks = self._claimer.claim(
-            task_type, pool.free_threads, lease, with_suspects=not self._runs_suspect()
-        )
+        tasks = self._claim(task_type, pool.free_threads, lease)
         self._unanswered_lease_ids.remove(lease.id)
         for task in tasks:
             failure = failure_after_crashes(task.crash_count, self._max_attempts)
@@ -93,7 +130,18 @@ class TaskStarter:
                 pool.start(task)
         if not tasks:
             return LOCKED_TASK_RETRY_SECONDS
-        return 0.0 if pool.free_threads else inf
+        return 0.0 if self._can_claim(task_type) else inf
+
+    def _claim(self, task_type: str, limit: int, lease: Lease) -> list[ClaimedTask]:
+        with_suspects = not self._runs_suspect()
+        pace = self._pace_by_type.get(task_type)
+        if pace is None:
+            return self._claimer.claim(task_type, limit, lease, with_suspects=with_suspects)
+        tasks, seconds = self._claimer.claim_at_pace(
+            task_type, limit, lease, pace, with_suspects=with_suspects
+        )
+        self._throttled_until[pace] = monotonic() + seconds
+        return tasks
 
     def _release_unanswered_claims(self) -> None:
         """Undo claims whose answer was lost in an outage, so that they do not count as crashes."""
@@ -108,3 +156,14 @@ class TaskStarter:
         """Return the tasks that would be counted as crashed if the process died now."""
         running = [task for pool in self._pools for task in pool.pending_tasks]
         return running + self._result_buffer.tasks
+
+
+def _pace_by_type(component: Component) -> dict[str, Pace]:
+    """Return the rate limit of each type that has one. All types of a class share it."""
+    paces = {}
+    for task_type, handler in component.handler_by_task_type.items():
+        rate = rate_limit_of(handler)
+        if rate and not is_give_up_type(task_type):
+            name = qualified_class_name(handler)
+            paces[task_type] = Pace(name, rate.limit, rate.per.total_seconds())
+    return paces

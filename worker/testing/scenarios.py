@@ -22,7 +22,7 @@ from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient
 from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.tasks import TaskResult, create_query_handler
+from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult, create_query_handler
 from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
 
@@ -91,8 +91,8 @@ class World:
         outcomes: The first event of each accepted command, in order. After `unchanged()`, that is
             a `CommandAccepted`.
         error: Why a command, event, task or scheduled run was refused: a `DomainError`, or an
-            `Undecodable` if it is invalid. `handle`, `client`, `deliver` and `run_task` first
-            set it to None; `advance` never does.
+            `Undecodable` if it is invalid. `handle`, `client`, `deliver`, `run_task` and
+            `give_up` first set it to None; `advance` never does.
 
     Example:
         ```python
@@ -264,7 +264,8 @@ class World:
 
         The handler's `queries` and `database` read the scenario. The commands that it returns wait
         in `follow_ups` until `advance` applies them. A `DomainError` ends the task, and is stored
-        in `error`. Any other exception propagates, and the task stays in `tasks`.
+        in `error`; its method under `@on_give_up` runs at once. After `RetryLater`, the task is due
+        again at that time. Any other exception propagates, and the task stays in `tasks`.
 
         Args:
             task: An entry of `tasks`.
@@ -283,6 +284,40 @@ class World:
         self.error = None
         try:
             self._timeline.run_task(task, settings)
+        except DomainError as error:
+            self.error = error
+
+    def give_up(
+        self,
+        task: Task,
+        reason: str = DEFAULT_GIVE_UP_REASON,
+        *,
+        settings: TeamSettings | None = None,
+    ) -> None:
+        """End a task as a dead letter, as the end of `retry_for` does.
+
+        Its method under `@on_give_up`, if it has one, runs at once, as in `run_task`. If that
+        raises, a copy of the task with another id stays in `tasks`, and stands for that method.
+
+        Args:
+            task: An entry of `tasks`.
+            reason: The reason of the dead letter, which that method gets.
+            settings: The handler's `self.settings`. By default, those of the environment.
+
+        Raises:
+            ValueError: The task has ended, or is not due yet.
+
+        Example:
+            ```python
+            (charge,) = world.tasks
+            world.give_up(charge)
+            world.advance()
+            assert world.view().state == "in review"
+            ```
+        """
+        self.error = None
+        try:
+            self._timeline.give_up(task, reason, settings)
         except DomainError as error:
             self.error = error
 

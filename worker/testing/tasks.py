@@ -1,31 +1,37 @@
 """Finds the task that a test names, runs it in the test's thread, and records its end."""
 
 from collections.abc import Sequence
+from contextlib import closing
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Any
 from unittest.mock import patch
 
-from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.messages import Command, Task
-from domain.plain_errors import rejection_code
 from domain.query_handler import QueryHandler
-from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.database import Database
 from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
-from worker.amqp.wire import message_from_stored_command, to_storable_text
+from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.definition.task_handler import TaskQueries, check_task_handler_settings
+from worker.definition.task_handler import TaskQueries, check_task_handler_settings, event_loop_of
 from worker.processing.follow_ups import FollowUpEncoder
-from worker.tasks.attempt import FailedForGood, FinishedAttempt, Succeeded, isolated_context
+from worker.tasks.attempt import (
+    AttemptResult,
+    FinishedAttempt,
+    Succeeded,
+    call_method,
+    isolated_context,
+)
 from worker.tasks.recording import record_attempts
 from worker.team import TeamSettings
 from worker.testing.backends import open_reader, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
 
 TaskResult = Command | FollowUp | Sequence[Command | FollowUp] | None
+
+DEFAULT_GIVE_UP_REASON = "The test has given up the task."
 
 
 def due_tasks(waiting: Sequence[WaitingFollowUp], now: datetime) -> list[Task]:
@@ -64,7 +70,7 @@ def follow_ups_of_given_result(task: Task, result: TaskResult) -> list[FollowUp]
 
 
 def call_task_handler(
-    component: Component, task: Task, project_settings: TeamSettings | None
+    component: Component, task: Task, claimed: ClaimedTask, project_settings: TeamSettings | None
 ) -> list[FollowUp]:
     """Run a task with a new instance of its handler, and return its follow-ups.
 
@@ -88,7 +94,9 @@ def call_task_handler(
         queries = TaskQueries(partial(create_query_handler, component, reader), reader)
         context = isolated_context()
         handler = context.run(handler_class, project_settings, queries)
-        return context.run(handler.handle, task)
+        message = message_from_stored_command(claimed.message)
+        with closing(event_loop_of(handler)):
+            return context.run(call_method, handler, task, message)
 
 
 def create_query_handler(
@@ -98,27 +106,21 @@ def create_query_handler(
     return QueryHandler(component.aggregate_with_name_or_view(name).views(reader))
 
 
-def record_task_success(component: Component, task: Task, follow_ups: Sequence[FollowUp]) -> None:
-    """Replace a stored task by its follow-ups.
-
-    Raises:
-        InvalidFollowUp: One cannot be encoded and read back. The task keeps waiting.
-    """
-    claimed = _claim(component, task)
-    message = message_from_stored_command(claimed.message)
-    now = component.database.now()
-    encoded = FollowUpEncoder(component).encode(follow_ups, task, message, now)
-    record_attempts(component, [FinishedAttempt(claimed, Succeeded(encoded))])
-
-
-def record_task_rejection(component: Component, task: Task, rejection: DomainError) -> None:
-    """Turn a stored task into a dead letter of the kind `rejected`."""
-    code = rejection_code(rejection)
-    reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
-    failure = FailedForGood(DEAD_LETTER_KIND_REJECTED, reason)
-    record_attempts(component, [FinishedAttempt(_claim(component, task), failure)])
-
-
-def _claim(component: Component, task: Task) -> ClaimedTask:
+def claim_task(component: Component, task: Task) -> ClaimedTask:
+    """Begin an attempt. The task stays due until a result is recorded."""
     claimer = TaskClaimer(component.database, component.settings.component_name)
     return claimer.claim_by_id(task.command_id)
+
+
+def encode_success(
+    component: Component, task: Task, claimed: ClaimedTask, follow_ups: Sequence[FollowUp]
+) -> Succeeded:
+    """Encode the result of an attempt. Raises `InvalidFollowUp` if it cannot be read back."""
+    message = message_from_stored_command(claimed.message)
+    now = component.database.now()
+    return Succeeded(FollowUpEncoder(component).encode(follow_ups, task, message, now))
+
+
+def record_result(component: Component, claimed: ClaimedTask, result: AttemptResult) -> None:
+    """Record an attempt as a task process does."""
+    record_attempts(component, [FinishedAttempt(claimed, result)])

@@ -13,11 +13,15 @@ from domain.messages import RunSchedule, Task
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
+from worker.amqp.wire import to_storable_text
 from worker.component import Component
+from worker.definition.task_handler import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT
 from worker.processing.scheduler import Scheduler
+from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
+from worker.tasks.giving_up import give_up_task_id
 from worker.team import TeamSettings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 from worker.testing.foreign_events import ForeignEventSource
@@ -25,10 +29,11 @@ from worker.testing.schedules import ScheduleRunTracker, schedule_named
 from worker.testing.tasks import (
     TaskResult,
     call_task_handler,
+    claim_task,
     due_tasks,
+    encode_success,
     follow_ups_of_given_result,
-    record_task_rejection,
-    record_task_success,
+    record_result,
     require_due_task,
 )
 
@@ -127,19 +132,37 @@ class Timeline:
     def complete_task(self, task: Task, result: TaskResult) -> None:
         """Replace a due task by a given result. It keeps waiting if that is invalid."""
         task = require_due_task(task, self.waiting, self.now)
+        follow_ups = follow_ups_of_given_result(task, result)
         with self.running():
-            record_task_success(self.component, task, follow_ups_of_given_result(task, result))
+            claimed = claim_task(self.component, task)
+            success = encode_success(self.component, task, claimed, follow_ups)
+            record_result(self.component, claimed, success)
 
     def run_task(self, task: Task, settings: TeamSettings | None) -> None:
-        """Make one attempt of a due task, and raise its exception. A `DomainError` ends it."""
+        """Make one attempt of a due task, and raise its exception, except for `RetryLater`."""
         task = require_due_task(task, self.waiting, self.now)
         with self.running():
+            claimed = claim_task(self.component, task)
             try:
-                follow_ups = call_task_handler(self.component, task, settings)
+                follow_ups = call_task_handler(self.component, task, claimed, settings)
+            except RetryLater as request:
+                record_result(self.component, claimed, Deferred(request.after))
+                self._run_give_up_task_of(task, settings)  # It may have been the last attempt.
+                return
             except DomainError as rejection:
-                record_task_rejection(self.component, task, rejection)
+                record_result(self.component, claimed, failure_from_rejection(rejection))
+                self._run_give_up_task_of(task, settings)
                 raise
-            record_task_success(self.component, task, follow_ups)
+            success = encode_success(self.component, task, claimed, follow_ups)
+            record_result(self.component, claimed, success)
+
+    def give_up(self, task: Task, reason: str, settings: TeamSettings | None) -> None:
+        """Turn a due task into a dead letter, and call its method under `@on_give_up`."""
+        task = require_due_task(task, self.waiting, self.now)
+        failure = FailedForGood("failed", to_storable_text(reason))
+        with self.running():
+            record_result(self.component, claim_task(self.component, task), failure)
+        self._run_give_up_task_of(task, settings)
 
     def run_schedule(self, name: str, at: datetime | None, apply_run: ApplyRun) -> None:
         """Apply the run of a schedule for a planned time. It stays open if `apply_run` raises."""
@@ -153,6 +176,11 @@ class Timeline:
         """Let `advance` run a schedule at each of its planned times from now on."""
         schedule = schedule_named(self.component.definition.schedules, name)
         self._schedule_runs.start(schedule, self.now)
+
+    def _run_give_up_task_of(self, task: Task, settings: TeamSettings | None) -> None:
+        stored = self.find_waiting(give_up_task_id(task.command_id))
+        if stored and isinstance(stored.command, Task):
+            self.run_task(stored.command, settings)
 
     def _apply_due_command(
         self, scheduler: Scheduler, guard: EndlessFollowUpGuard, apply_command: ApplyCommand

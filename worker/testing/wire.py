@@ -24,7 +24,7 @@ from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.foreign_events import translation_error
-from worker.testing.tasks import TaskResult
+from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult
 from worker.testing.timeline import Timeline
 
 
@@ -211,9 +211,9 @@ class Wire:
     def run_task(self, task: Task, *, settings: TeamSettings | None = None) -> None:
         """Make one attempt of a task, with a new instance of its handler and in this thread.
 
-        The commands that it returns wait until `advance` applies them. Each exception of the
-        handler propagates. After a `DomainError`, the task is a dead letter; after any other, it
-        stays in `tasks`.
+        The commands that it returns wait until `advance` applies them. After `RetryLater`, the
+        task is due again at that time. Each other exception propagates. After a `DomainError`, the
+        task is given up; after any other, it stays in `tasks`.
 
         Args:
             task: An entry of `tasks`.
@@ -224,6 +224,28 @@ class Wire:
             SettingsError: The handler needs settings of another class.
         """
         self._timeline.run_task(task, settings)
+
+    def give_up(
+        self,
+        task: Task,
+        reason: str = DEFAULT_GIVE_UP_REASON,
+        *,
+        settings: TeamSettings | None = None,
+    ) -> None:
+        """End a task as a dead letter, as the end of `retry_for` does.
+
+        Its method under `@on_give_up`, if it has one, runs at once, as in `run_task`. If that
+        raises, a copy of the task with another id stays in `tasks`, and stands for that method.
+
+        Args:
+            task: An entry of `tasks`.
+            reason: The reason of the dead letter, which that method gets.
+            settings: The handler's `self.settings`. By default, those of the environment.
+
+        Raises:
+            ValueError: The task has ended, or is not due yet.
+        """
+        self._timeline.give_up(task, reason, settings)
 
     def run_schedule(self, name: str, *, at: datetime | None = None) -> None:
         """Apply the run of a schedule for one planned time. The clock does not move.

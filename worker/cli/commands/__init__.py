@@ -35,6 +35,8 @@ cli = OrderedCliGroup(
         operating.handover,
         dead.dead,
         waiting.waiting,
+        operating.pause,
+        operating.resume,
         operating.command,
         operating.show,
         operating.watch,

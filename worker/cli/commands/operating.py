@@ -66,6 +66,26 @@ handover = lazy_cli_command(
     ],
 )
 
+_TASK_TYPE_ARGUMENT = Argument(["task_type"], metavar="TYPE")
+
+pause = lazy_cli_command(
+    "pause",
+    "pausing:pause",
+    help="""Stop running one type of task, in all processes.
+
+    TYPE is a name such as task.Charge. Running attempts go on, and new tasks are stored. The pause
+    lasts until `resume`, and its time does not count against the tasks' retry_for.
+    """,
+    params=[_TASK_TYPE_ARGUMENT, AUDIT_ACTOR_OPTION],
+)
+
+resume = lazy_cli_command(
+    "resume",
+    "pausing:resume",
+    help="End the pause of one type of task.",
+    params=[_TASK_TYPE_ARGUMENT, AUDIT_ACTOR_OPTION],
+)
+
 command = lazy_cli_command(
     "command",
     "command_status:show_command_status",

@@ -63,7 +63,7 @@ _list_waiting_causes_cli_command = lazy_cli_command(
 _list_schedules_cli_command = lazy_cli_command(
     "schedules",
     "waiting:list_schedules",
-    help="List the schedules, each with its next run.",
+    help="List the schedules, each with its last and its next run.",
     params=[JSON_OPTION],
 )
 

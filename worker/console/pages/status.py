@@ -51,11 +51,12 @@ def show_overview(request: ConsoleRequest) -> Response:
         tiles = build_unknown_tiles()
     else:
         tiles = build_tiles(data["now"], _problems_by_topic(request), request.app_state.component)
+    has_tasks = bool(request.app_state.component.handler_by_task)
     return request.render(
         "overview.html",
         data,
         tiles=tiles,
-        plots=build_plots(samples, step_seconds, datetime.now(UTC)),
+        plots=build_plots(samples, step_seconds, datetime.now(UTC), has_tasks=has_tasks),
         span=span,
         step_seconds=step_seconds,
         plot_width=POINTS_PER_PLOT,

@@ -10,12 +10,14 @@ from uuid import UUID
 import click
 from starlette.responses import Response
 
+from persistence.processes.reports import list_processes
 from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.operations.schedule_status import read_schedule_status
+from worker.operations.task_control import list_task_types, old_process_warning
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.waiting import (
     OMITTED_PLANNED_NOTICE,
@@ -61,6 +63,10 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     # From these, the heading, the states and the table of tasks add up.
     counts_by_task_type = waiting.count_by_state()
     counts = sum(counts_by_task_type.values(), Counter[WaitState]())
+    scope = state.read_database, state.component_name
+    tasks = [request.redactor.redact_task_status(each) for each in read_task_status(*scope)]
+    task_types = list_task_types(state.component, state.read_database, tasks)
+    is_steered = any(each.status.paused_at or each.rate_limit for each in task_types)
     data = {
         "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
         "causes": [
@@ -76,14 +82,9 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         "planned": sum(cause.planned for cause in causes),
         "is_estimate": is_partial or any(cause.is_estimate for cause in causes),
         "skip": offset,
-        "tasks": [
-            request.redactor.redact_task_status(tasks)
-            for tasks in read_task_status(state.read_database, state.component_name)
-            if command_type in (None, tasks.type)
-        ],
-        "schedules": read_schedule_status(
-            state.read_database, state.component_name, state.component.definition.schedules
-        ),
+        "tasks": [each for each in tasks if command_type in (None, each.type)],
+        "task_types": [each for each in task_types if command_type in (None, each.type)],
+        "schedules": read_schedule_status(*scope, state.component.definition.schedules),
     }
     next_offset = offset + COMMANDS_PER_PAGE if len(rows) == COMMANDS_PER_PAGE else None
     return request.render(
@@ -92,6 +93,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         next=next_offset,
         only_failed=only_failed,
         omitted_notice=OMITTED_PLANNED_NOTICE if is_partial else None,
+        old_process_warning=old_process_warning(list_processes(*scope)) if is_steered else None,
         planned_notice=planned_commands_notice,
         similar_types=[] if rows else suggest_command_types(waiting),
     )

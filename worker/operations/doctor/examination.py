@@ -61,7 +61,7 @@ from worker.operations.doctor.queues import (
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
 from worker.operations.doctor.subscriptions import check_event_versions, check_subscriptions
-from worker.operations.doctor.tasks import check_tasks, report_next_run
+from worker.operations.doctor.tasks import check_schedule, check_tasks
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
@@ -128,7 +128,8 @@ def run_database_checks(
         yield from check_tasks(work, component.handler_by_task_type)
         schedules = component.definition.schedules
         statuses = read_schedule_status(reader, settings.component_name, schedules)
-        yield from map(report_next_run, statuses)
+        for status in statuses:
+            yield from check_schedule(status)
         subscriptions = component.definition.subscriptions
         yield from check_event_versions(reader, settings.component_name, subscriptions)
     else:

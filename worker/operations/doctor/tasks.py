@@ -1,5 +1,6 @@
 """The `worker doctor` checks of tasks and schedules."""
 
+import re
 import shlex
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -8,11 +9,13 @@ from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
 from persistence.operations.status import WorkStatus
-from persistence.processes.reports import ROLE_TASKS, ProcessStatus
-from persistence.processes.states import ProcessState
+from persistence.processes.reports import ProcessStatus, recent_attempts, running_task_processes
+from persistence.processes.task_reports import AttemptReport
 from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.task_status import TaskTypeStatus
-from worker.definition.task_handler import TaskHandlerClass
+from worker.definition.give_up import is_give_up_type
+from worker.definition.rate import Rate
+from worker.definition.task_handler import TaskHandlerClass, rate_limit_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,
@@ -22,13 +25,21 @@ from worker.operations.doctor.findings import (
     build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
-from worker.operations.schedule_status import ScheduleStatus, describe_next_run
+from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
+from worker.operations.task_control import old_process_warning
 from worker.operations.waiting import describe_states
+from worker.runtime.exceptions import TaskTimeout
 from worker.runtime.units import format_count_with_noun, format_duration
 
 MAX_TASK_DELAY_SECONDS = 60
 # A short burst may fill all threads. It is reported once a task has waited for this long.
 MAX_WAIT_FOR_THREAD_SECONDS = 5
+# At this share of its rate limit, more threads would not make a class faster.
+SHARE_OF_EXHAUSTED_RATE = 0.8
+
+_OVERLOAD_ERROR_PATTERN = re.compile(
+    r"(?<![\w:.-])429\b|too ?many ?requests|rate.?limit|throttl", re.I
+)
 
 
 def check_tasks(
@@ -42,9 +53,11 @@ def check_tasks(
     """
     tasks_by_handler: dict[TaskHandlerClass, list[TaskTypeStatus]] = defaultdict(list)
     for tasks in work.tasks:
+        if tasks.paused_at:
+            yield _explain_pause(tasks, work.age(tasks.paused_at))
         if tasks.type in handler_by_type:
             tasks_by_handler[handler_by_type[tasks.type]].append(tasks)
-        else:
+        elif tasks.total:
             yield _explain_unknown_type(tasks)
         if tasks.failing:
             yield _explain_failing_tasks(tasks, work, handler_by_type.get(tasks.type))
@@ -52,11 +65,12 @@ def check_tasks(
         return
 
     yield BACKLOG_CHECK_SUBJECT.ok(_summarize_tasks(work.tasks))
-    running = [
-        process
-        for process in work.processes
-        if process.role == ROLE_TASKS and process.state is not ProcessState.GONE
-    ]
+    running = running_task_processes(work.processes)
+    has_rates = any(map(rate_limit_of, handler_by_type.values()))
+    has_pauses = any(tasks.paused_at for tasks in work.tasks)
+    if (has_rates or has_pauses) and (warning := old_process_warning(running)):
+        sentence, _, remedy = warning.rpartition(". ")
+        yield PROCESSES_CHECK_SUBJECT.warning(f"{sentence}.", remedy, page="/processes")
     healthy_count = sum(process.trouble is None for process in running)
     if not healthy_count:
         known_tasks = [tasks for tasks in work.tasks if tasks.type in handler_by_type]
@@ -64,7 +78,25 @@ def check_tasks(
         return
     yield PROCESSES_CHECK_SUBJECT.ok(f"Running task processes: {healthy_count}.")
     for handler, tasks_of_handler in tasks_by_handler.items():
-        yield from _check_threads(handler, tasks_of_handler, healthy_count)
+        types = [name for name, each in handler_by_type.items() if each is handler]
+        attempts = recent_attempts(running, types)
+        thread_count = handler.concurrency * healthy_count
+        rate = _exhausted_rate(handler, tasks_of_handler, running, attempts, thread_count)
+        if rate:
+            yield from _check_rate(handler, rate, tasks_of_handler, attempts)
+        else:
+            yield from _check_threads(handler, tasks_of_handler, attempts, thread_count)
+
+
+def _explain_pause(tasks: TaskTypeStatus, seconds: float) -> CheckFinding:
+    command = f"{cli_program_name()} resume {shlex.quote(tasks.type)}"
+    return BACKLOG_CHECK_SUBJECT.warning(
+        f"{tasks.type} is paused. The pause began {format_duration(seconds)} ago."
+        f" Tasks that wait for its end: {tasks.paused:,}.",
+        f"When the reason for the pause is gone, run `{command}`.",
+        page=f"{_page_of_type(tasks.type)}#tasks",
+        affected_commands=tasks.paused,
+    )
 
 
 def _summarize_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
@@ -72,6 +104,7 @@ def _summarize_tasks(statuses: Sequence[TaskTypeStatus]) -> str:
     parts = [
         f"{tasks.type}: {describe_states(tasks.count_by_state, is_estimate=tasks.is_estimate)}"
         for tasks in statuses
+        if tasks.total
     ]
     return f"Tasks of {'; '.join(parts)}." if parts else "No tasks are waiting or running."
 
@@ -107,14 +140,61 @@ def _explain_missing_process(
     ).about(Topic.TASKS)
 
 
+def _exhausted_rate(
+    handler: TaskHandlerClass,
+    statuses: Sequence[TaskTypeStatus],
+    processes: Sequence[ProcessStatus],
+    attempts: AttemptReport,
+    thread_count: int,
+) -> Rate | None:
+    """Return the rate limit of a class if that, and not its threads, keeps due tasks waiting."""
+    rate = rate_limit_of(handler)
+    due_types = {tasks.type for tasks in statuses if tasks.due and not is_give_up_type(tasks.type)}
+    if rate is None or not any(due_types.intersection(each.tasks or ()) for each in processes):
+        return None
+    is_near_limit = attempts.per_second >= SHARE_OF_EXHAUSTED_RATE * rate.per_second
+    # Attempts that have timed out are not counted as running, but may still hold their threads.
+    may_hang = any((tasks.error or "").startswith(TaskTimeout.__name__) for tasks in statuses)
+    has_free_threads = sum(tasks.running for tasks in statuses) < thread_count and not may_hang
+    return rate if is_near_limit or has_free_threads else None
+
+
+def _check_rate(
+    handler: TaskHandlerClass,
+    rate: Rate,
+    statuses: Sequence[TaskTypeStatus],
+    attempts: AttemptReport,
+) -> FindingIterator:
+    """Warn if tasks have become due faster than the rate limit allows, so that the wait grows."""
+    due_count = sum(tasks.due for tasks in statuses)
+    seconds_needed = (due_count - 1) / rate.per_second
+    is_growing = seconds_needed > max(tasks.due_period for tasks in statuses)
+    if not is_growing or max(tasks.overdue for tasks in statuses) <= MAX_WAIT_FOR_THREAD_SECONDS:
+        return
+    name = handler.__qualname__
+    remedy = (
+        f"If the called system allows more calls, raise `{name}.rate_limit`. Otherwise let the"
+        " backlog drain, or create fewer tasks."
+    )
+    yield BACKLOG_CHECK_SUBJECT.warning(
+        f"The tasks of {name} wait longer and longer for its rate limit ({rate})."
+        f" {_describe_due_tasks(statuses)}. They need at least {format_duration(seconds_needed)}.",
+        _advise_less_load(handler) if attempts.mostly_fails else remedy,
+        page=_page_of_type(statuses[0].type),
+        affected_commands=due_count,
+    )
+
+
 def _check_threads(
-    handler: TaskHandlerClass, statuses: Sequence[TaskTypeStatus], process_count: int
+    handler: TaskHandlerClass,
+    statuses: Sequence[TaskTypeStatus],
+    attempts: AttemptReport,
+    thread_count: int,
 ) -> FindingIterator:
     """Report due tasks of one handler class that wait although task processes work."""
     delay_seconds = max(tasks.overdue for tasks in statuses)
     due_count = sum(tasks.due for tasks in statuses)
     running_count = sum(tasks.running for tasks in statuses)
-    thread_count = handler.concurrency * process_count
     name = handler.__qualname__
     is_late = delay_seconds > MAX_TASK_DELAY_SECONDS
     if running_count >= thread_count and delay_seconds > MAX_WAIT_FOR_THREAD_SECONDS:
@@ -131,12 +211,30 @@ def _check_threads(
         return
     else:
         return
+    remedy = (
+        f"Check whether the called system is slow. If it can take more load, raise"
+        f" `{name}.concurrency`, or start another `{cli_program_name()} tasks`."
+    )
+    is_refused = attempts.mostly_fails or any(map(_is_overload, statuses))
     yield BACKLOG_CHECK_SUBJECT.warning(
         f"{problem}. {_describe_due_tasks(statuses)}.",
-        f"Check whether the called system is slow. If it can take more load, raise"
-        f" `{name}.concurrency`, or start another `{cli_program_name()} tasks`.",
+        _advise_less_load(handler) if is_refused else remedy,
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
+    )
+
+
+def _is_overload(tasks: TaskTypeStatus) -> bool:
+    """Tell whether the most frequent error says that the called system gets too many calls."""
+    return bool(_OVERLOAD_ERROR_PATTERN.search(tasks.error or ""))
+
+
+def _advise_less_load(handler: TaskHandlerClass) -> str:
+    change = "lower" if rate_limit_of(handler) else "set"
+    return (
+        "Many attempts fail or are deferred, so more calls would not help. If the called system"
+        f" refuses too many calls, {change} `{handler.__qualname__}.rate_limit`, and raise"
+        " `RetryLater` for such an answer. The tasks are retried without your help."
     )
 
 
@@ -151,15 +249,24 @@ def _explain_failing_tasks(
         if handler:
             gives_up_at = (tasks.failing_since + handler.retry_for).astimezone(UTC)
             summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
+    attempts = recent_attempts(work.processes, [tasks.type])
+    # A system that is down lets nothing succeed. One that limits its rate lets some calls pass.
+    is_overloaded = _is_overload(tasks) or (attempts.mostly_fails and attempts.succeeded > 0)
+    remedy = _advise_less_load(handler) if handler and is_overloaded else _advise_repair(tasks.type)
     return build_warning_with_error(
         summary=summary,
         error_label="Most frequent error",
         error=tasks.error,
-        remedy="Find out whether the error affects all tasks of this type or only these. After the"
-        f" repair, run `{_command_for_failed_tasks('now', tasks.type)}` to retry them at once."
-        " A task that still fails when its retries end becomes a dead letter.",
+        remedy=f"{remedy} A task that still fails when its retries end becomes a dead letter.",
         page=f"{_page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
+    )
+
+
+def _advise_repair(task_type: str) -> str:
+    return (
+        "Find out whether the error affects all tasks of this type or only these. After the"
+        f" repair, run `{_command_for_failed_tasks('now', task_type)}` to retry them at once."
     )
 
 
@@ -194,6 +301,8 @@ def _page_of_type(task_type: str) -> str:
     return f"/waiting?{urlencode({'type': task_type})}"
 
 
-def report_next_run(schedule: ScheduleStatus) -> CheckFinding:
-    """Name a schedule's next run. The check of the waiting commands reports an overdue one."""
-    return BACKLOG_CHECK_SUBJECT.ok(describe_next_run(schedule))
+def check_schedule(schedule: ScheduleStatus) -> FindingIterator:
+    """Name a schedule's last and next run. Other checks report a failed or an overdue command."""
+    if schedule.last_run:
+        yield BACKLOG_CHECK_SUBJECT.ok(describe_last_run(schedule.name, schedule.last_run))
+    yield BACKLOG_CHECK_SUBJECT.ok(describe_next_run(schedule))

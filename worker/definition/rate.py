@@ -1,0 +1,61 @@
+"""`Rate`, the value of a task handler's `rate_limit`."""
+
+from dataclasses import dataclass
+from datetime import timedelta
+
+from domain.introspection import DefinitionError
+
+MAX_RATE_LIMIT = 10**9
+MAX_RATE_PERIOD = timedelta(days=365)
+
+_PERIOD_NAMES = {
+    timedelta(seconds=1): "a second",
+    timedelta(minutes=1): "a minute",
+    timedelta(hours=1): "an hour",
+    timedelta(days=1): "a day",
+}
+
+
+@dataclass(frozen=True)
+class Rate:
+    """The greatest number of attempts that may begin in any period, over all task processes.
+
+    The attempts are spread evenly over the period. A backlog reaches about 0.9 of the limit.
+
+    Attributes:
+        limit: The number of attempts, of all types of task of one handler class.
+        per: The length of the period.
+
+    Raises:
+        DefinitionError: An attribute has the wrong type, or is not positive.
+
+    Example:
+        ```python
+        class Payments(TaskHandler[ShopSettings]):
+            rate_limit = Rate(100, per=timedelta(minutes=1))
+        ```
+    """
+
+    limit: int
+    per: timedelta
+
+    def __post_init__(self) -> None:
+        if type(self.limit) is not int or not 1 <= self.limit <= MAX_RATE_LIMIT:
+            raise DefinitionError(
+                f"The limit of a `Rate` must be an integer from 1 to {MAX_RATE_LIMIT:,}, not"
+                f" {self.limit!r}. For a lower rate, choose a longer `per`."
+            )
+        if not isinstance(self.per, timedelta) or not timedelta(0) < self.per <= MAX_RATE_PERIOD:
+            raise DefinitionError(
+                "`per` of a `Rate` must be a positive timedelta of at most a year, such as"
+                f" `timedelta(seconds=1)`, not {self.per!r}."
+            )
+
+    def __str__(self) -> str:
+        period = _PERIOD_NAMES.get(self.per, f"in {self.per.total_seconds():,g} s")
+        return f"{self.limit:,} {period}"
+
+    @property
+    def per_second(self) -> float:
+        """The limit for one second, on average."""
+        return self.limit / self.per.total_seconds()
