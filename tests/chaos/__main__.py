@@ -74,7 +74,7 @@ def main(
             if runs_all_parts or only_deadlines:
                 results.append(_run_deadlines(console, root))
             if runs_all_parts or only_tasks:
-                results.append(_run_tasks(console, root))
+                results += [_run_tasks(console, root), _give_up_tasks(console)]
             if (runs_all_parts and not beside) or only_subscriptions:
                 results.append(_run_subscriptions(console))
             if on_clusters is not True and not only_orders:
@@ -99,6 +99,13 @@ def _run_tasks(console: Console, beside: Path) -> bool:
         outcome = tasks.run_on_private_servers(say, beside)
     tasks.print_outcome(console, outcome)
     return not outcome.harm
+
+
+def _give_up_tasks(console: Console) -> bool:
+    with _progress(console) as say:
+        outcome = tasks.give_up_on_private_servers(say)
+    tasks.print_give_ups(console, outcome)
+    return not outcome.never_told and not outcome.told_twice
 
 
 def _run_subscriptions(console: Console) -> bool:

@@ -248,6 +248,11 @@ def keep_results_of_ended_tasks() -> None:
     mutate(recording._AttemptRecorder, "record", record_and_keep_result)
 
 
+def give_up_after_each_replay() -> None:
+    """Leave no mark in a dead letter that its task has been given up."""
+    mutate(recording, "GIVEN_UP_HEADER", "retry-unused")
+
+
 MUTANTS: dict[str, Callable[[], None]] = {
     mutant.__name__: mutant
     for mutant in (
@@ -265,6 +270,7 @@ MUTANTS: dict[str, Callable[[], None]] = {
         publish_internal_outcomes,
         new_id_for_each_attempt,
         keep_results_of_ended_tasks,
+        give_up_after_each_replay,
     )
 }
 

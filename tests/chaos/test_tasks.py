@@ -7,6 +7,7 @@ from uuid import uuid4
 import pika
 import pytest
 
+from tests.chaos.tasks import giving_up
 from tests.chaos.tasks.checker import PAID, PLACED, Harm, Records, check
 from tests.chaos.tasks.provider import ProviderCharge, request_charge, running_provider
 from tests.chaos.tasks.run import Plan, run
@@ -34,6 +35,18 @@ def test_each_order_is_charged_once_despite_kills_and_crashes(amqp_url: str) -> 
 )
 def test_the_run_catches_the_mutant(amqp_url: str, mutant: str, harm: Harm) -> None:
     assert harm in run(SMALL_PLAN, amqp_url, say=print, mutant=mutant).harm
+
+
+@pytest.mark.long
+def test_each_aggregate_is_told_once_that_its_task_was_given_up(amqp_url: str) -> None:
+    outcome = giving_up.run(10, amqp_url, say=print)
+    assert outcome.repeated_calls
+    assert outcome.never_told == outcome.told_twice == []
+
+
+@pytest.mark.long
+def test_the_run_catches_a_mutant_that_gives_up_again(amqp_url: str) -> None:
+    assert giving_up.run(10, amqp_url, say=print, mutant="give_up_after_each_replay").told_twice
 
 
 def test_the_provider_fails_drops_the_connection_and_charges_once_for_each_key() -> None:

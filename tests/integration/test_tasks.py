@@ -218,26 +218,25 @@ def test_a_task_that_kills_its_process_is_a_dead_letter_and_its_neighbours_are_n
 # Timeouts and stops
 
 
-def test_the_process_exits_with_70_only_when_all_threads_of_a_class_hang(errands):
-    errands.request("wait+ok")
-    tasks = errands.start(
-        CALL_THREADS="2", CALL_TIMEOUT="0.2", RETRY_DELAYS="600", DRAIN_TIMEOUT="0.2"
-    )
-    tasks.wait_for_log("TaskTimeout")
+def test_a_class_whose_threads_all_hang_claims_nothing_while_others_go_on(errands):
+    errands.request("wait+ok", "wait+ok", "ok")
+    tasks = errands.start(CALL_THREADS="2", CALL_TIMEOUT="0.2", RETRY_DELAYS="600")
+    tasks.wait_for_log("all threads of a task handler hang")
     errands.request("mail")
-    assert errands.wait_for_results(1) == {2: "mailed"}
-    assert tasks.code is None
-
-    errands.request("wait+ok")
-    assert tasks.wait() == 70
+    assert errands.wait_for_results(1) == {4: "mailed"}
+    assert errands.attempts(3) == []
     timed_out = "error LIKE 'TaskTimeout%' AND starts = 0 AND task_lease IS NULL"
     assert errands.system.count("retries", timed_out) == 2
 
+    errands.open_gate(1)
+    assert set(errands.wait_for_results(3)) == {1, 3, 4}
+    assert tasks.stop() == 0
 
-def test_a_late_success_counts_even_if_it_was_the_last_thread(errands):
+
+def test_without_another_class_the_process_exits_with_70_and_a_late_success_counts(errands):
     errands.request("wait+ok")
-    tasks = errands.start(CALL_THREADS="1", CALL_TIMEOUT="0.1", RETRY_DELAYS="600")
-    tasks.wait_for_log("all threads of a task handler hang")
+    tasks = errands.start(CALL_THREADS="1", CALL_TIMEOUT="0.1", RETRY_DELAYS="600", ONE_CLASS="1")
+    tasks.wait_for_log("draining")
     assert errands.system.count("retries", "error LIKE 'TaskTimeout%'") == 1
     hold(0.3, lambda: tasks.code is None)
 

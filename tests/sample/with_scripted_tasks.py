@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
-from time import monotonic, sleep
+from time import monotonic, sleep, time
 from typing import Any
 from uuid import uuid4
 
@@ -148,6 +148,7 @@ class Calls(TaskHandler):
         number = len(read_attempts(self._folder, task.errand_id)) + 1
         note = {
             "command_id": str(task.command_id),
+            "time": time(),
             "pid": os.getpid(),
             "thread": threading.get_ident(),
             "instance": self._instance_id,
@@ -234,9 +235,13 @@ class Mails(TaskHandler):
         return Finish(errand_id=task.errand_id, result="mailed")
 
 
+class CallsAndMails(Calls, Mails):
+    """Runs all tasks in one class."""
+
+
 ERRAND = Aggregate(name="errand", handler=ErrandHandler)
 AGGREGATES = (ERRAND,)
-TASK_HANDLERS = (Calls, Mails)
+TASK_HANDLERS = (CallsAndMails,) if "ONE_CLASS" in os.environ else (Calls, Mails)
 
 # No migration creates this table, so other tests must not find it among the program's tables.
 TABLE = ERRAND.mapping.table

@@ -1,11 +1,16 @@
 """Runs the scripted tasks of `tests.sample.with_scripted_tasks` with real processes."""
 
 import json
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from types import ModuleType
 from typing import Any
 from uuid import uuid4
 
 from persistence.engine.database import Database
+from persistence.tables import retries
 from tests.sample import with_scripted_tasks
+from tests.sample.with_steered_tasks import read_notes
 from tests.support.foreign import SentCommand
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
@@ -16,10 +21,10 @@ LONG_AGO = "'2020-01-01 00:00:00.000000'"
 class Errands:
     """A component with a running consumer. Errands are numbered from 1 as they are requested."""
 
-    def __init__(self, system: System) -> None:
+    def __init__(self, system: System, sample: ModuleType = with_scripted_tasks) -> None:
         self.system = system
         self.settings = {
-            "AGGREGATES": with_scripted_tasks.__name__,
+            "AGGREGATES": sample.__name__,
             "ERRANDS_FOLDER": str(system.folder),
         }
         with Database(system.database_url) as database:
@@ -31,6 +36,10 @@ class Errands:
     def start(self, **settings: str) -> Process:
         """Start a task process that retries quickly."""
         return self.system.start("tasks", **{"RETRY_DELAYS": "0.05", **self.settings, **settings})
+
+    def call(self, *arguments: str) -> str:
+        """Run a command of the worker, and return its output."""
+        return self.system.call(*arguments, **self.settings)
 
     def request(self, *scripts: str, headers: dict[str, str] | None = None) -> None:
         """Request one errand for each script, and wait until their tasks are stored."""
@@ -46,6 +55,19 @@ class Errands:
 
     def attempts(self, errand_id: int) -> list[dict[str, Any]]:
         return with_scripted_tasks.read_attempts(self.system.folder, errand_id)
+
+    def notes(self, name: str, errand_id: Any) -> list[dict[str, Any]]:
+        return read_notes(self.system.folder, name, errand_id)
+
+    def change_task(self, errand_id: int, change: Callable[[Any, Any], None]) -> None:
+        """Let a function change the body and the headers of a stored task."""
+        with Database(self.system.database_url) as database:
+            for row in database.read(retries.select()):
+                body = json.loads(row.body)
+                if body["errand_id"] == errand_id:
+                    change(body, row.properties["headers"])
+                    values = {"body": json.dumps(body).encode(), "properties": row.properties}
+                    database.write(retries.update().where(retries.c.id == row.id).values(values))
 
     def wait_for_attempt(self, errand_id: int, number: int = 1) -> None:
         what = f"attempt {number} of errand {errand_id}"
@@ -85,6 +107,37 @@ class Errands:
         """Return the kind, reason and traceback of each dead letter."""
         rows = self.system.query("SELECT kind, reason, traceback FROM dead_letters ORDER BY reason")
         return [tuple(map(str, row)) for row in rows]
+
+
+_RECORD_CLAIMS = {
+    "postgresql": (
+        "CREATE FUNCTION record_claim() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$"
+        " BEGIN INSERT INTO claims VALUES (extract(epoch FROM clock_timestamp())); RETURN NULL;"
+        " END $$",
+        "CREATE TRIGGER record_claim AFTER UPDATE ON retries FOR EACH ROW"
+        " WHEN (new.task_lease IS NOT NULL) EXECUTE FUNCTION record_claim()",
+    ),
+    "sqlite": (
+        "CREATE TRIGGER record_claim AFTER UPDATE ON retries WHEN new.task_lease IS NOT NULL"
+        " BEGIN INSERT INTO claims VALUES ((julianday('now') - 2440587.5) * 86400); END",
+    ),
+}
+
+
+@contextmanager
+def recorded_claims(system: System) -> Iterator[Callable[[], list[Any]]]:
+    """Have the database note the time of each claim, and yield a function that reads the times."""
+    is_sqlite = system.database_url.startswith("sqlite")
+    system.execute("CREATE TABLE claims (at double precision)")
+    try:
+        for statement in _RECORD_CLAIMS["sqlite" if is_sqlite else "postgresql"]:
+            system.execute(statement)
+        yield lambda: [time for (time,) in system.query("SELECT at FROM claims ORDER BY at")]
+    finally:
+        system.execute(
+            "DROP TRIGGER record_claim" if is_sqlite else "DROP FUNCTION record_claim CASCADE"
+        )
+        system.execute("DROP TABLE claims")
 
 
 def log_lines(process: Process, event: str) -> list[dict[str, Any]]:

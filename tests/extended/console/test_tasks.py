@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime, timedelta
+from itertools import islice
 from typing import Any
 from uuid import uuid4
 
@@ -13,23 +14,34 @@ from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import ROLE_RELAY, ROLE_TASKS, store_status_report
 from persistence.processes.states import ProcessState, StatePeriod
-from persistence.tables import ROWS_PER_SAMPLED_ROW, inbox, retries
+from persistence.processes.task_reports import AttemptReport
+from persistence.tables import (
+    ROWS_PER_SAMPLED_ROW,
+    audit,
+    dead_letters,
+    inbox,
+    retries,
+    task_pauses,
+)
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import with_tasks
+from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.messages import message
 from tests.support.processes import SIGN
-from worker import Schedule
+from worker import Rate, Schedule
 from worker.component import Component
 from worker.console.tokens import ConsoleAccessToken
+from worker.definition.schedule import past_runs
+from worker.operations.decoding import decode_stored_command
 from worker.operations.doctor.processes import check_outbox_relay
-from worker.operations.doctor.tasks import check_tasks, report_next_run
+from worker.operations.doctor.tasks import check_schedule, check_tasks
 from worker.operations.schedule_status import read_schedule_status
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
-from worker.processing.schedule_planner import SchedulePlanner
+from worker.processing.schedule_planner import SchedulePlanner, encode_run
 from worker.runtime.backlog_metrics import BacklogMetrics
 from worker.runtime.metrics import Metrics
 
@@ -39,7 +51,7 @@ READER = ConsoleAccessToken("reader", frozenset({"read"}), "token-of-reader-0123
 
 
 def yearly(at: datetime) -> None:
-    return None
+    raise ValueError("The year cannot be closed.")
 
 
 class Shop:
@@ -65,8 +77,15 @@ class Shop:
         lease = Lease(uuid4(), self.database.now() + timedelta(minutes=1))
         TaskClaimer(self.database, "tests").claim(CHARGE, count, lease, with_suspects=False)
 
-    def report_task_process(self) -> None:
-        store_status_report(self.database, "tests", replace(SIGN, role=ROLE_TASKS, is_active=True))
+    def report_task_process(self, **attempts: float) -> None:
+        tasks = {CHARGE: AttemptReport(**attempts)}
+        report = replace(SIGN, role=ROLE_TASKS, is_active=True, tasks=tasks)
+        store_status_report(self.database, "tests", report)
+
+    def advice(self) -> str:
+        work = read_work_status(self.database, "tests")
+        findings = check_tasks(work, self.component.handler_by_task_type)
+        return " ".join(finding.remedy for finding in findings)
 
     def problems(self) -> list[str]:
         """Return the overview's findings about tasks and waiting commands that are not ok."""
@@ -185,7 +204,8 @@ def test_the_next_run_of_a_schedule_is_shown_with_its_state(shop):
     def sentence() -> str:
         schedules = shop.component.definition.schedules
         (status,) = read_schedule_status(shop.database, "tests", schedules)
-        return report_next_run(status).sentence
+        *_, next_run = check_schedule(status)
+        return next_run.sentence
 
     assert sentence().endswith("-07-01 01:00:00 UTC; no consumer has stored it yet.")
     assert "-07-01 01:00:00 UTC" in shop.page("/waiting")
@@ -257,7 +277,9 @@ def test_every_tool_counts_each_waiting_command_in_one_state(shop):
     )
     assert any(summary in problem for problem in shop.problems())
     listed = shop.client.get("/waiting").json()
-    assert Counter(command["wait_state"] for command in listed["commands"]) == listed["states"]
+    assert Counter(command["wait_state"] for command in listed["commands"]) == +Counter(
+        listed["states"]
+    )
     failed = shop.client.get("/waiting?failed=1").json()
     assert failed["task_states"] == {CHARGE: {"due": 4, "running": 3, "retrying": 2}}
     states = ("due", "running", "retrying", "scheduled")
@@ -299,3 +321,141 @@ def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(sh
     finding = check_outbox_relay(read_work_status(shop.database, "tests"))
     assert finding.sentence == "No relay is active."
     assert '<h2>Relay</h2><p class="big">not running</p>' in shop.page("/")
+
+
+# Steering
+
+
+def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
+    assert 'aria-label="Pause task.Charge"' in shop.page("/waiting")  # before any task exists
+    shop.book(3)
+    shop.change_tasks(due_in_seconds=-600)
+    shop.claim(1)
+    shop.report_task_process()
+    answer = shop.client.post("/tasks/pause", data={"type": CHARGE}).json()
+    assert answer == {"changed": True, "warning": None}
+    assert not shop.client.post("/tasks/pause", data={"type": CHARGE}).json()["changed"]
+    shop.claim(2)  # A process that has not heard of the pause gets nothing.
+
+    (problem,) = shop.problems()
+    assert problem.startswith("warning: task.Charge is paused.")
+    assert "`worker resume task.Charge`" in shop.advice()
+    assert "0 due, 1 running, 0 retrying, 0 planned, 2 paused" in shop.page("/")
+    listed = shop.client.get("/waiting").json()
+    assert listed["task_states"] == {CHARGE: {"running": 1, "paused": 2}}
+    assert [(each["due"], each["paused"]) for each in listed["causes"]] == [(0, 2)]
+    assert shop.metric("tasks", type=CHARGE, state="paused") == 2
+    assert shop.metric("overdue_task_seconds", type=CHARGE) == 0
+    assert 'aria-label="Resume task.Charge"' in shop.page("/waiting")
+
+    assert shop.client.post("/tasks/resume", data={"type": CHARGE}).json() == {"changed": True}
+    assert shop.metric("tasks", type=CHARGE, state="due") == 2
+    actions = [(row["action"], row["parameters"]) for row in rows(shop.database, audit)]
+    assert actions == [(name, {"type": CHARGE}) for name in ("pause", "pause", "resume")]
+
+
+def test_steering_needs_the_role_replay_and_a_known_type(shop):
+    with console(shop.database, READER, aggregates=None) as client:
+        client.headers["authorization"] = f"Bearer {READER.secret}"
+        assert "/tasks/" not in client.get("/waiting", headers={"accept": "text/html"}).text
+        for action in ("pause", "resume", "retry"):
+            assert client.post(f"/tasks/{action}", data={"type": CHARGE}).status_code == 403
+    for task_type, text in [("Charge", "The types: task.Charge."), ("", "Name a type of task.")]:
+        answer = shop.client.post("/tasks/pause", data={"type": task_type})
+        assert (answer.status_code, text in answer.text) == (422, True)
+    assert rows(shop.database, task_pauses) == []
+
+
+def test_a_pause_warns_of_a_process_that_ignores_it(shop, monkeypatch):
+    store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_TASKS, is_active=True))
+    monkeypatch.setenv("DATABASE_URL", shop.database.url.render_as_string(hide_password=False))
+    monkeypatch.setenv("COMPONENT_NAME", "tests")
+    result = worker("pause", CHARGE)
+    assert result.exit_code == 0
+    for text in (result.stderr, shop.page("/waiting"), shop.page("/doctor")):
+        assert "of an older release ignore pauses" in text
+
+
+def test_the_row_of_a_type_has_its_rate_and_last_success_and_retries_only_failed_tasks(
+    shop, monkeypatch
+):
+    monkeypatch.setattr(with_tasks.Payments, "rate_limit", Rate(100, per=timedelta(minutes=1)))
+    shop.book(3)
+    shop.change_tasks(due_in_seconds=600)
+    is_first = retries.c.id == rows(shop.database, retries)[0]["id"]
+    failure = {"error": ERROR, "task_began_at": shop.database.now()}
+    shop.database.write(retries.update().where(is_first).values(failure))
+    shop.report_task_process(succeeded=1, failed=0.5, last_success_at=1_800_000_000)
+
+    page = shop.page("/waiting")
+    for text in ("1.5 a second", "limit: 100 a minute", "2027-01-15 08:00:00 UTC", "Retry failed"):
+        assert text in page
+    assert shop.client.post("/tasks/retry", data={"type": CHARGE}).json() == {"hurried": 1}
+    assert shop.client.get("/waiting").json()["task_states"] == {CHARGE: {"due": 1, "planned": 2}}
+    shop.client.app.state.console.sampler.take_sample()
+    assert '<path class="tasks" d="M' in shop.page("/")
+
+
+def test_the_doctor_advises_more_threads_only_while_most_attempts_succeed(shop):
+    shop.book(10)
+    shop.change_tasks(due_in_seconds=-600)
+    shop.claim(8)
+    shop.report_task_process(succeeded=5)
+    assert "Payments.concurrency" in shop.advice()
+    for refusals in ({"failed": 10}, {"deferred": 10}):
+        shop.report_task_process(succeeded=5, **refusals)
+        assert "set `Payments.rate_limit`" in shop.advice()
+        assert "concurrency" not in shop.advice()
+
+
+@pytest.mark.parametrize(
+    ("error", "succeeded", "is_overload"),
+    [
+        ("ConnectError: refused (at shop/pay.py:429 in charge)", 0, False),
+        ("HTTPStatusError: Client error '429 Too Many Requests'", 0, True),
+        ("ProviderError: slow down", 5, True),
+    ],
+)
+def test_the_doctor_advises_no_burst_of_retries_against_an_overload(
+    shop, error, succeeded, is_overload
+):
+    shop.book(3)
+    shop.change_tasks(due_in_seconds=600, error=error, task_began_at=shop.database.now())
+    shop.report_task_process(succeeded=succeeded, failed=10)
+    assert ("rate_limit" in shop.advice()) is is_overload
+    assert ("waiting now" in shop.advice()) is not is_overload
+
+
+def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):
+    monkeypatch.setattr(with_tasks.Payments, "rate_limit", Rate(1, per=timedelta(seconds=1)))
+    shop.book(10)
+    shop.change_tasks(due_in_seconds=-600)
+    shop.report_task_process(succeeded=0.9)
+    (problem,) = shop.problems()
+    assert problem.startswith("warning: The tasks of Payments wait longer and longer for its rate")
+    assert "raise `Payments.rate_limit`" in shop.advice()
+    assert "concurrency" not in shop.advice()
+
+    is_last = retries.c.id == rows(shop.database, retries)[-1]["id"]
+    shop.database.write(retries.update().where(is_last).values(task_due_at=shop.database.now()))
+    shop.report_task_process(succeeded=0.9)
+    assert shop.problems() == []  # Ten tasks in ten minutes: the backlog drains.
+
+
+def test_a_run_that_has_raised_is_shown_with_the_name_of_its_schedule(shop):
+    (schedule,) = shop.component.definition.schedules
+    assert "no recent run is recorded" in shop.page("/waiting")
+    _, run = islice(past_runs(schedule, shop.database.now()), 2)  # An outage has skipped one.
+    stored = encode_run(shop.component, run).message
+    Processor(shop.component).apply([decode_stored_command(shop.component, stored)])
+
+    def last_run() -> dict[str, str]:
+        return shop.client.get("/waiting").json()["schedules"][0]["last_run"]
+
+    assert (last_run()["command_id"], last_run()["state"]) == (str(run.command_id), "retrying")
+    assert ">yearly</a>" in shop.page(f"/command?id={run.command_id}")
+    shop.client.post("/waiting/cancel", data={"id": str(run.command_id)})
+    assert f'href="/command?id={run.command_id}">failed</a>' in shop.page("/waiting")
+    assert "The last run of the schedule yearly" in shop.page("/doctor")
+    assert "schedule yearly" in shop.page("/letters")
+    assert ">yearly</a>" in shop.page(f"/letters/{rows(shop.database, dead_letters)[0]['id']}")

@@ -141,10 +141,8 @@ def _start_background_replay(
 def replay_one_dead_letter(request: ConsoleRequest) -> Response:
     """Replay one dead letter, and redirect to the page of its command."""
     state = request.app_state
-    is_task = bool(
-        count_task_letters(state.component, state.dead_letters, [request.id_from_path()])
-    )
-    notice = {"notice": REPLAYED_TASK_NOTICE} if is_task else {}
+    task_counts = count_task_letters(state.component, state.dead_letters, [request.id_from_path()])
+    notice = {"notice": REPLAYED_TASK_NOTICE} if task_counts else {}
     try:
         result = request.audited_actions().replay_letter(request.id_from_path())
     except NotReplayable as error:

@@ -4,6 +4,7 @@ import sys
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from itertools import islice
 from types import ModuleType
 from zoneinfo import ZoneInfo
 
@@ -17,7 +18,7 @@ from tests.support.component import settings
 from worker import Schedule, compose
 from worker.composition import build_message_catalogue
 from worker.definition.component import ComponentDefinition
-from worker.definition.schedule import run_command
+from worker.definition.schedule import past_runs, run_command
 from worker.runtime.exceptions import SettingsError
 
 
@@ -171,3 +172,18 @@ def test_the_id_of_a_run_never_changes():
 )
 def test_a_usual_step_is_accepted(cron):
     assert replace(VALID, cron=cron).cron == cron
+
+
+@pytest.mark.parametrize("cron", ["30 2 * * *", "*/20 * * * *", "10,40 0 * * * *", "0 3 * * *"])
+@pytest.mark.parametrize(
+    "midnight", [datetime(2030, 3, 31, tzinfo=UTC), datetime(2030, 10, 27, tzinfo=UTC)], ids=str
+)
+def test_the_past_runs_are_the_planned_times_also_when_the_clocks_change(cron, midnight):
+    schedule = Schedule("job", cron, lambda at: None, zone="Europe/Prague")
+    planned = [schedule.next_time(midnight - timedelta(days=4))]
+    while planned[-1] < midnight + timedelta(days=2):
+        planned.append(schedule.next_time(planned[-1]))
+    for minutes in range(0, 240, 15):
+        now = midnight + timedelta(minutes=minutes)
+        expected = [time for time in reversed(planned) if time <= now][:4]
+        assert [run.planned_at for run in islice(past_runs(schedule, now), 4)] == expected

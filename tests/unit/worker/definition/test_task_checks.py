@@ -14,6 +14,7 @@ from domain.introspection import DefinitionError
 from persistence.stored_messages import StoredCommand
 from schemas.errors import CatalogueError
 from worker import Component, compose, read_settings
+from worker.definition.task_handler import rate_limit_of
 from worker.operations.decoding import decode_stored_command
 from worker.runtime.exceptions import SettingsError
 
@@ -27,7 +28,7 @@ from schemas import CommandSchema
 from schemas.fields import Integer
 from tests.sample import with_tasks
 from tests.sample.with_tasks import AGGREGATES, TASK_HANDLERS, Charge, Payments
-from worker import Aggregate, TaskHandler, TeamSettings
+from worker import Aggregate, Rate, TaskHandler, TeamSettings, on_give_up
 
 message = dataclass(frozen=True, kw_only=True)
 """
@@ -121,10 +122,51 @@ MISTAKES = {
         DefinitionError,
         "with_tasks.Book, which is not a task",
     ),
-    "async def": (
-        charge_method("async def charge(self, task): ..."),
+    "a number as rate": (payments_with("rate_limit = 5"), DefinitionError, "must be a `Rate`"),
+    "a rate of 0": (
+        payments_with("rate_limit = Rate(0, per=timedelta(seconds=1))"),
         DefinitionError,
-        "Own.charge is `async`",
+        "must be an integer from 1",
+    ),
+    "a rate per number": (
+        payments_with("rate_limit = Rate(5, per=60)"),
+        DefinitionError,
+        "must be a positive timedelta",
+    ),
+    "on_give_up without a task": (
+        payments_with("@on_give_up\n    def review(self, task, reason): ..."),
+        DefinitionError,
+        "needs a class of task",
+    ),
+    "on_give_up without the reason": (
+        payments_with("@on_give_up(Charge)\n    def review(self, task): ..."),
+        DefinitionError,
+        "must take `self`, the task and the reason",
+    ),
+    "on_give_up twice": (
+        payments_with(
+            "@on_give_up(Charge)\n    def a(self, task, reason): ...\n"
+            "    @on_give_up(Charge)\n    def b(self, task, reason): ..."
+        ),
+        DefinitionError,
+        "and so is a",
+    ),
+    "on_give_up in another class": (
+        MAIL + MAILER.replace("...", "...\n    @on_give_up(Charge)\n    def a(self, t, r): ..."),
+        DefinitionError,
+        "its class does not run that task",
+    ),
+    "on_give_up in a command handler": (
+        AGGREGATE_NAMED_TASK.replace(
+            "command): ...", "command): ...\n    @on_give_up(Charge)\n    def a(self, t, r): ..."
+        ),
+        DefinitionError,
+        "Move the method to the `TaskHandler`",
+    ),
+    "on_give_up hides a method": (
+        payments_with("@on_give_up(Charge)\n    def handle(self, task, reason): ..."),
+        DefinitionError,
+        "hides `TaskHandler.handle`",
     ),
     "async def with yield": (
         charge_method("async def charge(self, task): yield"),
@@ -274,3 +316,15 @@ def test_an_upcaster_converts_a_task_that_an_earlier_release_has_stored(start):
     task = decode_stored_command(component, stored).command
     assert (task.booking_id, task.amount) == (7, 5)
     assert component.codec.encode(task)[:2] == ("task.Charge", 2)
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "rate_limit = 5\n    def pause(self): return 1 / self.rate_limit",
+        "@property\n    def rate_limit(self): return 5",
+    ],
+    ids=["a value that it reads", "a property"],
+)
+def test_a_class_may_have_a_rate_limit_of_its_own_kind(start, body):
+    assert rate_limit_of(start(payments_with(body)).handler_by_task_type["task.Charge"]) is None

@@ -1,0 +1,161 @@
+"""Coroutines, `RetryLater` and `@on_give_up` in scenarios and through `wire`."""
+
+import asyncio
+from datetime import timedelta
+
+import pytest
+
+from domain import DomainError, handles
+from persistence.tables import dead_letters
+from tests.sample import with_tasks
+from tests.sample.with_tasks import Book, Charge, Confirm, Decline
+from worker import RetryLater, TaskHandler, on_give_up
+from worker.runtime.exceptions import TaskTimeout
+from worker.testing import Wire, World
+from worker.testing.backends import MemoryBackend
+from worker.testing.scenarios import Facade
+
+BOOKING_ID = 7
+MINUTE = timedelta(minutes=1)
+
+
+class Refused(DomainError):
+    """The provider refuses the request."""
+
+    code = "refused"
+
+
+class Payments(TaskHandler):
+    timeout = timedelta(seconds=0.2)
+    retry_for = 5 * MINUTE
+
+    @handles(Charge)
+    async def charge(self, task: Charge) -> Confirm:
+        await provider.answer()
+        return Confirm(booking_id=task.booking_id)
+
+    @on_give_up(Charge)
+    async def decline(self, task: Charge, reason: str) -> Decline:
+        provider.give_ups.append((task, reason))
+        await provider.answer()
+        return Decline(booking_id=task.booking_id)
+
+
+class Provider:
+    def __init__(self) -> None:
+        self.troubles: list[Exception | str] = []
+        self.give_ups: list[tuple[Charge, str]] = []
+
+    async def answer(self) -> None:
+        trouble = self.troubles.pop(0) if self.troubles else None
+        if trouble == "hang":
+            await asyncio.Event().wait()
+        if isinstance(trouble, Exception):
+            raise trouble
+
+
+provider = Provider()
+
+
+@pytest.fixture(params=["world", "wire"])
+def booked(request, monkeypatch):
+    """A scenario in memory, or a `Wire` on SQLite, in which one `Charge` is due."""
+    monkeypatch.setenv("AGGREGATES", with_tasks.__name__)
+    monkeypatch.setattr(with_tasks, "TASK_HANDLERS", (Payments,))
+    monkeypatch.setitem(globals(), "provider", Provider())
+    if request.param == "world":
+        world = World(Facade(with_tasks.BOOKING, MemoryBackend()))
+        world.handle(Book(booking_id=BOOKING_ID))
+        return world
+    database = request.getfixturevalue("sqlite")
+    with_tasks.make_table(database.engine)
+    wire = Wire(database, with_tasks.__name__)
+    wire.send("booking.Book", booking_id=BOOKING_ID)
+    return wire
+
+
+def waiting_classes(tester):
+    return [type(follow_up.command) for follow_up in tester.follow_ups]
+
+
+def letter_kinds(tester):
+    database = tester.database if isinstance(tester, World) else tester.component.database
+    return [letter.kind for letter in database.read(dead_letters.select())]
+
+
+def test_a_coroutine_runs_and_is_cancelled_at_its_timeout(booked):
+    (charge,) = booked.tasks
+    provider.troubles = ["hang", TimeoutError("of the client")]
+    with pytest.raises(TaskTimeout, match=r"after 0\.2 s"):
+        booked.run_task(charge)
+    with pytest.raises(TimeoutError, match="of the client"):
+        booked.run_task(charge)
+    booked.run_task(charge)
+    assert waiting_classes(booked) == [Confirm]
+
+
+def test_an_async_test_can_run_a_coroutine(booked):
+    async def test() -> None:
+        booked.run_task(booked.tasks[0])
+
+    asyncio.run(test())
+    assert waiting_classes(booked) == [Confirm]
+
+
+def test_a_deferred_task_is_due_again_at_its_time(booked):
+    (charge,) = booked.tasks
+    provider.troubles = [RetryLater(after=MINUTE)]
+    booked.run_task(charge)
+    booked.advance(MINUTE - timedelta(seconds=1))
+    assert booked.tasks == []
+    booked.advance(timedelta(seconds=1))
+    assert booked.tasks == [charge]
+
+
+def test_deferrals_end_with_retry_for(booked):
+    (charge,) = booked.tasks
+    provider.troubles = [RetryLater(after=3 * MINUTE)] * 3
+    for _ in range(3):
+        assert letter_kinds(booked) == []
+        booked.advance(3 * MINUTE)
+        booked.run_task(charge)
+    assert (letter_kinds(booked), waiting_classes(booked)) == (["failed"], [Decline])
+
+
+def test_give_up_makes_a_dead_letter_and_calls_the_method_with_the_task(booked):
+    (charge,) = booked.tasks
+    booked.give_up(charge, "The provider is gone.")
+    assert provider.give_ups == [(charge, "The provider is gone.")]
+    assert provider.give_ups[0][0].command_id == charge.command_id
+    assert (letter_kinds(booked), waiting_classes(booked)) == (["failed"], [Decline])
+    with pytest.raises(ValueError, match="does not wait"):
+        booked.give_up(charge)
+
+
+def test_a_domain_error_calls_the_method_too(booked):
+    provider.troubles = [Refused("No such card.")]
+    if isinstance(booked, World):
+        booked.run_task(booked.tasks[0])
+        assert isinstance(booked.error, Refused)
+    else:
+        with pytest.raises(Refused):
+            booked.run_task(booked.tasks[0])
+    assert [reason for _, reason in provider.give_ups] == ["refused: No such card."]
+    assert waiting_classes(booked) == [Decline]
+
+
+def test_a_method_that_raises_can_be_run_again(booked):
+    provider.troubles = [ConnectionError()]
+    with pytest.raises(ConnectionError):
+        booked.give_up(booked.tasks[0])
+    booked.run_task(booked.tasks[0])
+    assert (len(provider.give_ups), waiting_classes(booked)) == (2, [Decline])
+
+
+@pytest.mark.parametrize(
+    ("after", "error", "text"),
+    [(20, TypeError, "needs a timedelta"), (timedelta.max, ValueError, "ten years at most")],
+)
+def test_retry_later_refuses_a_wrong_time(after, error, text):
+    with pytest.raises(error, match=text):
+        RetryLater(after=after)
