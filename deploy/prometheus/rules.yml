@@ -60,10 +60,12 @@ groups:
       - alert: ComponentTasksNotTaken
         # Consumers and relays report the stored tasks, so this fires without any task process.
         # Tasks that wait for busy threads do not count: others of their type run, or have just ended.
+        # Nor do those that wait for their rate limit. A paused type has no due tasks.
         expr: >-
           max by (component, type) (component_overdue_task_seconds) > 60
           unless on (component, type) max by (component, type) (component_tasks{state="running"}) > 0
           unless on (component, type) sum by (component, type) (rate(component_task_seconds_count[2m])) > 0
+          unless on (component, type) max by (component, type) (max_over_time(component_task_throttled[2m])) > 0
         for: 2m
         labels: {severity: page}
         annotations:
@@ -71,6 +73,21 @@ groups:
           description: "Check that a task process is running and has a free thread for this type."
           runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-not-taken
           console_url: https://console.example.com/waiting?type={{ $labels.type }}
+      - alert: ComponentTasksAllFailing
+        # Only task processes have the histogram, so it tells their attempts from commands.
+        # An attempt that has raised RetryLater has the ending `deferred`.
+        expr: >-
+          sum by (component, type) (
+            increase(component_commands_total{ending=~"retrying|failed"}[5m])
+            and ignoring (ending) component_task_seconds_count
+          ) >= 10
+          unless on (component, type) sum by (component, type) (increase(component_commands_total{ending="applied"}[5m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.component }}: {{ $value | humanize }} attempts of {{ $labels.type }} have failed in five minutes, and none has succeeded."
+          description: "The system that these tasks call is probably down. Run worker doctor to see the most frequent error."
+          runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-all-failing
+          console_url: https://console.example.com/waiting?type={{ $labels.type }}&failed=1
       - alert: ComponentTasksFailing
         expr: max by (component, type) (component_failing_tasks) > 10
         for: 15m

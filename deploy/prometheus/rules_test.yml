@@ -297,6 +297,8 @@ tests:
       - {series: 'component_tasks{component="shop",type="task.Slow",state="running"}', values: "8x7"}
       - {series: 'component_overdue_task_seconds{component="shop",type="task.Quick"}', values: "0+60x7"}
       - {series: 'component_task_seconds_count{component="shop",type="task.Quick"}', values: "0+900x7"}
+      - {series: 'component_overdue_task_seconds{component="shop",type="task.Hourly"}', values: "0+60x7"}
+      - {series: 'component_task_throttled{component="shop",type="task.Hourly"}', values: "1x7"}
     alert_rule_test:
       - {eval_time: 3m, alertname: ComponentTasksNotTaken}
       - eval_time: 5m
@@ -309,6 +311,33 @@ tests:
               runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-not-taken
               console_url: https://console.example.com/waiting?type=task.Charge
       - {eval_time: 6m, alertname: ComponentTasksNotTaken}
+
+  - name: A type of task pages after ten failed attempts without a success.
+    interval: 1m
+    input_series:
+      - {series: 'component_commands_total{component="shop",type="task.Charge",ending="retrying"}', values: "0+4x12"}
+      - {series: 'component_commands_total{component="shop",type="task.Charge",ending="applied"}', values: "7x10 8 9"}
+      - {series: 'component_commands_total{component="shop",type="task.Rare",ending="retrying"}', values: "0+1x12"}
+      - {series: 'component_commands_total{component="shop",type="task.Mixed",ending="retrying"}', values: "0+50x12"}
+      - {series: 'component_commands_total{component="shop",type="task.Mixed",ending="applied"}', values: "0+1x12"}
+      - {series: 'component_commands_total{component="shop",type="task.Busy",ending="deferred"}', values: "0+50x12"}
+      - {series: 'component_commands_total{component="shop",type="order.Place",ending="retrying"}', values: "0+50x12"}
+      - {series: 'component_task_seconds_count{component="shop",type="task.Charge"}', values: "0x12"}
+      - {series: 'component_task_seconds_count{component="shop",type="task.Rare"}', values: "0x12"}
+      - {series: 'component_task_seconds_count{component="shop",type="task.Mixed"}', values: "0x12"}
+      - {series: 'component_task_seconds_count{component="shop",type="task.Busy"}', values: "0x12"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ComponentTasksAllFailing}
+      - eval_time: 8m
+        alertname: ComponentTasksAllFailing
+        exp_alerts:
+          - exp_labels: {component: shop, type: task.Charge, severity: page}
+            exp_annotations:
+              summary: "shop: 20 attempts of task.Charge have failed in five minutes, and none has succeeded."
+              description: "The system that these tasks call is probably down. Run worker doctor to see the most frequent error."
+              runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-all-failing
+              console_url: https://console.example.com/waiting?type=task.Charge&failed=1
+      - {eval_time: 11m, alertname: ComponentTasksAllFailing}
 
   - name: Tasks that keep failing have their own alert, and raise none about waiting commands.
     interval: 1m

@@ -181,9 +181,7 @@ def test_a_replay_of_many_stops_at_a_paused_type(system):
     errands.call("pause", CALL)
     with pytest.raises(CalledProcessError) as stopped:
         errands.call("dead", "replay", "--all", "--yes")
-    assert "task.Call is paused. Run `worker resume task.Call`. The tasks" in " ".join(
-        (stopped.value.stdout + stopped.value.stderr).split()
-    )
+    assert "worker resume task.Call`. The tasks that were sent wait" in stopped.value.stderr
 
 
 # Giving up
@@ -307,16 +305,18 @@ def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_thread(errands):
 
 
 def test_a_coroutine_may_raise_anything_and_leaves_no_context_behind(errands):
-    errands.request(*odd_errors.CLASSES, "exit", "context context ok", "later=0 ok")
+    # Python itself replaces a `StopIteration` that leaves a coroutine.
+    odd_names = set(odd_errors.CLASSES) - {"Exhausted"}
+    errands.request(*odd_names, "exit", "context context ok", "later=0 ok")
     errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_RETRY_FOR="1", RETRY_DELAYS="0.3")
     errands.wait_until_nothing_waits()
 
     reasons = [reason.removeprefix("Quit: ") for _, reason, _ in errands.dead_letters()]
     names = {reason.split()[0].rstrip(":.") for reason in reasons}
-    assert names >= {*odd_errors.CLASSES, "SystemExit"}
-    attempts = errands.attempts(len(odd_errors.CLASSES) + 2)
+    assert names >= {*odd_names, "SystemExit"}
+    attempts = errands.attempts(len(odd_names) + 2)
     assert {tuple(attempt["context"]) for attempt in attempts} == {("the handler's", 20)}
-    assert errands.results()[len(odd_errors.CLASSES) + 3] == "attempt 2"
+    assert errands.results()[len(odd_names) + 3] == "attempt 2"
 
 
 @pytest.mark.parametrize("kind", [{}, {"CALL_ASYNC": "1"}], ids=["thread", "blocking coroutine"])

@@ -16,10 +16,16 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 SLOW_SECONDS = 8
-MODES = ("up", "slow", "down")
+RETRY_AFTER_SECONDS = 5
+MODES = ("up", "slow", "busy", "down")
 
 Json = dict[str, Any]
 Answer = tuple[HTTPStatus, Json | list[Json]]
+
+_REFUSAL_BY_MODE: dict[str, Answer] = {
+    "busy": (HTTPStatus.TOO_MANY_REQUESTS, {"error": "There are too many requests."}),
+    "down": (HTTPStatus.SERVICE_UNAVAILABLE, {"error": "The provider is down."}),
+}
 
 
 class Ledger:
@@ -82,8 +88,8 @@ class FakeProvider(ThreadingHTTPServer):
         if route == "PUT /mode":
             return self._set_mode(arguments["mode"])
         card = arguments.get("card")
-        if self.mode == "down" or card == "unreachable":
-            return HTTPStatus.SERVICE_UNAVAILABLE, {"error": "The provider is down."}
+        if refusal := _REFUSAL_BY_MODE.get("down" if card == "unreachable" else self.mode):
+            return refusal
         if self.mode == "slow" or card == "slow":
             time.sleep(SLOW_SECONDS)  # The slow answer is the fault that this card simulates.
         if route == "GET /charges":
@@ -144,6 +150,8 @@ class _Request(BaseHTTPRequestHandler):
             status, content = HTTPStatus.BAD_REQUEST, {"error": f"Invalid request: {error!r}"}
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
+        if status == HTTPStatus.TOO_MANY_REQUESTS:
+            self.send_header("Retry-After", str(RETRY_AFTER_SECONDS))
         self.end_headers()
         self.wfile.write(json.dumps(content).encode())
 

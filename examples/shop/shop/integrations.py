@@ -6,7 +6,7 @@ from functools import cached_property
 
 import httpx
 from domain import Command, Task, handles
-from worker import TaskHandler
+from worker import Rate, RetryLater, TaskHandler, on_give_up
 
 from shop.domain.order import (
     Charge,
@@ -14,13 +14,15 @@ from shop.domain.order import (
     OrderID,
     OrderState,
     Pay,
+    RecordFailedRefund,
     RecordRefund,
     Refund,
     Ship,
 )
 from shop.settings import ShopSettings
 
-HTTP_TIMEOUT_SECONDS = 15  # below the 30 seconds of an attempt, which cannot stop a thread
+HTTP_TIMEOUT_SECONDS = 15
+DEFAULT_RETRY_AFTER_SECONDS = 30
 CHARGES_PER_PAGE = 200
 RECONCILED_PERIOD = timedelta(days=7)  # more than a day, because an outage can skip nights
 
@@ -37,21 +39,34 @@ def nightly(at: datetime) -> Reconcile:
     return Reconcile(until=at)
 
 
+async def wait_if_asked(response: httpx.Response) -> None:
+    """End the attempt if the provider gets too many calls, and come back when it says."""
+    if response.status_code == httpx.codes.TOO_MANY_REQUESTS:
+        header = response.headers.get("Retry-After", "")
+        seconds = int(header) if header.isdecimal() else DEFAULT_RETRY_AFTER_SECONDS
+        raise RetryLater(after=timedelta(seconds=seconds))
+
+
 class Payments(TaskHandler[ShopSettings]):
     """Calls the payment provider. An exception causes another attempt, with the same key."""
 
     retry_for = timedelta(hours=12)  # less than the time for which providers remember keys
+    rate_limit = Rate(50, per=timedelta(seconds=1))  # for all three tasks, in all processes
 
     @cached_property
-    def provider(self) -> httpx.Client:
-        return httpx.Client(base_url=self.settings.payments_url, timeout=HTTP_TIMEOUT_SECONDS)
+    def provider(self) -> httpx.AsyncClient:
+        return httpx.AsyncClient(
+            base_url=self.settings.payments_url,
+            timeout=HTTP_TIMEOUT_SECONDS,
+            event_hooks={"response": [wait_if_asked]},
+        )
 
     @handles(Charge)
-    def charge(self, task: Charge) -> Pay | Decline | None:
+    async def charge(self, task: Charge) -> Pay | Decline | None:
         order = self.queries("order").get(task.order_id)
         if order.state is not OrderState.OPEN:
             return None  # If an earlier attempt took the money, the reconciliation finds it.
-        response = self.provider.post(
+        response = await self.provider.post(
             "/charges",
             json={"order": task.order_id, "amount": str(task.amount), "card": task.card},
             headers={"Idempotency-Key": str(task.command_id)},
@@ -62,8 +77,8 @@ class Payments(TaskHandler[ShopSettings]):
         return Pay(order_id=task.order_id, charge_id=response.json()["id"])
 
     @handles(Refund)
-    def refund(self, task: Refund) -> RecordRefund:
-        response = self.provider.post(
+    async def refund(self, task: Refund) -> RecordRefund:
+        response = await self.provider.post(
             "/refunds",
             json={"charge": task.charge_id},
             headers={"Idempotency-Key": str(task.command_id)},
@@ -71,9 +86,13 @@ class Payments(TaskHandler[ShopSettings]):
         response.raise_for_status()
         return RecordRefund(order_id=task.order_id, charge_id=task.charge_id)
 
+    @on_give_up(Refund)  # `Charge` needs no such method: the order has a deadline.
+    def report_failed_refund(self, task: Refund, reason: str) -> RecordFailedRefund:
+        return RecordFailedRefund(order_id=task.order_id, charge_id=task.charge_id)
+
     @handles(Reconcile)
-    def reconcile(self, task: Reconcile) -> list[Command]:
-        response = self.provider.get(
+    async def reconcile(self, task: Reconcile) -> list[Command]:
+        response = await self.provider.get(
             "/charges",
             params={
                 "since": (task.until - RECONCILED_PERIOD).isoformat(),

@@ -10,7 +10,7 @@ from worker.testing import World
 
 from shop import integrations
 from shop.domain.order import Charge, Decline, Line, OrderID, OrderState, Pay, Place, Refund
-from shop.fake_provider import FakeProvider
+from shop.fake_provider import RETRY_AFTER_SECONDS, FakeProvider
 
 # Steps request their fixtures at run time, which is too late for pytest to parametrize `backend`.
 pytestmark = pytest.mark.usefixtures("backend")
@@ -75,6 +75,30 @@ def test_an_outage_of_the_provider_only_delays_the_payment(
     world.run_task(world.tasks[0])
     world.advance()
     check_state(world, "paid")
+
+
+def test_a_busy_provider_is_called_again_when_it_says(world: World, provider: FakeProvider) -> None:
+    place(world, "ok")
+    (charge,) = world.tasks
+    provider.mode = "busy"
+    world.run_task(charge)
+    assert not world.tasks
+
+    provider.mode = "up"
+    world.advance(timedelta(seconds=RETRY_AFTER_SECONDS))
+    world.run_task(charge)
+    world.advance()
+    check_state(world, "paid")
+
+
+def test_a_refund_that_is_given_up_is_announced(world: World, provider: FakeProvider) -> None:
+    place(world, "ok")
+    answer_late(world, provider, minutes=31)
+    (refund,) = world.tasks
+    world.give_up(refund)
+    world.advance()
+    assert world.published[-1].type == "order.RefundFailed"
+    check_state(world, "expired")
 
 
 def test_a_decline_after_the_deadline_changes_nothing(world: World) -> None:

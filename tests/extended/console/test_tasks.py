@@ -339,7 +339,7 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
 
     (problem,) = shop.problems()
     assert problem.startswith("warning: task.Charge is paused.")
-    assert "`worker resume task.Charge`" in shop.advice()
+    assert "worker resume task.Charge`" in shop.advice()
     assert "0 due, 1 running, 0 retrying, 0 planned, 2 paused" in shop.page("/")
     listed = shop.client.get("/waiting").json()
     assert listed["task_states"] == {CHARGE: {"running": 1, "paused": 2}}

@@ -76,6 +76,14 @@ class RecordRefund(InternalCommand):
 
 
 @dataclass(frozen=True, kw_only=True)
+class RecordFailedRefund(InternalCommand):
+    """Record that the refund of a charge was given up."""
+
+    order_id: OrderID
+    charge_id: str
+
+
+@dataclass(frozen=True, kw_only=True)
 class Ship(InternalCommand):
     """Record that the order's parcel has been dispatched."""
 
@@ -160,6 +168,12 @@ class Order(AggregateRoot[OrderDTO]):
     @dataclass(frozen=True, kw_only=True)
     class Refunded:
         """A payment was returned."""
+
+        charge_id: str
+
+    @dataclass(frozen=True, kw_only=True)
+    class RefundFailed:
+        """A payment may not have been returned. A person must check that with the provider."""
 
         charge_id: str
 
@@ -259,6 +273,11 @@ class OrderHandler(CommandHandler[Order]):
         # This comes once: each charge gets one `Refund`, and a task's result takes effect once.
         order = self.repository.get(command.order_id)
         return self.saved(order, order.record_refund(command.charge_id))
+
+    @handles(RecordFailedRefund)
+    def record_failed_refund(self, command: RecordFailedRefund) -> Change:
+        order = self.repository.get(command.order_id)
+        return self.saved(order, Order.RefundFailed(charge_id=command.charge_id))
 
     @handles(Ship)
     def ship(self, command: Ship) -> Change:
