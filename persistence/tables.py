@@ -236,8 +236,9 @@ task_pauses = _table_with_component_primary_key(
 task_rates = _table_with_component_primary_key(
     "task_rates",
     sa.Column("handler", sa.Text, primary_key=True),
-    # The Unix time of the next claim, if claims were spaced evenly.
-    sa.Column("next_at", sa.Float, nullable=False),
+    # The Unix time of the next claim, if claims were spaced evenly. As part of the key, it lets a
+    # query find the row without passing the old versions that a backup keeps.
+    sa.Column("next_at", sa.Float, primary_key=True),
 )
 
 # Messages that could not be processed, kept until an operator replays or discards them. A new

@@ -134,6 +134,8 @@ INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `In
 DEFAULTS_HEADER = "retry-defaults"
 # In a stored task: 1 if its next failure makes it a dead letter, as after a replay of many.
 LAST_TASK_ATTEMPT_HEADER = "retry-last"
+# Its value after a `RetryLater` beyond `retry_for`. An early retry or a pause may leave time over.
+LAST_IF_TIME_IS_OVER = 2
 # In the dead letter of a task, and so in its replay: its give-up task has been stored.
 GIVEN_UP_HEADER = "retry-given-up"
 GIVE_UP_REASON_HEADER = "retry-reason"  # in a give-up task: the reason of that dead letter

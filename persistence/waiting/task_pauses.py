@@ -54,10 +54,12 @@ def read_paused_types(database: Database, component_name: str) -> dict[str, date
     return {row.type: row.paused_at for row in rows}
 
 
-def read_pauses(transaction: Transaction, component_name: str, task_type: str) -> list[TaskPause]:
+def read_pauses(
+    source: Database | Transaction, component_name: str, task_type: str
+) -> list[TaskPause]:
     """Return all pauses of one type."""
     query = sa.select(task_pauses.c.paused_at, task_pauses.c.resumed_at)
-    rows = transaction.read(query.where(_is_of_type(component_name, task_type)), {})
+    rows = source.read(query.where(_is_of_type(component_name, task_type)), {})
     return [TaskPause(*row) for row in rows]
 
 

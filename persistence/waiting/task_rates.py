@@ -12,6 +12,7 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.dialects import postgresql, sqlite
 
+from persistence.engine.database import Database
 from persistence.tables import task_rates
 
 # Both are shares of the period. The tolerance lets a late process catch up, and bounds a burst at
@@ -58,6 +59,17 @@ class Pace:
         """Return how many claims may be made at once."""
         return max(0, floor(-self.seconds_until_claim(next_at, now) / self.interval) + 1)
 
+    def is_exhausted(self, next_at: float, now: float) -> bool:
+        """Tell whether claims have lately been made about as fast as the limit allows."""
+        return next_at - now > self.period * TOLERANCE / 2
+
+
+def is_rate_exhausted(database: Database, component_name: str, pace: Pace) -> bool:
+    """Tell whether a rate limit is holding claims back. May raise `PersistenceError`."""
+    query = _SELECT_NEXT_TIME.add_columns(_clock(database.is_postgresql))
+    rows = database.read_by_index(query, {"own": component_name, "name": pace.handler})
+    return any(pace.is_exhausted(next_at, now) for next_at, now in rows)
+
 
 class RateRow:
     """The row of one handler class, in the transaction of a claim."""
@@ -92,10 +104,18 @@ class RateRow:
 
 
 # In updates, no parameter may have the name of a column.
-_IS_OWN_ROW = sa.and_(
+_IS_OF_HANDLER = sa.and_(
     task_rates.c.component == sa.bindparam("own"), task_rates.c.handler == sa.bindparam("name")
 )
-_SELECT_NEXT_TIME = sa.select(task_rates.c.next_at).where(_IS_OWN_ROW)
+# If two processes create the row at once, one of them may add a second, which stays behind.
+_SELECT_NEXT_TIME = (
+    sa.select(task_rates.c.next_at)
+    .where(_IS_OF_HANDLER)
+    .order_by(task_rates.c.next_at.desc())
+    .limit(1)
+    .correlate(None)
+)
+_IS_OWN_ROW = _IS_OF_HANDLER & (task_rates.c.next_at == _SELECT_NEXT_TIME.scalar_subquery())
 
 
 def _clock(is_postgresql: bool) -> sa.ColumnElement[float]:
@@ -107,7 +127,7 @@ def _clock(is_postgresql: bool) -> sa.ColumnElement[float]:
 
 @cache
 def _select_locked(is_postgresql: bool) -> sa.Select[Any]:
-    query = _SELECT_NEXT_TIME.add_columns(_clock(is_postgresql).label("now"))
+    query = sa.select(task_rates.c.next_at, _clock(is_postgresql).label("now")).where(_IS_OWN_ROW)
     if is_postgresql:
         setting = "idle_in_transaction_session_timeout"
         query = query.add_columns(sa.func.set_config(setting, str(MAX_LOCK_MILLISECONDS), True))

@@ -13,7 +13,7 @@ from persistence.tables import retries
 from persistence.waiting.agendas import Agenda, Part, read_agendas
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
-from persistence.waiting.task_pauses import read_paused_types
+from persistence.waiting.task_pauses import paused_time, read_paused_types, read_pauses
 
 # An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
 MAX_EXAMINED_DUE_TASKS = 20_000
@@ -33,6 +33,7 @@ class TaskTypeStatus:
         overdue: The seconds for which the oldest due task has been due; 0 if none is due.
         failing: The number of tasks, in any state, whose latest attempt has failed.
         failing_since: The time of the earliest first attempt among these.
+        paused_seconds: For how long the type has been paused since then.
         error: Their most frequent error. It can contain text from message bodies.
         body_bytes: The size of all bodies; extrapolated if not all tasks were examined.
         is_estimate: Whether `scheduled`, and so `total`, is estimated.
@@ -56,6 +57,7 @@ class TaskTypeStatus:
     paused: int = 0
     paused_at: datetime | None = None
     due_period: float = 0.0
+    paused_seconds: float = 0.0
 
     @property
     def count_by_state(self) -> dict[WaitState, int]:
@@ -101,6 +103,8 @@ def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
     failing = sum(row.failing for row in rows)
     select_errors = sa.select(tasks.c.error).where(tasks.c.is_failing).limit(ERROR_SAMPLE_SIZE)
     error_rows = database.read_by_index(select_errors, parameters) if failing else []
+    failing_since = min(filter(None, (row.failing_since for row in rows)), default=None)
+    pauses = read_pauses(database, agenda.component_name, agenda.type) if failing_since else []
     return TaskTypeStatus(
         type=agenda.type,
         total=sum(counts.values()),
@@ -111,7 +115,8 @@ def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
         overdue=overdue_seconds(first_due_at, agenda.now),
         due_period=(last_due_at - first_due_at).total_seconds() if due else 0.0,
         failing=failing,
-        failing_since=min(filter(None, (row.failing_since for row in rows)), default=None),
+        failing_since=failing_since,
+        paused_seconds=paused_time(pauses, failing_since or agenda.now, agenda.now).total_seconds(),
         error=most_frequent_error([row.error for row in error_rows]),
         body_bytes=sum(int(row.bytes) * counts[row.state] // int(row.tasks) for row in rows),
         is_estimate=agenda.is_long,

@@ -112,6 +112,19 @@ def test_a_deferred_task_is_due_again_at_its_time(booked):
     assert booked.tasks == [charge]
 
 
+def test_a_group_of_deferrals_counts_as_the_longest(booked):
+    (charge,) = booked.tasks
+    requests = [RetryLater(after=MINUTE), ExceptionGroup("inner", [RetryLater(after=2 * MINUTE)])]
+    provider.troubles = [
+        ExceptionGroup("mixed", [*requests, ConnectionError()]),
+        ExceptionGroup("calls", requests),
+    ]
+    with pytest.raises(ExceptionGroup, match="mixed"):
+        booked.run_task(charge)
+    booked.run_task(charge)
+    assert [follow_up.due_at for follow_up in booked.follow_ups] == [booked.now + 2 * MINUTE]
+
+
 def test_deferrals_end_with_retry_for(booked):
     (charge,) = booked.tasks
     provider.troubles = [RetryLater(after=3 * MINUTE)] * 3
@@ -132,8 +145,10 @@ def test_give_up_makes_a_dead_letter_and_calls_the_method_with_the_task(booked):
         booked.give_up(charge)
 
 
-def test_a_domain_error_calls_the_method_too(booked):
-    provider.troubles = [Refused("No such card.")]
+@pytest.mark.parametrize("is_in_group", [False, True])
+def test_a_domain_error_calls_the_method_too(booked, is_in_group):
+    refusal = Refused("No such card.")
+    provider.troubles = [ExceptionGroup("calls", [refusal]) if is_in_group else refusal]
     if isinstance(booked, World):
         booked.run_task(booked.tasks[0])
         assert isinstance(booked.error, Refused)

@@ -135,6 +135,14 @@ def test_after_a_deferral_beyond_retry_for_the_next_attempt_is_the_last(errands)
     assert reasons == ["ConnectionError", "RetryLater"]
 
 
+def test_a_deferred_task_that_is_run_early_keeps_the_rest_of_its_time(errands):
+    errands.request("later=7200 fail later=0 ok")
+    errands.start()
+    wait_for(lambda: errands.system.count("retries", "attempt = 2"), "the deferral")
+    errands.call("waiting", "now", "--all", "--yes")
+    assert errands.wait_for_results(1) == {1: "attempt 4"}
+
+
 # Pauses
 
 
@@ -302,6 +310,28 @@ def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_thread(errands):
     assert "in _sleep_for_ever" in warning["traceback"]
     assert "hang" not in tasks.log()
     assert tasks.stop() == 0
+
+
+def test_the_calls_that_a_failed_coroutine_leaves_behind_are_cancelled(errands):
+    errands.request("ok", "gather")
+    errands.start(CALL_ASYNC="1", CALL_THREADS="1")
+    wait_for(lambda: errands.notes("cleanup", 2), "the cancellation")
+    errands.request("ok")
+    assert set(errands.wait_for_results(2)) == {1, 3}
+    assert errands.attempts(1)[0]["instance"] != errands.attempts(3)[0]["instance"]
+
+
+def test_a_call_that_hangs_in_another_thread_makes_its_own_overdue(errands):
+    errands.request("thread")
+    tasks = errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_TIMEOUT="0.1")
+    tasks.wait_for_log("all threads of a task handler hang")
+    assert tasks.stop() == 0
+
+
+def test_busy_coroutines_of_another_class_do_not_put_off_the_exit(errands):
+    errands.request("wait+ok", "mail", "mail", "mail")
+    hanging = {"CALL_THREADS": "1", "CALL_TIMEOUT": "0.1", "MAX_STUCK_SECONDS": "0.5"}
+    assert errands.start(MAIL_ASYNC="1", DRAIN_TIMEOUT="0.1", **hanging).wait() == 70
 
 
 def test_a_coroutine_may_raise_anything_and_leaves_no_context_behind(errands):

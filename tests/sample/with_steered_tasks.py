@@ -1,7 +1,8 @@
 """The scripted tasks with a rate, `RetryLater`, `@on_give_up` and coroutines.
 
 Further steps of a script: `later=SECONDS` raises `RetryLater`. With `CALL_ASYNC`, `sleep` awaits
-for ever, and `wait+…` blocks the event loop. A mail waits for its gate if `MAIL_WAITS` is set.
+for ever, `thread` in another thread, `gather` beside a deferral, and `wait+…` blocks the event
+loop. A mail waits for its gate if `MAIL_WAITS` is set.
 """
 
 import asyncio
@@ -13,6 +14,7 @@ from time import monotonic, sleep
 from typing import Any
 
 from domain import handles
+from domain.follow_ups import FollowUp
 from tests.sample import with_scripted_tasks
 from tests.sample.with_scripted_tasks import MAX_WAIT_SECONDS, Call, Finish, Mail
 from worker import Rate, RetryLater, TaskHandler, on_give_up
@@ -75,7 +77,14 @@ class AsyncCalls(Calls):
         is_first_attempt = len(read_notes(_folder(), "loop", task.errand_id)) == 1
         if task.script == "sleep" and is_first_attempt:
             await self._sleep_for_ever(task.errand_id)
+        if task.script == "gather" and is_first_attempt:
+            await asyncio.gather(self._sleep_for_ever(task.errand_id), self._defer())
+        if task.script == "thread":
+            await asyncio.to_thread(_wait_while, lambda: True)
         return super().call(task)
+
+    async def _defer(self) -> None:
+        raise RetryLater(after=timedelta(hours=1))
 
     async def _sleep_for_ever(self, errand_id: int) -> None:
         try:
@@ -96,5 +105,16 @@ class Mails(TaskHandler):
         return Finish(errand_id=task.errand_id, result="mailed")
 
 
+class AsyncMails(TaskHandler):
+    @handles(Mail)
+    async def mail(self, task: Mail) -> FollowUp:
+        """Keep the class busy for ever, with attempts that overlap."""
+        await asyncio.sleep(0.2 + task.errand_id / 10)
+        return FollowUp(Mail(errand_id=task.errand_id))
+
+
 AGGREGATES = with_scripted_tasks.AGGREGATES
-TASK_HANDLERS = (AsyncCalls if "CALL_ASYNC" in os.environ else Calls, Mails)
+TASK_HANDLERS = (
+    AsyncCalls if "CALL_ASYNC" in os.environ else Calls,
+    AsyncMails if "MAIL_ASYNC" in os.environ else Mails,
+)

@@ -33,7 +33,7 @@ from worker.operations.doctor.subscription_status import (
     read_subscription_status,
 )
 from worker.operations.doctor.subscriptions import check_event_versions, check_subscriptions
-from worker.operations.doctor.tasks import check_tasks
+from worker.operations.doctor.tasks import check_tasks, find_throttled_handlers
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
@@ -63,7 +63,8 @@ class DatabaseProbe:
                 check_processes_and_backlogs(work, report.queue_status, groups, self._settings),
             )
             if self._component:
-                task_findings = check_tasks(work, self._component.handler_by_task_type)
+                throttled = find_throttled_handlers(self._component, self._database)
+                task_findings = check_tasks(work, self._component.handler_by_task_type, throttled)
                 report.add_findings(BACKLOG_CHECK_SUBJECT, task_findings)
                 subscriptions = self._component.definition.subscriptions
                 version_findings = check_event_versions(self._database, name, subscriptions)

@@ -2,12 +2,12 @@
 
 import inspect
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
+from domain.exceptions import DomainError
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.introspection import DefinitionError, class_checks
@@ -24,10 +24,11 @@ from domain.introspection.reflection import (
 from domain.messages import Task
 from domain.query_handler import QueryHandler
 from persistence.engine.database import Database
+from persistence.waiting.task_rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.definition.give_up import check_give_up_methods, give_up_methods
-from worker.definition.rate import Rate
+from worker.definition.rate import Rate, check_rate_limit
 from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
@@ -254,8 +255,28 @@ def _follow_ups_of_call(
 ) -> list[FollowUp]:
     result = method(handler, *arguments)
     if inspect.isawaitable(result):
-        result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
+        try:
+            result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
+        except ExceptionGroup as group:  # as from an `asyncio.TaskGroup`
+            _raise_if_unanimous(group)
+            raise
     return follow_ups_from_result(result, source=method.__qualname__)
+
+
+def _raise_if_unanimous(group: ExceptionGroup[Exception]) -> None:
+    """Raise one member of a group in which all ask to wait, or all refuse the task."""
+    errors = _members(group)
+    requests = [error for error in errors if isinstance(error, RetryLater)]
+    if len(requests) == len(errors):
+        raise max(requests, key=lambda request: request.after) from None
+    if all(isinstance(error, DomainError) for error in errors):
+        raise errors[0] from None
+
+
+def _members(error: Exception) -> list[Exception]:
+    if isinstance(error, ExceptionGroup):
+        return [member for each in error.exceptions for member in _members(each)]
+    return [error]
 
 
 TaskHandlerClass = type[TaskHandler[Any]]
@@ -267,6 +288,12 @@ _PUBLIC_NAMES = {name for name in vars(TaskHandler) if name[0] != "_"} - _NAMES_
 def rate_limit_of(handler: TaskHandlerClass) -> Rate | None:
     """Return the rate limit of a class, which may use that name for something else."""
     return handler.rate_limit if isinstance(handler.rate_limit, Rate) else None
+
+
+def pace_of(handler: TaskHandlerClass) -> Pace | None:
+    """Return the rate limit of a class in the form in which claims apply it."""
+    rate = rate_limit_of(handler)
+    return rate and Pace(qualified_class_name(handler), rate.limit, rate.per.total_seconds())
 
 
 def tasks_with_give_up_method(handler: TaskHandlerClass) -> set[type[Task]]:
@@ -327,7 +354,7 @@ def check_task_handler(handler: Any) -> None:
         _check_task_class(task)
     _check_methods(handler)
     _check_handler_attributes(handler)
-    _check_rate_limit(handler)
+    check_rate_limit(handler, TaskHandler)
     _check_handler_schemas(handler)
     try:
         signature(handler).bind("settings", "queries")
@@ -361,26 +388,6 @@ def _check_methods(handler: TaskHandlerClass) -> None:
                 f"{name}.{method_name} is under `@on_give_up`, but hides"
                 f" `TaskHandler.{method_name}`, which this handler needs. Rename the method."
             )
-
-
-def _check_rate_limit(handler: TaskHandlerClass) -> None:
-    """Refuse a `rate_limit` that would limit nothing: no `Rate`, and unused by the class itself."""
-    value = inspect.getattr_static(handler, "rate_limit")
-    is_method_or_property = hasattr(type(value), "__get__")
-    if isinstance(value, Rate | None) or is_method_or_property or _reads_rate_limit(handler):
-        return
-    raise DefinitionError(
-        f"{qualified_class_name(handler)}.rate_limit must be a `Rate`, such as"
-        f" `Rate(100, per=timedelta(minutes=1))`, not {value!r}."
-    )
-
-
-def _reads_rate_limit(handler: TaskHandlerClass) -> bool:
-    for cls in set(handler.__mro__) - set(TaskHandler.__mro__):
-        with suppress(OSError, TypeError):  # The class has no source file.
-            if ".rate_limit" in inspect.getsource(cls):
-                return True
-    return False
 
 
 def _check_handler_attributes(handler: TaskHandlerClass) -> None:

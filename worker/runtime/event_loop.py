@@ -16,11 +16,15 @@ class EventLoop:
 
     Attributes:
         cancels_at: The monotonic time at which the latest coroutine times out.
+        has_cancelled_leftovers: Whether a coroutine has failed while asyncio tasks that it had
+            started were running. They were cancelled, and a client may have needed one of them.
     """
 
     def __init__(self) -> None:
         self.cancels_at = -inf
+        self.has_cancelled_leftovers = False
         self._runner = asyncio.Runner(loop_factory=self._create_loop)
+        self._executor = ThreadPoolExecutor()  # for `asyncio.to_thread`; it has no thread yet
 
     def run(self, awaitable: Awaitable[object], seconds: float) -> object:
         """Return the result of a coroutine, or raise its exception or `TaskTimeout`."""
@@ -39,17 +43,34 @@ class EventLoop:
 
     def _run(self, awaitable: Awaitable[object], seconds: float) -> object:
         loop = self._runner.get_loop()
-        task = loop.create_task(_await_with_timeout(awaitable, seconds))
+        earlier_tasks = asyncio.all_tasks(loop)
         try:
-            result, error = loop.run_until_complete(task)
-        finally:
-            task.cancel()  # If the loop was stopped, it must not go on beside the next coroutine.
-        if error is not None:
-            raise error
+            result, error = loop.run_until_complete(_await_with_timeout(awaitable, seconds))
+            if error is not None:
+                raise error
+        except BaseException:
+            self._cancel(loop, asyncio.all_tasks(loop) - earlier_tasks)
+            self._wait_for_threads(loop)
+            raise
         return result
+
+    def _cancel(self, loop: asyncio.AbstractEventLoop, tasks: set[asyncio.Task[object]]) -> None:
+        """Keep calls, such as the others of a failed `gather`, from going on in a later attempt."""
+        if tasks:
+            self.has_cancelled_leftovers = True
+            for task in tasks:
+                task.cancel()
+            loop.run_until_complete(asyncio.wait(tasks))
+
+    def _wait_for_threads(self, loop: asyncio.AbstractEventLoop) -> None:
+        """Wait for calls in `asyncio.to_thread`. If they hang, this thread becomes overdue."""
+        self._executor.shutdown(cancel_futures=True)
+        self._executor = ThreadPoolExecutor()
+        loop.set_default_executor(self._executor)
 
     def _create_loop(self) -> asyncio.AbstractEventLoop:
         loop = asyncio.new_event_loop()
+        loop.set_default_executor(self._executor)
         weakref.finalize(self, loop.close).atexit = False
         return loop
 

@@ -134,14 +134,21 @@ class AttemptRunner:
     def run(self, task: ClaimedTask) -> AttemptResult:
         """Run a task once. Every exception of the project's code becomes a result."""
         try:
-            if self._handler is None:
-                with self._guard:
+            with self._guard:
+                self._discard_handler_if_broken()
+                if self._handler is None:
                     # It is created in the thread's context, which attempts copy.
                     self._handler = self._create_handler()
                     self._event_loop = event_loop_of(self._handler)
             return isolated_context().run(self._run_in_span, self._handler, task)
         except Exception as error:  # A handler can raise anything.
             return _failure_from_error(error)
+
+    def _discard_handler_if_broken(self) -> None:
+        if self._event_loop and self._event_loop.has_cancelled_leftovers:
+            broken_loop = self._event_loop
+            self._handler = self._event_loop = None
+            broken_loop.close()
 
     def _run_in_span(self, handler: TaskHandler[Any], task: ClaimedTask) -> AttemptResult:
         message = message_from_stored_command(task.message)

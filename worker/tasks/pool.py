@@ -102,6 +102,11 @@ class TaskPool:
         return [attempt.overdue_at for attempt in self._running if not attempt.is_overdue]
 
     @property
+    def timeouts(self) -> list[float]:
+        """The monotonic times at which the timeouts of these attempts end."""
+        return [attempt.times_out_at for attempt in self._running if not attempt.is_overdue]
+
+    @property
     def stuck_since(self) -> float | None:
         """The monotonic time since which all threads are overdue; None if one is not."""
         return self._stuck_since

@@ -147,11 +147,11 @@ class TaskProcess:
 
     def _let_running_attempts_end(self) -> None:
         """Wait until no attempt is within its timeout. Claim only tasks that end sooner."""
-        while not self._stop and (deadlines := self._deadlines()):
-            self._wait(self._record_and_claim(ending_before=max(deadlines)))
-
-    def _deadlines(self) -> list[float]:
-        return [deadline for pool in self._pools for deadline in pool.deadlines]
+        while not self._stop:
+            timeouts = [timeout for pool in self._pools for timeout in pool.timeouts]
+            if not timeouts:
+                return
+            self._wait(self._record_and_claim(ending_before=max(timeouts)))
 
     def _drain(self, stuck_pool: TaskPool | None) -> None:
         """Wait for the running attempts and record them, for `DRAIN_TIMEOUT` at most.
@@ -212,5 +212,5 @@ class TaskProcess:
     def _wait(self, max_seconds: float) -> None:
         """Wait until a thread finishes or times out, or a task becomes due."""
         self._health.tick()
-        timeouts = (deadline - monotonic() for deadline in self._deadlines())
-        self._wakeup.wait(max(0.0, min([max_seconds, *timeouts])))
+        waits = (deadline - monotonic() for pool in self._pools for deadline in pool.deadlines)
+        self._wakeup.wait(max(0.0, min([max_seconds, *waits])))

@@ -12,7 +12,12 @@ from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import GIVEN_UP_HEADER, LAST_TASK_ATTEMPT_HEADER, encode_attempt
+from persistence.waiting.encoding import (
+    GIVEN_UP_HEADER,
+    LAST_IF_TIME_IS_OVER,
+    LAST_TASK_ATTEMPT_HEADER,
+    encode_attempt,
+)
 from persistence.waiting.kinds import CommandAttempt, NewWaitingCommand, TaskWait, WaitingCommand
 from persistence.waiting.task_claims import ClaimedTask
 from persistence.waiting.task_pauses import paused_time
@@ -176,16 +181,17 @@ class _AttemptRecorder:
     def _defer_or_give_up(
         self, item: DecodedMessage, wait: TaskWait, deferred: Deferred
     ) -> CommandResult:
-        if _is_last_attempt(item):
+        time_left = self._time_left(item, wait)
+        if item.message.headers.get(LAST_TASK_ATTEMPT_HEADER) and time_left <= timedelta(0):
             return self._give_up(item, AttemptFailed.from_error(RetryLater(deferred.after)))
         attempt = uncounted_attempt(item.message, self._unit.inbox.get(item.command_id))
-        retry = decide_after_deferral(self._unit.now(), self._time_left(item, wait), deferred.after)
+        retry = decide_after_deferral(self._unit.now(), time_left, deferred.after)
         self._schedule(item, attempt, retry, error=None)
         return results.DEFERRED
 
     def _time_left(self, item: DecodedMessage, wait: TaskWait) -> timedelta:
         """Return the rest of `retry_for`. The time in which the type was paused does not count."""
-        if _is_last_attempt(item):
+        if item.message.headers.get(LAST_TASK_ATTEMPT_HEADER) == 1:
             return timedelta(0)
         task_type = item.message.type or ""
         now = self._unit.now()
@@ -200,8 +206,7 @@ class _AttemptRecorder:
         number = attempt.number
         self._unit.inbox.record(InboxEntry(item.command_id, item.digest, results.RETRYING, number))
         headers = encode_attempt(attempt)
-        if retry.is_last:
-            headers[LAST_TASK_ATTEMPT_HEADER] = 1
+        headers[LAST_TASK_ATTEMPT_HEADER] = LAST_IF_TIME_IS_OVER if retry.is_last else 0
         message = item.message.to_stored_command(**headers)
         locked = self._locked[item.command_id]
         self._unit.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
@@ -244,7 +249,3 @@ class _AttemptRecorder:
             new = NewWaitingCommand(message, task_id, attempt=1)
             self._unit.waiting.schedule_task(new, self._unit.now())
         return True
-
-
-def _is_last_attempt(item: DecodedMessage) -> bool:
-    return bool(item.message.headers.get(LAST_TASK_ATTEMPT_HEADER))

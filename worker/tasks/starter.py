@@ -6,13 +6,12 @@ from math import inf
 from time import monotonic
 from uuid import UUID, uuid4
 
-from domain.introspection.annotations import qualified_class_name
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from persistence.waiting.task_pauses import read_paused_types
 from persistence.waiting.task_rates import Pace
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
-from worker.definition.task_handler import rate_limit_of
+from worker.definition.task_handler import pace_of
 from worker.tasks.attempt import FinishedAttempt
 from worker.tasks.decisions import failure_after_crashes
 from worker.tasks.pool import TaskPool
@@ -160,10 +159,5 @@ class TaskStarter:
 
 def _pace_by_type(component: Component) -> dict[str, Pace]:
     """Return the rate limit of each type that has one. All types of a class share it."""
-    paces = {}
-    for task_type, handler in component.handler_by_task_type.items():
-        rate = rate_limit_of(handler)
-        if rate and not is_give_up_type(task_type):
-            name = qualified_class_name(handler)
-            paces[task_type] = Pace(name, rate.limit, rate.per.total_seconds())
-    return paces
+    paces = {name: pace_of(handler) for name, handler in component.handler_by_task_type.items()}
+    return {name: pace for name, pace in paces.items() if pace and not is_give_up_type(name)}

@@ -44,7 +44,7 @@ async def wait_if_asked(response: httpx.Response) -> None:
     if response.status_code == httpx.codes.TOO_MANY_REQUESTS:
         header = response.headers.get("Retry-After", "")
         seconds = int(header) if header.isdecimal() else DEFAULT_RETRY_AFTER_SECONDS
-        raise RetryLater(after=timedelta(seconds=seconds))
+        raise RetryLater(after=timedelta(seconds=max(seconds, 1)))
 
 
 class Payments(TaskHandler[ShopSettings]):

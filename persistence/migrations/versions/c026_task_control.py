@@ -30,7 +30,7 @@ def upgrade() -> None:
         sa.Column("component", sa.Text(), nullable=False),
         sa.Column("handler", sa.Text(), nullable=False),
         sa.Column("next_at", sa.Float(), nullable=False),
-        sa.PrimaryKeyConstraint("component", "handler", name="pk_task_rates"),
+        sa.PrimaryKeyConstraint("component", "handler", "next_at", name="pk_task_rates"),
     )
     op.add_column("processes", sa.Column("tasks", sa.JSON(none_as_null=True)))
 

@@ -35,9 +35,10 @@ from worker import Rate, Schedule
 from worker.component import Component
 from worker.console.tokens import ConsoleAccessToken
 from worker.definition.schedule import past_runs
+from worker.definition.task_handler import pace_of
 from worker.operations.decoding import decode_stored_command
 from worker.operations.doctor.processes import check_outbox_relay
-from worker.operations.doctor.tasks import check_schedule, check_tasks
+from worker.operations.doctor.tasks import check_schedule, check_tasks, find_throttled_handlers
 from worker.operations.schedule_status import read_schedule_status
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
@@ -84,7 +85,8 @@ class Shop:
 
     def advice(self) -> str:
         work = read_work_status(self.database, "tests")
-        findings = check_tasks(work, self.component.handler_by_task_type)
+        throttled = find_throttled_handlers(self.component, self.database)
+        findings = check_tasks(work, self.component.handler_by_task_type, throttled)
         return " ".join(finding.remedy for finding in findings)
 
     def problems(self) -> list[str]:
@@ -440,6 +442,35 @@ def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):
     shop.database.write(retries.update().where(is_last).values(task_due_at=shop.database.now()))
     shop.report_task_process(succeeded=0.9)
     assert shop.problems() == []  # Ten tasks in ten minutes: the backlog drains.
+
+
+def test_the_doctor_blames_a_rate_only_if_it_is_exhausted(shop, monkeypatch):
+    monkeypatch.setattr(with_tasks.Payments, "rate_limit", Rate(1, per=timedelta(hours=1)))
+    shop.book(10)
+    shop.change_tasks(due_in_seconds=-600)
+    shop.claim(1)
+    shop.report_task_process()
+    assert "rate_limit" not in shop.advice()
+
+    lease = Lease(uuid4(), shop.database.now() + timedelta(minutes=1))
+    pace = pace_of(with_tasks.Payments)
+    TaskClaimer(shop.database, "tests").claim_at_pace(CHARGE, 1, lease, pace, with_suspects=False)
+    assert "raise `Payments.rate_limit`" in shop.advice()
+
+
+def test_the_end_of_the_retries_that_the_doctor_names_includes_a_pause(shop):
+    shop.book(1)
+    now = shop.database.now()
+    shop.change_tasks(due_in_seconds=600, error=ERROR, task_began_at=now - timedelta(days=3))
+    pause = {"component": "tests", "type": CHARGE, "paused_at": now - timedelta(days=3)}
+    shop.database.write(task_pauses.insert().values(pause))
+    shop.report_task_process()
+    assert "waiting now" not in shop.advice()
+
+    shop.database.write(task_pauses.update().values(resumed_at=now))
+    shop.report_task_process()
+    (problem,) = shop.problems()
+    assert f"until about {now + timedelta(hours=12):%Y-%m-%d %H:%M} UTC" in problem
 
 
 def test_a_run_that_has_raised_is_shown_with_the_name_of_its_schedule(shop):

@@ -61,7 +61,7 @@ from worker.operations.doctor.queues import (
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
 from worker.operations.doctor.subscriptions import check_event_versions, check_subscriptions
-from worker.operations.doctor.tasks import check_schedule, check_tasks
+from worker.operations.doctor.tasks import check_schedule, check_tasks, find_throttled_handlers
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
@@ -125,7 +125,8 @@ def run_database_checks(
     groups = DeadLetterGroups(reader, settings.component_name)
     yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
     if component:
-        yield from check_tasks(work, component.handler_by_task_type)
+        throttled = find_throttled_handlers(component, reader)
+        yield from check_tasks(work, component.handler_by_task_type, throttled)
         schedules = component.definition.schedules
         statuses = read_schedule_status(reader, settings.component_name, schedules)
         for status in statuses:

@@ -3,19 +3,20 @@
 import re
 import shlex
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from datetime import UTC
+from collections.abc import Collection, Mapping, Sequence
+from datetime import UTC, timedelta
 from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus, recent_attempts, running_task_processes
 from persistence.processes.task_reports import AttemptReport
 from persistence.waiting.groups import group_of_pending_tasks
+from persistence.waiting.task_rates import Pace, is_rate_exhausted
 from persistence.waiting.task_status import TaskTypeStatus
-from worker.definition.give_up import is_give_up_type
-from worker.definition.rate import Rate
-from worker.definition.task_handler import TaskHandlerClass, rate_limit_of
+from worker.component import Component
+from worker.definition.task_handler import TaskHandlerClass, pace_of, rate_limit_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     PROCESSES_CHECK_SUBJECT,
@@ -28,7 +29,6 @@ from worker.operations.doctor.processes import describe_process_problem
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
 from worker.operations.task_control import old_process_warning
 from worker.operations.waiting import describe_states
-from worker.runtime.exceptions import TaskTimeout
 from worker.runtime.units import format_count_with_noun, format_duration
 
 MAX_TASK_DELAY_SECONDS = 60
@@ -43,13 +43,16 @@ _OVERLOAD_ERROR_PATTERN = re.compile(
 
 
 def check_tasks(
-    work: WorkStatus, handler_by_type: Mapping[str, TaskHandlerClass]
+    work: WorkStatus,
+    handler_by_type: Mapping[str, TaskHandlerClass],
+    throttled: Collection[TaskHandlerClass] = (),
 ) -> FindingIterator:
     """Check the task processes and the stored tasks. A project without tasks gets no finding.
 
     Args:
         work: The stored tasks and the processes.
         handler_by_type: The handler class of each type of task that this release knows.
+        throttled: The result of `find_throttled_handlers`.
     """
     tasks_by_handler: dict[TaskHandlerClass, list[TaskTypeStatus]] = defaultdict(list)
     for tasks in work.tasks:
@@ -81,9 +84,11 @@ def check_tasks(
         types = [name for name, each in handler_by_type.items() if each is handler]
         attempts = recent_attempts(running, types)
         thread_count = handler.concurrency * healthy_count
-        rate = _exhausted_rate(handler, tasks_of_handler, running, attempts, thread_count)
-        if rate:
-            yield from _check_rate(handler, rate, tasks_of_handler, attempts)
+        pace = pace_of(handler)
+        has_free_threads = sum(tasks.running for tasks in tasks_of_handler) < thread_count
+        # Each of the two signs alone can miss: the first is one sample, the second a minute's mean.
+        if pace and ((handler in throttled and has_free_threads) or _is_near_limit(attempts, pace)):
+            yield from _check_rate(handler, pace, tasks_of_handler, attempts)
         else:
             yield from _check_threads(handler, tasks_of_handler, attempts, thread_count)
 
@@ -140,34 +145,28 @@ def _explain_missing_process(
     ).about(Topic.TASKS)
 
 
-def _exhausted_rate(
-    handler: TaskHandlerClass,
-    statuses: Sequence[TaskTypeStatus],
-    processes: Sequence[ProcessStatus],
-    attempts: AttemptReport,
-    thread_count: int,
-) -> Rate | None:
-    """Return the rate limit of a class if that, and not its threads, keeps due tasks waiting."""
-    rate = rate_limit_of(handler)
-    due_types = {tasks.type for tasks in statuses if tasks.due and not is_give_up_type(tasks.type)}
-    if rate is None or not any(due_types.intersection(each.tasks or ()) for each in processes):
-        return None
-    is_near_limit = attempts.per_second >= SHARE_OF_EXHAUSTED_RATE * rate.per_second
-    # Attempts that have timed out are not counted as running, but may still hold their threads.
-    may_hang = any((tasks.error or "").startswith(TaskTimeout.__name__) for tasks in statuses)
-    has_free_threads = sum(tasks.running for tasks in statuses) < thread_count and not may_hang
-    return rate if is_near_limit or has_free_threads else None
+def find_throttled_handlers(component: Component, database: Database) -> set[TaskHandlerClass]:
+    """Return the classes whose rate limit is exhausted now. May raise `PersistenceError`."""
+    name = component.settings.component_name
+    paces = {handler: pace_of(handler) for handler in component.definition.task_handlers}
+    return {
+        each for each, pace in paces.items() if pace and is_rate_exhausted(database, name, pace)
+    }
+
+
+def _is_near_limit(attempts: AttemptReport, pace: Pace) -> bool:
+    return attempts.per_second * pace.interval >= SHARE_OF_EXHAUSTED_RATE
 
 
 def _check_rate(
     handler: TaskHandlerClass,
-    rate: Rate,
+    pace: Pace,
     statuses: Sequence[TaskTypeStatus],
     attempts: AttemptReport,
 ) -> FindingIterator:
     """Warn if tasks have become due faster than the rate limit allows, so that the wait grows."""
     due_count = sum(tasks.due for tasks in statuses)
-    seconds_needed = (due_count - 1) / rate.per_second
+    seconds_needed = (due_count - 1) * pace.interval
     is_growing = seconds_needed > max(tasks.due_period for tasks in statuses)
     if not is_growing or max(tasks.overdue for tasks in statuses) <= MAX_WAIT_FOR_THREAD_SECONDS:
         return
@@ -177,7 +176,7 @@ def _check_rate(
         " backlog drain, or create fewer tasks."
     )
     yield BACKLOG_CHECK_SUBJECT.warning(
-        f"The tasks of {name} wait longer and longer for its rate limit ({rate})."
+        f"The tasks of {name} wait longer and longer for its rate limit ({rate_limit_of(handler)})."
         f" {_describe_due_tasks(statuses)}. They need at least {format_duration(seconds_needed)}.",
         _advise_less_load(handler) if attempts.mostly_fails else remedy,
         page=_page_of_type(statuses[0].type),
@@ -246,13 +245,16 @@ def _explain_failing_tasks(
     summary = f"{counted} failed and will be retried. Type: {tasks.type}."
     if tasks.failing_since:
         summary += f" First attempt: {format_duration(work.age(tasks.failing_since))} ago."
-        if handler:
-            gives_up_at = (tasks.failing_since + handler.retry_for).astimezone(UTC)
+        if handler and not tasks.paused_at:
+            period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
+            gives_up_at = (tasks.failing_since + period).astimezone(UTC)
             summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
     attempts = recent_attempts(work.processes, [tasks.type])
     # A system that is down lets nothing succeed. One that limits its rate lets some calls pass.
     is_overloaded = _is_overload(tasks) or (attempts.mostly_fails and attempts.succeeded > 0)
     remedy = _advise_less_load(handler) if handler and is_overloaded else _advise_repair(tasks.type)
+    if tasks.paused_at:
+        remedy = "Repair the cause, and then resume the type. Its pause stops the time for retries."
     return build_warning_with_error(
         summary=summary,
         error_label="Most frequent error",

@@ -123,6 +123,16 @@ MISTAKES = {
         "with_tasks.Book, which is not a task",
     ),
     "a number as rate": (payments_with("rate_limit = 5"), DefinitionError, "must be a `Rate`"),
+    "a rate in a property": (
+        payments_with("@property\n    def rate_limit(self): return Rate(1, timedelta(days=1))"),
+        DefinitionError,
+        "in the body of the class",
+    ),
+    "a rate of the instance": (
+        payments_with("def prepare(self): self.rate_limit = Rate(1, timedelta(days=1))"),
+        DefinitionError,
+        "in the body of the class",
+    ),
     "a rate of 0": (
         payments_with("rate_limit = Rate(0, per=timedelta(seconds=1))"),
         DefinitionError,
@@ -327,4 +337,6 @@ def test_an_upcaster_converts_a_task_that_an_earlier_release_has_stored(start):
     ids=["a value that it reads", "a property"],
 )
 def test_a_class_may_have_a_rate_limit_of_its_own_kind(start, body):
-    assert rate_limit_of(start(payments_with(body)).handler_by_task_type["task.Charge"]) is None
+    assert (
+        rate_limit_of(start("del Rate\n" + payments_with(body)).definition.task_handlers[0]) is None
+    )
