@@ -84,7 +84,7 @@ groups:
           unless on (component, type) sum by (component, type) (increase(component_commands_total{ending="applied"}[5m])) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.component }}: {{ $value | humanize }} attempts of {{ $labels.type }} have failed in five minutes, and none has succeeded."
+          summary: "{{ $labels.component }}: {{ $value | printf \"%.0f\" }} attempts of {{ $labels.type }} have failed in five minutes, and none has succeeded."
           description: "The system that these tasks call is probably down. Run worker doctor to see the most frequent error."
           runbook_url: https://docs.example.com/how-to/runbooks.html#tasks-all-failing
           console_url: https://console.example.com/waiting?type={{ $labels.type }}&failed=1

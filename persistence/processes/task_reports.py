@@ -1,5 +1,6 @@
 """What task processes report of their recent attempts, in the column `tasks` of their rows."""
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, fields
 from datetime import UTC, datetime
@@ -11,6 +12,9 @@ from persistence.tables import processes
 
 RECENT_SECONDS = 60
 
+# A number after a colon is the line at which the error was raised.
+_OVERLOAD_PATTERN = re.compile(r"(?<![\w:./-])429\b|too ?many ?requests|rate.?limit|throttl", re.I)
+
 
 @dataclass(frozen=True)
 class AttemptReport:
@@ -19,12 +23,14 @@ class AttemptReport:
     Attributes:
         succeeded: The attempts a second that have succeeded.
         failed: Those that have raised or timed out.
+        overloaded: Those of the failed ones whose error speaks of too many calls.
         deferred: Those that have raised `RetryLater`.
         last_success_at: The Unix time of the latest success, however long ago; None without one.
     """
 
     succeeded: float = 0.0
     failed: float = 0.0
+    overloaded: float = 0.0
     deferred: float = 0.0
     last_success_at: float | None = None
 
@@ -33,13 +39,13 @@ class AttemptReport:
         """All attempts a second."""
         return self.succeeded + self.failed + self.deferred
 
-    @property
-    def mostly_fails(self) -> bool:
-        """Whether most attempts have failed or were deferred."""
-        return self.failed + self.deferred > self.succeeded
-
 
 AttemptReports = Mapping[str, AttemptReport]  # by the type of the task
+
+
+def is_overload_error(error: str) -> bool:
+    """Tell whether an error says that the called system gets too many calls."""
+    return bool(_OVERLOAD_PATTERN.search(error))
 
 
 def add_up(reports: Iterable[AttemptReport]) -> AttemptReport:
@@ -48,6 +54,7 @@ def add_up(reports: Iterable[AttemptReport]) -> AttemptReport:
     return AttemptReport(
         succeeded=sum(report.succeeded for report in reports),
         failed=sum(report.failed for report in reports),
+        overloaded=sum(report.overloaded for report in reports),
         deferred=sum(report.deferred for report in reports),
         last_success_at=max(filter(None, (each.last_success_at for each in reports)), default=None),
     )

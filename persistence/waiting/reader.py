@@ -60,6 +60,7 @@ from persistence.waiting.states import (
     start_of_wait,
     state_at,
 )
+from persistence.waiting.task_pauses import IS_PAUSED_TASK, read_paused_types
 
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.
 MAX_LISTED_BODY_BYTES = 4096
@@ -278,6 +279,12 @@ class WaitingCommands:
         """Count those of the ids that belong to tasks which a process is running."""
         is_running = is_running_task(self.database.now())
         return len(self._ids_meeting(command_ids, is_running, is_awaited(retries)))
+
+    def count_paused_tasks(self, command_ids: Sequence[UUID]) -> int:
+        """Count those of the ids that belong to tasks of a paused type."""
+        if not read_paused_types(self.database, self.component_name):
+            return 0
+        return len(self._ids_meeting(command_ids, IS_PAUSED_TASK))
 
     def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Split command ids, in order, into batches whose bodies fit into memory together."""

@@ -8,6 +8,8 @@ from subprocess import CalledProcessError
 import pytest
 
 from persistence.engine.database import Database
+from persistence.processes.reports import list_processes
+from persistence.processes.task_reports import read_last_successes
 from tests.sample import odd_errors, with_steered_tasks
 from tests.sample.with_steered_tasks import GIVEN_UP, HOLD_FILE
 from tests.support.errands import LONG_AGO, Errands, log_lines, recorded_claims
@@ -110,6 +112,14 @@ def test_a_deferred_task_comes_back_at_its_time_under_the_same_key(errands):
     assert counts == {"deferred": 1, "retrying": 0, "failed": 0}
     assert tasks.complaints() == 0
     assert "Traceback" not in tasks.log()
+
+    assert tasks.stop() == 0
+    with Database(errands.system.database_url) as database:
+        assert set(read_last_successes(database, errands.system.name)) == {CALL}
+        (report,) = (
+            each.tasks for each in list_processes(database, errands.system.name) if each.tasks
+        )
+    assert report[CALL].deferred == report[CALL].succeeded > report[CALL].failed
 
 
 def test_a_deferral_is_no_failure_and_does_not_lengthen_the_backoff(errands):

@@ -250,6 +250,7 @@ def _confirm_and_reschedule_commands(
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
         if unchanged_ids and not selection.ids:
             _report_running_tasks(actions.waiting.count_running_tasks(unchanged_ids))
+        _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
     _print_count_and_raise_problems(result_template, len(ids) - len(unchanged_ids), problems)
 
 
@@ -268,6 +269,12 @@ def _report_planned_commands(
 def _report_running_tasks(count: int) -> None:
     if count:
         click.echo(f"Skipped {format_count_with_noun(count, 'running task')}.")
+
+
+def _report_paused_tasks(count: int) -> None:
+    if count:
+        counted = format_count_with_noun(count, "task")
+        click.echo(f"This includes {counted} of a paused type, which `resume` must release first.")
 
 
 def cancel_commands(**options: Any) -> None:

@@ -293,7 +293,9 @@ def rate_limit_of(handler: TaskHandlerClass) -> Rate | None:
 def pace_of(handler: TaskHandlerClass) -> Pace | None:
     """Return the rate limit of a class in the form in which claims apply it."""
     rate = rate_limit_of(handler)
-    return rate and Pace(qualified_class_name(handler), rate.limit, rate.per.total_seconds())
+    if rate is None:
+        return None
+    return Pace(qualified_class_name(handler), rate.limit, rate.per.total_seconds())
 
 
 def tasks_with_give_up_method(handler: TaskHandlerClass) -> set[type[Task]]:

@@ -30,7 +30,7 @@ from persistence.operations.replays import SnapshotRequest, insert_replay_or_sna
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import reschedule
-from persistence.waiting.task_pauses import pause_type, resume_type
+from persistence.waiting.task_pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import CAUSATION_HEADER
@@ -260,6 +260,8 @@ class OperatorActions:
             InvalidInput: There is no such type.
         """
         require_pausable_type(self.component, self.reader, task_type)
+        if task_type in read_paused_types(*self.scope):
+            return False
         self.record("pause", type=task_type)
         return pause_type(*self.scope, task_type)
 
@@ -270,6 +272,8 @@ class OperatorActions:
             InvalidInput: There is no such type.
         """
         require_pausable_type(self.component, self.reader, task_type)
+        if task_type not in read_paused_types(*self.scope):
+            return False
         self.record("resume", type=task_type)
         return resume_type(*self.scope, task_type)
 

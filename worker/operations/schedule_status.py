@@ -1,5 +1,6 @@
 """List each schedule with its last and next run, for the command line, `doctor` and the console."""
 
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -8,6 +9,7 @@ from itertools import islice
 from uuid import UUID
 
 from domain.messages import RunSchedule
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine.database import Database
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
@@ -17,7 +19,7 @@ from worker.definition.schedule import Schedule, next_runs, past_runs
 MAX_SEARCHED_RUNS = 100
 
 _TEXT_BY_STATE = {
-    "failed": "has failed or was cancelled",
+    "failed": "has failed",
     "retrying": "has failed, and will be retried",
     "waiting": "waits for a consumer",
 }
@@ -38,7 +40,7 @@ class LastRun:
     Attributes:
         planned_at: Its planned time.
         command_id: Its id.
-        state: `applied`, `failed`, `retrying` after a failed attempt, or else `waiting`.
+        state: `applied`, `failed`, `cancelled`, `retrying` after a failed attempt, or `waiting`.
     """
 
     planned_at: datetime
@@ -110,13 +112,20 @@ def _find_last_run(
 ) -> LastRun | None:
     """Return the first of these runs that the inbox has."""
     commands = CommandReader(database, component_name).find_many([run.command_id for run in runs])
-    state_by_id = {command.id: command.state for command in commands}
-    run = next((run for run in runs if run.command_id in state_by_id), None)
+    command_by_id = {command.id: command for command in commands}
+    run = next((run for run in runs if run.command_id in command_by_id), None)
     if run is None:
         return None
+    command = command_by_id[run.command_id]
     waiting_run = WaitingCommands(database, component_name).find(run.command_id)
-    is_retrying = waiting_run is not None and waiting_run.has_failed
-    state = "retrying" if is_retrying else state_by_id[run.command_id]
+    state = command.state
+    if waiting_run and waiting_run.has_failed:
+        state = "retrying"
+    elif (
+        command.outcome
+        and json.loads(command.outcome.body).get("code") == DEAD_LETTER_KIND_CANCELLED
+    ):
+        state = "cancelled"
     return LastRun(run.planned_at, run.command_id, state)
 
 

@@ -36,7 +36,7 @@ OMITTED_PLANNED_NOTICE = (
     " Only the next and the newest of them are listed, and the others are estimated."
 )
 
-_PAUSED_TEXT = "its type is paused"
+_PAUSED_TEXT = "waits for the end of a pause"
 _TEXT_BY_WAIT_REASON: dict[str, str] = {
     Reason.LOCK: "waits for a lock",
     Reason.ATTEMPT: "waits for a retry",

@@ -6,10 +6,18 @@ from threading import Lock
 from time import monotonic
 
 from persistence.engine.database import Database
-from persistence.processes.task_reports import RECENT_SECONDS, AttemptReport, AttemptReports
-from worker.tasks.attempt import AttemptFailed, AttemptResult, Deferred, FailedForGood, Succeeded
+from persistence.processes.task_reports import (
+    RECENT_SECONDS,
+    AttemptReport,
+    AttemptReports,
+    is_overload_error,
+)
+from worker.tasks.attempt import AttemptResult, Deferred, Succeeded
 
-_Counts = Counter[tuple[str, type[AttemptResult]]]  # by the type of the task, and by the result
+# The first few attempts of a process must not look like a high rate.
+MIN_SECONDS_FOR_MEAN = 10
+
+_Counts = Counter[tuple[str, str]]  # by the type of the task, and by the field of the report
 
 
 class RecentAttempts:
@@ -23,8 +31,9 @@ class RecentAttempts:
         self._lock = Lock()
 
     def add(self, task_type: str, result: AttemptResult) -> None:
+        keys = [(task_type, field) for field in _fields_that_count(result)]
         with self._lock:
-            self._counts_by_second[int(monotonic())][task_type, type(result)] += 1
+            self._counts_by_second[int(monotonic())].update(keys)
         if isinstance(result, Succeeded):
             self._last_success_at[task_type] = self._database.last_known_time().timestamp()
 
@@ -36,13 +45,22 @@ class RecentAttempts:
                 if second < now - RECENT_SECONDS:
                     del self._counts_by_second[second]
             counts = sum(self._counts_by_second.values(), _Counts())
-        seconds = min(max(now - self._started_at, 1), RECENT_SECONDS)
+        seconds = min(max(now - self._started_at, MIN_SECONDS_FOR_MEAN), RECENT_SECONDS)
         return {
             name: AttemptReport(
-                succeeded=counts[name, Succeeded] / seconds,
-                failed=(counts[name, AttemptFailed] + counts[name, FailedForGood]) / seconds,
-                deferred=counts[name, Deferred] / seconds,
+                succeeded=counts[name, "succeeded"] / seconds,
+                failed=counts[name, "failed"] / seconds,
+                overloaded=counts[name, "overloaded"] / seconds,
+                deferred=counts[name, "deferred"] / seconds,
                 last_success_at=last_success_at,
             )
             for name, last_success_at in self._last_success_at.items()
         }
+
+
+def _fields_that_count(result: AttemptResult) -> list[str]:
+    if isinstance(result, Succeeded):
+        return ["succeeded"]
+    if isinstance(result, Deferred):
+        return ["deferred"]
+    return ["failed", "overloaded"] if is_overload_error(result.reason) else ["failed"]

@@ -353,7 +353,7 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
     assert shop.client.post("/tasks/resume", data={"type": CHARGE}).json() == {"changed": True}
     assert shop.metric("tasks", type=CHARGE, state="due") == 2
     actions = [(row["action"], row["parameters"]) for row in rows(shop.database, audit)]
-    assert actions == [(name, {"type": CHARGE}) for name in ("pause", "pause", "resume")]
+    assert actions == [(name, {"type": CHARGE}) for name in ("pause", "resume")]
 
 
 def test_steering_needs_the_role_replay_and_a_known_type(shop):
@@ -376,6 +376,8 @@ def test_a_pause_warns_of_a_process_that_ignores_it(shop, monkeypatch):
     assert result.exit_code == 0
     for text in (result.stderr, shop.page("/waiting"), shop.page("/doctor")):
         assert "of an older release ignore pauses" in text
+    shop.book(1)
+    assert "1 task of a paused type" in worker("waiting", "now", "--all").output
 
 
 def test_the_row_of_a_type_has_its_rate_and_last_success_and_retries_only_failed_tasks(
@@ -390,7 +392,12 @@ def test_the_row_of_a_type_has_its_rate_and_last_success_and_retries_only_failed
     shop.report_task_process(succeeded=1, failed=0.5, last_success_at=1_800_000_000)
 
     page = shop.page("/waiting")
-    for text in ("1.5 a second", "limit: 100 a minute", "2027-01-15 08:00:00 UTC", "Retry failed"):
+    for text in (
+        "1 succeeded<br>0.5 failed",
+        "limit: 100 a minute",
+        "2027-01-15 08:00:00 UTC",
+        "Retry 1 failed",
+    ):
         assert text in page
     assert shop.client.post("/tasks/retry", data={"type": CHARGE}).json() == {"hurried": 1}
     assert shop.client.get("/waiting").json()["task_states"] == {CHARGE: {"due": 1, "planned": 2}}
@@ -404,28 +411,52 @@ def test_the_doctor_advises_more_threads_only_while_most_attempts_succeed(shop):
     shop.claim(8)
     shop.report_task_process(succeeded=5)
     assert "Payments.concurrency" in shop.advice()
-    for refusals in ({"failed": 10}, {"deferred": 10}):
+    for refusals in ({"failed": 10}, {"failed": 2, "overloaded": 2}, {"deferred": 2}):
         shop.report_task_process(succeeded=5, **refusals)
-        assert "set `Payments.rate_limit`" in shop.advice()
+        assert "`Payments.rate_limit`" in shop.advice()
         assert "concurrency" not in shop.advice()
 
 
+def test_the_doctor_reports_many_deferrals_but_not_a_few(shop):
+    shop.book(1)
+    shop.report_task_process(deferred=0.1)
+    assert shop.problems() == []
+    shop.report_task_process(succeeded=5, deferred=45)
+    (problem,) = shop.problems()
+    assert problem.endswith(
+        "raise RetryLater. In the last minute, these were 90% of 50.0 a second."
+    )
+
+
+DOWN = "ConnectError: refused (at shop/pay.py:429 in charge)"
+BUSY = "HTTPStatusError: Client error '429 Too Many Requests'"
+LIMIT = Rate(5, per=timedelta(seconds=1))
+
+
 @pytest.mark.parametrize(
-    ("error", "succeeded", "is_overload"),
+    ("error", "rate", "attempts", "advice", "advises_retry"),
     [
-        ("ConnectError: refused (at shop/pay.py:429 in charge)", 0, False),
-        ("HTTPStatusError: Client error '429 Too Many Requests'", 0, True),
-        ("ProviderError: slow down", 5, True),
+        (DOWN, None, {"failed": 10}, "worker pause task.Charge", True),
+        (DOWN, None, {"succeeded": 5}, "That is a burst of calls", True),
+        (DOWN, None, {"succeeded": 5, "failed": 10}, "Only if it says that there are too", False),
+        (BUSY, None, {"succeeded": 1}, "such as `Rate(5, ", False),
+        (BUSY, LIMIT, {"succeeded": 2, "failed": 2, "overloaded": 2}, "below the present", False),
+        (BUSY, LIMIT, {"succeeded": 1}, "whether the error still occurs", True),
     ],
+    ids=["down", "back", "mostly failing", "no limit", "limit too high", "limit has helped"],
 )
-def test_the_doctor_advises_no_burst_of_retries_against_an_overload(
-    shop, error, succeeded, is_overload
+def test_the_advice_on_failed_tasks_follows_the_recent_attempts(
+    shop, monkeypatch, error, rate, attempts, advice, advises_retry
 ):
+    monkeypatch.setattr(with_tasks.Payments, "rate_limit", rate)
     shop.book(3)
-    shop.change_tasks(due_in_seconds=600, error=error, task_began_at=shop.database.now())
-    shop.report_task_process(succeeded=succeeded, failed=10)
-    assert ("rate_limit" in shop.advice()) is is_overload
-    assert ("waiting now" in shop.advice()) is not is_overload
+    now = shop.database.now()
+    shop.change_tasks(due_in_seconds=600, error=error, task_began_at=now)
+    # A time in the future is recent however long the test takes.
+    last_success_at = now.timestamp() + 600 if "succeeded" in attempts else None
+    shop.report_task_process(last_success_at=last_success_at, **attempts)
+    assert advice in shop.advice()
+    assert ("waiting now" in shop.advice()) is advises_retry
 
 
 def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):
@@ -434,7 +465,7 @@ def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):
     shop.change_tasks(due_in_seconds=-600)
     shop.report_task_process(succeeded=0.9)
     (problem,) = shop.problems()
-    assert problem.startswith("warning: The tasks of Payments wait longer and longer for its rate")
+    assert problem.startswith("warning: The tasks of Payments wait for its rate limit (1 a second)")
     assert "raise `Payments.rate_limit`" in shop.advice()
     assert "concurrency" not in shop.advice()
 
@@ -485,8 +516,8 @@ def test_a_run_that_has_raised_is_shown_with_the_name_of_its_schedule(shop):
 
     assert (last_run()["command_id"], last_run()["state"]) == (str(run.command_id), "retrying")
     assert ">yearly</a>" in shop.page(f"/command?id={run.command_id}")
+    assert "has failed, and will be retried" in shop.page("/doctor")
     shop.client.post("/waiting/cancel", data={"id": str(run.command_id)})
-    assert f'href="/command?id={run.command_id}">failed</a>' in shop.page("/waiting")
-    assert "The last run of the schedule yearly" in shop.page("/doctor")
+    assert f'href="/command?id={run.command_id}">cancelled</a>' in shop.page("/waiting")
     assert "schedule yearly" in shop.page("/letters")
     assert ">yearly</a>" in shop.page(f"/letters/{rows(shop.database, dead_letters)[0]['id']}")

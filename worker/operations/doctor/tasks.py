@@ -1,6 +1,5 @@
 """The `worker doctor` checks of tasks and schedules."""
 
-import re
 import shlex
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
@@ -11,7 +10,7 @@ from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus, recent_attempts, running_task_processes
-from persistence.processes.task_reports import AttemptReport
+from persistence.processes.task_reports import AttemptReport, is_overload_error
 from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.task_rates import Pace, is_rate_exhausted
 from persistence.waiting.task_status import TaskTypeStatus
@@ -26,6 +25,14 @@ from worker.operations.doctor.findings import (
     build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
+from worker.operations.doctor.task_advice import (
+    Condition,
+    advise_fewer_calls,
+    advise_on_backlog,
+    advise_on_failures,
+    command_for_failed_tasks,
+    judge_condition,
+)
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
 from worker.operations.task_control import old_process_warning
 from worker.operations.waiting import describe_states
@@ -36,10 +43,8 @@ MAX_TASK_DELAY_SECONDS = 60
 MAX_WAIT_FOR_THREAD_SECONDS = 5
 # At this share of its rate limit, more threads would not make a class faster.
 SHARE_OF_EXHAUSTED_RATE = 0.8
-
-_OVERLOAD_ERROR_PATTERN = re.compile(
-    r"(?<![\w:.-])429\b|too ?many ?requests|rate.?limit|throttl", re.I
-)
+# Fewer deferrals a second are the normal use of `RetryLater`.
+MIN_REPORTED_DEFERRAL_RATE = 1
 
 
 def check_tasks(
@@ -83,22 +88,34 @@ def check_tasks(
     for handler, tasks_of_handler in tasks_by_handler.items():
         types = [name for name, each in handler_by_type.items() if each is handler]
         attempts = recent_attempts(running, types)
+        condition = judge_condition(attempts, work.at.timestamp())
+        if condition is Condition.REFUSES and attempts.deferred >= MIN_REPORTED_DEFERRAL_RATE:
+            yield _explain_deferrals(handler, attempts)
         thread_count = handler.concurrency * healthy_count
         pace = pace_of(handler)
         has_free_threads = sum(tasks.running for tasks in tasks_of_handler) < thread_count
         # Each of the two signs alone can miss: the first is one sample, the second a minute's mean.
         if pace and ((handler in throttled and has_free_threads) or _is_near_limit(attempts, pace)):
-            yield from _check_rate(handler, pace, tasks_of_handler, attempts)
+            yield from _check_rate(handler, pace, tasks_of_handler, condition)
         else:
-            yield from _check_threads(handler, tasks_of_handler, attempts, thread_count)
+            yield from _check_threads(handler, tasks_of_handler, condition, thread_count)
+
+
+def _explain_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> CheckFinding:
+    return BACKLOG_CHECK_SUBJECT.warning(
+        f"Many attempts of {handler.__qualname__} raise RetryLater. In the last minute, these were"
+        f" {attempts.deferred / attempts.per_second:.0%} of {attempts.per_second:,.1f} a second.",
+        advise_fewer_calls(handler),
+        page="/waiting#tasks",
+    )
 
 
 def _explain_pause(tasks: TaskTypeStatus, seconds: float) -> CheckFinding:
     command = f"{cli_program_name()} resume {shlex.quote(tasks.type)}"
     return BACKLOG_CHECK_SUBJECT.warning(
         f"{tasks.type} is paused. The pause began {format_duration(seconds)} ago."
-        f" Tasks that wait for its end: {tasks.paused:,}.",
-        f"When the reason for the pause is gone, run `{command}`.",
+        f" Paused tasks: {tasks.paused:,}.",
+        f"The audit shows who has paused it. When the reason is gone, run `{command}`.",
         page=f"{_page_of_type(tasks.type)}#tasks",
         affected_commands=tasks.paused,
     )
@@ -162,7 +179,7 @@ def _check_rate(
     handler: TaskHandlerClass,
     pace: Pace,
     statuses: Sequence[TaskTypeStatus],
-    attempts: AttemptReport,
+    condition: Condition,
 ) -> FindingIterator:
     """Warn if tasks have become due faster than the rate limit allows, so that the wait grows."""
     due_count = sum(tasks.due for tasks in statuses)
@@ -176,9 +193,10 @@ def _check_rate(
         " backlog drain, or create fewer tasks."
     )
     yield BACKLOG_CHECK_SUBJECT.warning(
-        f"The tasks of {name} wait longer and longer for its rate limit ({rate_limit_of(handler)})."
-        f" {_describe_due_tasks(statuses)}. They need at least {format_duration(seconds_needed)}.",
-        _advise_less_load(handler) if attempts.mostly_fails else remedy,
+        f"The tasks of {name} wait for its rate limit ({rate_limit_of(handler)})."
+        f" {_describe_due_tasks(statuses)}. That wait keeps growing: the newest will begin in about"
+        f" {format_duration(seconds_needed)}.",
+        advise_on_backlog(handler, condition, remedy),
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
     )
@@ -187,7 +205,7 @@ def _check_rate(
 def _check_threads(
     handler: TaskHandlerClass,
     statuses: Sequence[TaskTypeStatus],
-    attempts: AttemptReport,
+    condition: Condition,
     thread_count: int,
 ) -> FindingIterator:
     """Report due tasks of one handler class that wait although task processes work."""
@@ -214,26 +232,11 @@ def _check_threads(
         f"Check whether the called system is slow. If it can take more load, raise"
         f" `{name}.concurrency`, or start another `{cli_program_name()} tasks`."
     )
-    is_refused = attempts.mostly_fails or any(map(_is_overload, statuses))
     yield BACKLOG_CHECK_SUBJECT.warning(
         f"{problem}. {_describe_due_tasks(statuses)}.",
-        _advise_less_load(handler) if is_refused else remedy,
+        advise_on_backlog(handler, condition, remedy),
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
-    )
-
-
-def _is_overload(tasks: TaskTypeStatus) -> bool:
-    """Tell whether the most frequent error says that the called system gets too many calls."""
-    return bool(_OVERLOAD_ERROR_PATTERN.search(tasks.error or ""))
-
-
-def _advise_less_load(handler: TaskHandlerClass) -> str:
-    change = "lower" if rate_limit_of(handler) else "set"
-    return (
-        "Many attempts fail or are deferred, so more calls would not help. If the called system"
-        f" refuses too many calls, {change} `{handler.__qualname__}.rate_limit`, and raise"
-        " `RetryLater` for such an answer. The tasks are retried without your help."
     )
 
 
@@ -249,27 +252,28 @@ def _explain_failing_tasks(
             period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
             gives_up_at = (tasks.failing_since + period).astimezone(UTC)
             summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
-    attempts = recent_attempts(work.processes, [tasks.type])
-    # A system that is down lets nothing succeed. One that limits its rate lets some calls pass.
-    is_overloaded = _is_overload(tasks) or (attempts.mostly_fails and attempts.succeeded > 0)
-    remedy = _advise_less_load(handler) if handler and is_overloaded else _advise_repair(tasks.type)
-    if tasks.paused_at:
-        remedy = "Repair the cause, and then resume the type. Its pause stops the time for retries."
     return build_warning_with_error(
         summary=summary,
         error_label="Most frequent error",
         error=tasks.error,
-        remedy=f"{remedy} A task that still fails when its retries end becomes a dead letter.",
+        remedy=f"{_advise_on_failing_tasks(tasks, work, handler)} A task that still fails when its"
+        " retries end becomes a dead letter.",
         page=f"{_page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     )
 
 
-def _advise_repair(task_type: str) -> str:
-    return (
-        "Find out whether the error affects all tasks of this type or only these. After the"
-        f" repair, run `{_command_for_failed_tasks('now', task_type)}` to retry them at once."
-    )
+def _advise_on_failing_tasks(
+    tasks: TaskTypeStatus, work: WorkStatus, handler: TaskHandlerClass | None
+) -> str:
+    if tasks.paused_at:
+        return "Repair the cause, and then resume the type. Its pause stops the time for retries."
+    attempts = recent_attempts(work.processes, [tasks.type])
+    condition = judge_condition(attempts, work.at.timestamp())
+    # Without a limit, retrying all tasks would overload a system again that has since recovered.
+    if handler and not rate_limit_of(handler) and is_overload_error(tasks.error or ""):
+        condition = Condition.REFUSES
+    return advise_on_failures(handler, tasks.type, condition)
 
 
 def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
@@ -280,7 +284,7 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
     )
     remedy = (
         "Run a task process of a release that has the handler. Or cancel the tasks that have"
-        f" failed, with `{_command_for_failed_tasks('cancel', tasks.type)}`, and those that are"
+        f" failed, with `{command_for_failed_tasks('cancel', tasks.type)}`, and those that are"
         f" due, with `{cli_program_name()} waiting cancel --group"
         f" {group_of_pending_tasks(tasks.type)}`. Neither cancels a task that is only planned."
     )
@@ -295,16 +299,20 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
     )
 
 
-def _command_for_failed_tasks(action: str, task_type: str) -> str:
-    return f"{cli_program_name()} waiting {action} --all --failed --type {shlex.quote(task_type)}"
-
-
 def _page_of_type(task_type: str) -> str:
     return f"/waiting?{urlencode({'type': task_type})}"
 
 
 def check_schedule(schedule: ScheduleStatus) -> FindingIterator:
-    """Name a schedule's last and next run. Other checks report a failed or an overdue command."""
-    if schedule.last_run:
-        yield BACKLOG_CHECK_SUBJECT.ok(describe_last_run(schedule.name, schedule.last_run))
+    """Name a schedule's last and next run. Another check reports an overdue one."""
+    run = schedule.last_run
+    if run and run.state in ("failed", "retrying"):
+        yield BACKLOG_CHECK_SUBJECT.warning(
+            describe_last_run(schedule.name, run),
+            f"`{cli_program_name()} command {run.command_id}` shows the error. Repair the"
+            " schedule's function. If the run has become a dead letter, replay that.",
+            page=f"/command?id={run.command_id}",
+        )
+    elif run:
+        yield BACKLOG_CHECK_SUBJECT.ok(describe_last_run(schedule.name, run))
     yield BACKLOG_CHECK_SUBJECT.ok(describe_next_run(schedule))
