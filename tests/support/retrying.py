@@ -27,3 +27,13 @@ def read_due(database: Database, most: int = 1000) -> list[DecodedMessage]:
     rows = [candidate.row for candidate in commands.due_rows(database.now(), most)]
     messages = commands.messages(row.id for row in rows)
     return [decoder.finish_decoding(undecoded_row(row, messages[row.id])) for row in rows]
+
+
+def turn_into_failed_tasks(database: Database, task_type: str) -> None:
+    """Make each waiting command a task whose attempt has failed, and that is due in an hour."""
+    now = database.now()
+    as_task = {"reason": "task", "line": None, "joins": None, "due_at": NEVER_DUE_TIMESTAMP}
+    times = {"task_began_at": now, "task_due_at": now + timedelta(hours=1)}
+    database.write(
+        retries.update().values(task_type=task_type, error="OSError", **as_task, **times)
+    )

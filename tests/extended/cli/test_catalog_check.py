@@ -162,7 +162,7 @@ def test_what_waits_and_cannot_be_read_is_counted(database: Database):
     Processor(dying).apply([read("thing.Odd", create()), read(CREATE, {"a": 1})])
     today = component(database)
     assert count_undecodable_commands(today, database) == {}
-    del today.codec._catalogue.commands[CREATE, 1]  # as a release that has dropped it
+    del today.codec._commands[CREATE, 1]  # as a release that has dropped it
     found = count_undecodable_commands(today, database)
     assert {what.partition(" 'thing.Cre")[0]: count for what, count in found.items()} == {
         f"retries of {CREATE} version 1 cannot be read: There is no command": 2,

@@ -16,6 +16,7 @@ from tests.support.console_data import create_waiting_command
 from tests.support.messages import CREATE, update
 from tests.support.project import ROOT
 from tests.support.replay_scenario import ReplayScenario
+from tests.support.retrying import turn_into_failed_tasks
 from worker.console.routes import CONSOLE_HTTP_ROUTES, ConsoleRoute
 from worker.console.tokens import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES, ConsoleAccessToken
 
@@ -35,6 +36,9 @@ ACTIONS = {
     "/waiting/now": "waiting now",
     "/waiting/move": "waiting move",
     "/waiting/cancel": "waiting cancel",
+    "/tasks/pause": "pause",
+    "/tasks/resume": "resume",
+    "/tasks/retry": "waiting now",
     "/send": "send",
 }
 CASES = [pytest.param(page, id=f"{page.method} {page.path}") for page in CONSOLE_HTTP_ROUTES]
@@ -131,6 +135,8 @@ def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
     scenario = ReplayScenario(sqlite)
     first, second, third = scenario.failed(3)
     last = store_dead_letter(sqlite, wrong())
+    create_waiting_command(sqlite)
+    turn_into_failed_tasks(sqlite, "task.Charge")
     waiting = create_waiting_command(sqlite)
     corrected = json.dumps(update(uuid4(), "x"))
     with console(sqlite) as client:
@@ -147,6 +153,9 @@ def test_each_action_leaves_the_row_that_the_table_tells(sqlite: Database):
             "/waiting/now": ("/waiting/now", {"id": str(waiting)}),
             "/waiting/move": ("/waiting/move", {"id": str(waiting), "to": "1h"}),
             "/waiting/cancel": ("/waiting/cancel", {"id": str(waiting)}),
+            "/tasks/pause": ("/tasks/pause", {"type": "task.Charge"}),
+            "/tasks/resume": ("/tasks/resume", {"type": "task.Charge"}),
+            "/tasks/retry": ("/tasks/retry", {"type": "task.Charge"}),
             "/send": ("/send", {"type": CREATE, "body": "{}"}),
         }
         assert fields.keys() == ACTIONS.keys()

@@ -25,12 +25,13 @@ from persistence.engine.database import Database
 from persistence.operations.audit import AuditLogReader
 from persistence.operations.replays import OperationStore
 from persistence.tables import dead_letter_groups, dead_letters, inbox, operations, retries
+from persistence.waiting.task_pauses import pause_type, read_paused_types
 from tests.support.component import component, rows
 from tests.support.console import console
 from tests.support.fixtures import make_system, system
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import ROOT
-from tests.support.retrying import read_due
+from tests.support.retrying import read_due, turn_into_failed_tasks
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from worker.cli import cli
@@ -54,6 +55,7 @@ class Case:
     method: str = "post"
 
 
+TASK = "task.Charge"
 SEEN = {"up_to": 4}
 CASES = {
     "annotate a cause": Case(
@@ -91,6 +93,11 @@ CASES = {
     ),
     "cancel waiting commands": Case(
         "waiting cancel {waiting} --yes", "/waiting/cancel", {"id": WAITING["command_id"]}
+    ),
+    "pause a type of task": Case(f"pause {TASK}", "/tasks/pause", {"type": TASK}),
+    "resume a type of task": Case(f"resume {TASK}", "/tasks/resume", {"type": TASK}),
+    "retry the failed tasks of a type": Case(
+        f"waiting now --all --failed --type {TASK}", "/tasks/retry", {"type": TASK}
     ),
     "send a snapshot": Case("snapshot --to shop", "/snapshots", {"queue": "shop"}),
     "send a command": Case(
@@ -211,6 +218,12 @@ def effect(database: Database) -> dict[str, Any]:
         "waiting": [
             (row["due_at"] <= database.now(), row["due_at"].year) for row in rows(database, retries)
         ],
+        "tasks": [
+            row["task_due_at"] <= database.now()
+            for row in rows(database, retries)
+            if row["task_type"]
+        ],
+        "paused": list(read_paused_types(database, "tests")),
         "commands": sorted(
             (str(row["command_id"]) if row["command_id"] in known else "new", row["status"])
             for row in rows(database, inbox)
@@ -237,6 +250,11 @@ def test_both_doors_do_the_same_and_write_the_same_row(name, databases, tmp_path
         system: System = request.getfixturevalue("system")
         broker = {"amqp_url": system.amqp_url, "command_queue": system.queue}
     words = {"group": group, "body": str(body), "waiting": WAITING["command_id"], **broker}
+    for database in databases:
+        if case.path.startswith("/tasks/"):
+            turn_into_failed_tasks(database, TASK)
+        if case.path == "/tasks/resume":
+            pause_type(database, "tests", TASK)
     before = effect(first)
     assert before == effect(second)
     with working(name, first):
