@@ -41,7 +41,7 @@ _MODULE_BY_LAZY_EXPORT = {
     "QueueMissing": "worker.runtime.exceptions",
     "Rate": "worker.definition.rate",
     "Result": "worker.client.outcome",
-    "RetryLater": "worker.definition.task_handler",
+    "RetryLater": "worker.definition.retry_later",
     "Schedule": "worker.definition.schedule",
     "Settings": "worker.settings",
     "Subscription": "worker.definition.subscription",
@@ -64,9 +64,10 @@ if TYPE_CHECKING:
     from worker.definition.aggregate import Aggregate
     from worker.definition.give_up import on_give_up
     from worker.definition.rate import Rate
+    from worker.definition.retry_later import RetryLater
     from worker.definition.schedule import Schedule
     from worker.definition.subscription import Subscription
-    from worker.definition.task_handler import RetryLater, TaskHandler
+    from worker.definition.task_handler import TaskHandler
     from worker.runtime.exceptions import QueueMissing
     from worker.runtime.showing import json_text
     from worker.settings import Settings, read_settings

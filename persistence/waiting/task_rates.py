@@ -17,8 +17,8 @@ from persistence.tables import task_rates
 
 # Both are shares of the period. The tolerance lets a late process catch up, and bounds a burst at
 # a tenth of the limit. The margin covers the varying delay between a claim and its call.
-TOLERANCE = 0.05
-MARGIN = 0.03
+TOLERANCE_SHARE = 0.05
+MARGIN_SHARE = 0.03
 # PostgreSQL ends the session of a process that is frozen for this long while it has locked a rate.
 MAX_LOCK_MILLISECONDS = 5000
 
@@ -43,17 +43,17 @@ class Pace:
     @property
     def interval(self) -> float:
         """The seconds between two evenly spaced claims."""
-        return self.period * (1 + TOLERANCE + MARGIN) / self.limit
+        return self.period * (1 + TOLERANCE_SHARE + MARGIN_SHARE) / self.limit
 
     def start(self, next_at: float, now: float) -> float:
         """Return the time from which further claims are spaced. Unused time is not saved up."""
         # A later time stems from a lower limit, or from before a step of the clock.
-        latest = now + self.period * TOLERANCE + self.interval
+        latest = now + self.period * TOLERANCE_SHARE + self.interval
         return min(max(next_at, now), latest)
 
     def seconds_until_claim(self, next_at: float, now: float) -> float:
         """Return the time until a claim is allowed; zero or less if one is."""
-        return self.start(next_at, now) - self.period * TOLERANCE - now
+        return self.start(next_at, now) - self.period * TOLERANCE_SHARE - now
 
     def allowed_claims(self, next_at: float, now: float) -> int:
         """Return how many claims may be made at once."""
@@ -61,7 +61,7 @@ class Pace:
 
     def is_exhausted(self, next_at: float, now: float) -> bool:
         """Tell whether claims have lately been made about as fast as the limit allows."""
-        return next_at - now > self.period * TOLERANCE / 2
+        return next_at - now > self.period * TOLERANCE_SHARE / 2
 
 
 def is_rate_exhausted(database: Database, component_name: str, pace: Pace) -> bool:

@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
-from domain.exceptions import DomainError
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.introspection import DefinitionError, class_checks
@@ -29,6 +28,7 @@ from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.definition.give_up import check_give_up_methods, give_up_methods
 from worker.definition.rate import Rate, check_rate_limit
+from worker.definition.retry_later import raise_if_unanimous
 from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
@@ -44,48 +44,9 @@ else:
 
 MAX_CONCURRENCY = 1000
 MAX_TIMEOUT = timedelta(days=365)
-MAX_RETRY_DELAY = timedelta(days=3653)
 
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
-
-
-class RetryLater(Exception):
-    """Raised by a task's method to end its attempt, and to get another one after a given time.
-
-    The task keeps its `command_id`. The attempt does not count as failed, and does not lengthen the
-    pauses after failures. If the time lies beyond `retry_for`, the next attempt is the last.
-
-    Args:
-        after: How long to wait, for example as a `Retry-After` header says. A negative time counts
-            as none.
-
-    Raises:
-        TypeError: `after` is not a timedelta.
-        ValueError: It is more than ten years.
-
-    Example:
-        ```python
-        if response.status_code == 429:
-            raise RetryLater(after=timedelta(seconds=int(response.headers["Retry-After"])))
-        ```
-    """
-
-    def __init__(self, after: timedelta) -> None:
-        self.after = checked_retry_delay(after)
-        super().__init__(self.after)
-
-    def __str__(self) -> str:
-        return f"The task has asked to wait {self.after.total_seconds():g} s."
-
-
-def checked_retry_delay(after: object) -> timedelta:
-    """Return the delay that `RetryLater` was given, or raise as its constructor does."""
-    if not isinstance(after, timedelta):
-        raise TypeError(f"RetryLater needs a timedelta as `after`, not {type(after).__name__}.")
-    if after > MAX_RETRY_DELAY:
-        raise ValueError(f"RetryLater can wait for ten years at most, not {after.days:,} days.")
-    return max(after, timedelta(0))
 
 
 @dataclass(frozen=True)
@@ -258,25 +219,9 @@ def _follow_ups_of_call(
         try:
             result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
         except ExceptionGroup as group:  # as from an `asyncio.TaskGroup`
-            _raise_if_unanimous(group)
+            raise_if_unanimous(group)
             raise
     return follow_ups_from_result(result, source=method.__qualname__)
-
-
-def _raise_if_unanimous(group: ExceptionGroup[Exception]) -> None:
-    """Raise one member of a group in which all ask to wait, or all refuse the task."""
-    errors = _members(group)
-    requests = [error for error in errors if isinstance(error, RetryLater)]
-    if len(requests) == len(errors):
-        raise max(requests, key=lambda request: request.after) from None
-    if all(isinstance(error, DomainError) for error in errors):
-        raise errors[0] from None
-
-
-def _members(error: Exception) -> list[Exception]:
-    if isinstance(error, ExceptionGroup):
-        return [member for each in error.exceptions for member in _members(each)]
-    return [error]
 
 
 TaskHandlerClass = type[TaskHandler[Any]]

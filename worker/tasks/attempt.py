@@ -18,11 +18,10 @@ from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
+from worker.definition.retry_later import RetryLater, checked_retry_delay
 from worker.definition.task_handler import (
-    RetryLater,
     TaskHandler,
     call_give_up_method,
-    checked_retry_delay,
     event_loop_of,
 )
 from worker.dispatch import ProjectCodeGuard

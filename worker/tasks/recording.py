@@ -23,7 +23,7 @@ from persistence.waiting.task_claims import ClaimedTask
 from persistence.waiting.task_pauses import paused_time
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.definition.task_handler import RetryLater
+from worker.definition.retry_later import RetryLater
 from worker.processing.attempts import current_attempt, uncounted_attempt
 from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import describe_failed_attempt

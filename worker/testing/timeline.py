@@ -15,7 +15,7 @@ from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
-from worker.definition.task_handler import RetryLater
+from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT
