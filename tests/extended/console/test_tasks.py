@@ -341,7 +341,7 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
 
     (problem,) = shop.problems()
     assert problem.startswith("warning: task.Charge is paused.")
-    assert "worker resume task.Charge`" in shop.advice()
+    assert "worker resume task.Charge`. That is a burst of calls." in shop.advice()
     assert "0 due, 1 running, 0 retrying, 0 planned, 2 paused" in shop.page("/")
     listed = shop.client.get("/waiting").json()
     assert listed["task_states"] == {CHARGE: {"running": 1, "paused": 2}}
@@ -424,7 +424,7 @@ def test_the_doctor_reports_many_deferrals_but_not_a_few(shop):
     shop.report_task_process(succeeded=5, deferred=45)
     (problem,) = shop.problems()
     assert problem.endswith(
-        "raise RetryLater. In the last minute, these were 90% of 50.0 a second."
+        "raise RetryLater. In the last minute, 45.0 a second were deferred, and 5.0 succeeded."
     )
 
 
@@ -457,6 +457,14 @@ def test_the_advice_on_failed_tasks_follows_the_recent_attempts(
     shop.report_task_process(last_success_at=last_success_at, **attempts)
     assert advice in shop.advice()
     assert ("waiting now" in shop.advice()) is advises_retry
+
+
+def test_the_doctor_advises_no_retry_of_failed_tasks_that_are_due_already(shop):
+    shop.book(3)
+    shop.change_tasks(due_in_seconds=-1, error=DOWN, task_began_at=shop.database.now())
+    shop.report_task_process(succeeded=1)
+    assert "Their next attempts are due or running." in shop.advice()
+    assert "/tasks/retry" not in shop.page("/waiting")
 
 
 def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):

@@ -12,6 +12,8 @@ MIN_SHARE_OF_REFUSALS = 0.25
 # A system that limits its rate lets a call pass now and then. One that is down does not.
 MIN_SECONDS_WITHOUT_SUCCESS = 10
 
+_MOSTLY_FAILED = "In the last minute, most attempts have failed"
+
 
 class Condition(Enum):
     """What the attempts of the last minute say about the called system."""
@@ -40,7 +42,7 @@ def advise_on_backlog(handler: TaskHandlerClass, condition: Condition, more_call
         return more_calls
     if condition is Condition.REFUSES:
         return advise_fewer_calls(handler)
-    return f"Most attempts fail, so more calls would not help. {_advise_limit_if_needed(handler)}"
+    return f"{_MOSTLY_FAILED}, so more calls would not help. {_advise_limit_if_needed(handler)}"
 
 
 def advise_on_failures(
@@ -53,26 +55,32 @@ def advise_on_failures(
     if condition is Condition.REFUSES:
         return advise_fewer_calls(handler)
     if condition is Condition.MOSTLY_FAILS:
-        return f"Most attempts fail, but some succeed. {_advise_limit_if_needed(handler)}"
-    if not rate_limit_of(handler):
-        retry += (
-            f" That is a burst of calls: if the called system limits them, {_set_limit(handler)}"
-            " first."
-        )
+        return f"{_MOSTLY_FAILED}, but some have succeeded. {_advise_limit_if_needed(handler)}"
+    retry += warn_of_burst(handler)
     if condition is Condition.ALWAYS_FAILS:
         pause = f"{cli_program_name()} pause {shlex.quote(task_type)}"
         return (
             "No recent attempt has succeeded. Check the called system, these tasks, and the last"
-            f" deployment. `{pause}` stops the calls and the time for retries. After the repair,"
-            f" {retry}"
+            f" deployment. `{pause}` stops the calls, so that no task is given up."
+            f" After the repair, {retry}"
         )
     return f"Find out whether the error still occurs. After the repair, {retry}"
 
 
 def advise_fewer_calls(handler: TaskHandlerClass) -> str:
     return (
-        f"The called system refuses many calls, so more would not help. To call it less often,"
-        f" {_set_limit(handler)}. The tasks are retried without your help."
+        "In the last minute, the called system has refused many calls. To call it less often,"
+        f" {_set_limit(handler)}. The console shows how many succeed a second. The tasks are"
+        " retried without your help."
+    )
+
+
+def warn_of_burst(handler: TaskHandlerClass | None) -> str:
+    """Return a further sentence for advice that starts many tasks at once, if one is needed."""
+    if handler is None or rate_limit_of(handler):
+        return ""
+    return (
+        f" That is a burst of calls. If the called system limits them, first {_set_limit(handler)}."
     )
 
 

@@ -32,6 +32,7 @@ from worker.operations.doctor.task_advice import (
     advise_on_failures,
     command_for_failed_tasks,
     judge_condition,
+    warn_of_burst,
 )
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
 from worker.operations.task_control import old_process_warning
@@ -62,7 +63,7 @@ def check_tasks(
     tasks_by_handler: dict[TaskHandlerClass, list[TaskTypeStatus]] = defaultdict(list)
     for tasks in work.tasks:
         if tasks.paused_at:
-            yield _explain_pause(tasks, work.age(tasks.paused_at))
+            yield _explain_pause(tasks, work.age(tasks.paused_at), handler_by_type.get(tasks.type))
         if tasks.type in handler_by_type:
             tasks_by_handler[handler_by_type[tasks.type]].append(tasks)
         elif tasks.total:
@@ -103,19 +104,23 @@ def check_tasks(
 
 def _explain_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> CheckFinding:
     return BACKLOG_CHECK_SUBJECT.warning(
-        f"Many attempts of {handler.__qualname__} raise RetryLater. In the last minute, these were"
-        f" {attempts.deferred / attempts.per_second:.0%} of {attempts.per_second:,.1f} a second.",
+        f"Many attempts of {handler.__qualname__} raise RetryLater. In the last minute,"
+        f" {attempts.deferred:,.1f} a second were deferred,"
+        f" and {attempts.succeeded:,.1f} succeeded.",
         advise_fewer_calls(handler),
         page="/waiting#tasks",
     )
 
 
-def _explain_pause(tasks: TaskTypeStatus, seconds: float) -> CheckFinding:
+def _explain_pause(
+    tasks: TaskTypeStatus, seconds: float, handler: TaskHandlerClass | None
+) -> CheckFinding:
     command = f"{cli_program_name()} resume {shlex.quote(tasks.type)}"
     return BACKLOG_CHECK_SUBJECT.warning(
         f"{tasks.type} is paused. The pause began {format_duration(seconds)} ago."
         f" Paused tasks: {tasks.paused:,}.",
-        f"The audit shows who has paused it. When the reason is gone, run `{command}`.",
+        f"The audit shows who has paused it. When the reason is gone, run `{command}`."
+        + (warn_of_burst(handler) if tasks.paused else ""),
         page=f"{_page_of_type(tasks.type)}#tasks",
         affected_commands=tasks.paused,
     )
@@ -194,8 +199,8 @@ def _check_rate(
     )
     yield BACKLOG_CHECK_SUBJECT.warning(
         f"The tasks of {name} wait for its rate limit ({rate_limit_of(handler)})."
-        f" {_describe_due_tasks(statuses)}. That wait keeps growing: the newest will begin in about"
-        f" {format_duration(seconds_needed)}.",
+        f" {_describe_due_tasks(statuses)}. They have become due faster than that, so the"
+        f" newest will wait for about {format_duration(seconds_needed)}.",
         advise_on_backlog(handler, condition, remedy),
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
@@ -267,12 +272,14 @@ def _advise_on_failing_tasks(
     tasks: TaskTypeStatus, work: WorkStatus, handler: TaskHandlerClass | None
 ) -> str:
     if tasks.paused_at:
-        return "Repair the cause, and then resume the type. Its pause stops the time for retries."
+        return "Repair the cause, and then resume the type. Paused time does not count."
     attempts = recent_attempts(work.processes, [tasks.type])
     condition = judge_condition(attempts, work.at.timestamp())
     # Without a limit, retrying all tasks would overload a system again that has since recovered.
     if handler and not rate_limit_of(handler) and is_overload_error(tasks.error or ""):
         condition = Condition.REFUSES
+    if condition is Condition.WORKS and not tasks.retrying:
+        return "Their next attempts are due or running. Check that their number falls."
     return advise_on_failures(handler, tasks.type, condition)
 
 
