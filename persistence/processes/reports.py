@@ -218,7 +218,7 @@ def running_task_processes(processes: Iterable[ProcessStatus]) -> list[ProcessSt
 
 
 def recent_attempts(processes: Iterable[ProcessStatus], types: Iterable[str]) -> AttemptReport:
-    """Add up what the running task processes report of these types of task."""
+    """Add up the running task processes' reports on these types of task."""
     reports = [process.tasks for process in running_task_processes(processes) if process.tasks]
     return add_up(each[name] for name in types for each in reports if name in each)
 

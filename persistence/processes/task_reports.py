@@ -1,4 +1,4 @@
-"""What task processes report of their recent attempts, in the column `tasks` of their rows."""
+"""A task process's report of its recent attempts, in the column `tasks` of its row."""
 
 import re
 from collections.abc import Iterable, Mapping

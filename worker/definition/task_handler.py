@@ -218,7 +218,7 @@ def _follow_ups_of_call(
     if inspect.isawaitable(result):
         try:
             result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
-        except ExceptionGroup as group:  # as from an `asyncio.TaskGroup`
+        except ExceptionGroup as group:  # `asyncio.TaskGroup` wraps `RetryLater` and refusals.
             raise_if_unanimous(group)
             raise
     return follow_ups_from_result(result, source=method.__qualname__)

@@ -1,4 +1,4 @@
-"""What an operator needs to steer the types of task: their overview, and the checks of a pause."""
+"""Describes each type of task for operators, and checks a request to pause one."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -68,7 +68,7 @@ def is_task_process_running(database: Database, component_name: str) -> bool:
 def why_tasks_cannot_run(
     database: Database, component_name: str, types: Collection[str]
 ) -> str | None:
-    """Return what keeps tasks of these types waiting, and the remedy; None if nothing does."""
+    """Return the obstacle to running tasks of these types, with its remedy; None without one."""
     if not types:
         return None
     program = cli_program_name()

@@ -35,7 +35,7 @@ class EventLoop:
             return other_thread.submit(copy_context().run, self._run, awaitable, seconds).result()
 
     def close(self) -> None:
-        """Cancel what coroutines have left running, and close the loop."""
+        """Cancel the remaining asyncio tasks, and close the loop."""
         if self.cancels_at == -inf:
             return
         with ThreadPoolExecutor(1) as other_thread:
@@ -48,7 +48,7 @@ class EventLoop:
             result, error = loop.run_until_complete(_await_with_timeout(awaitable, seconds))
             if error is not None:
                 raise error
-        except BaseException:
+        except BaseException:  # Any failure may leave calls running. It is raised again.
             self._cancel(loop, asyncio.all_tasks(loop) - earlier_tasks)
             self._wait_for_threads(loop)
             raise
@@ -86,7 +86,7 @@ async def _await_with_timeout(
             if not timeout.expired():
                 return None, cancellation
             return None, TaskTimeout(seconds).with_traceback(cancellation.__traceback__)
-        except BaseException as error:
+        except BaseException as error:  # `_run` raises it, outside asyncio.
             return None, error
 
 

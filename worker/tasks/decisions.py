@@ -1,4 +1,4 @@
-"""Decides what follows a failed or deferred attempt. These functions read and change nothing."""
+"""Pure functions that decide the next step after a failed or deferred attempt."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Store the pauses and the rates of tasks, and what each task process reports of its attempts."""
+"""Store the pauses and the rates of tasks, and each task process's report of its attempts."""
 
 import sqlalchemy as sa
 from alembic import op

@@ -1,4 +1,4 @@
-"""Tells from the recent attempts of tasks how the called system fares, and what helps then."""
+"""Judges the called system by the recent attempts of tasks, and chooses the doctor's advice."""
 
 import shlex
 from enum import Enum, auto
@@ -16,7 +16,7 @@ _MOSTLY_FAILED = "In the last minute, most attempts have failed"
 
 
 class Condition(Enum):
-    """What the attempts of the last minute say about the called system."""
+    """The state of the called system, judged by the attempts of the last minute."""
 
     WORKS = auto()  # also if there were none
     REFUSES = auto()
@@ -48,7 +48,7 @@ def advise_on_backlog(handler: TaskHandlerClass, condition: Condition, more_call
 def advise_on_failures(
     handler: TaskHandlerClass | None, task_type: str, condition: Condition
 ) -> str:
-    """Return what to do about the failed tasks of a type that is not paused."""
+    """Return the advice for the failed tasks of a type that is not paused."""
     retry = f"run `{command_for_failed_tasks('now', task_type)}` to retry them at once."
     if handler is None:
         return f"After the repair, {retry}"
