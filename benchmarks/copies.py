@@ -39,8 +39,12 @@ _COPY_WAITING = """
     FROM copies, (SELECT * FROM retries WHERE reason = :reason ORDER BY id LIMIT 1) AS original
 """
 _COPY_INBOX = """
-    INSERT INTO inbox (component, command_id, digest, status, attempt, outcome, recorded_at)
-    SELECT component, command, digest, status, 1, outcome,
+    INSERT INTO inbox (
+        component, command_id, digest, status, attempt, outcome, type, subject_type, subject_id,
+        recorded_at
+    )
+    SELECT component, command, digest, status, 1, outcome, type, subject_type,
+        CAST(aggregate AS TEXT),
         CASE WHEN status = 'retrying' THEN long_ago ELSE recent END
     FROM copies, (SELECT * FROM inbox WHERE status = :status LIMIT 1) AS original
 """

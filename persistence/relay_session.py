@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from uuid import UUID
 
 import sqlalchemy as sa
 
@@ -10,6 +11,7 @@ from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
 from persistence.engine.marks import LowWaterMark, ScanStart
 from persistence.engine.purge_rules import PurgeRule
+from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
 from persistence.inbox.purge import (
     INBOX_PURGE_RULE,
     MAX_CLOCK_DIFFERENCE,
@@ -17,6 +19,7 @@ from persistence.inbox.purge import (
     WrongClockSuspicion,
 )
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
+from persistence.outbox import routes
 from persistence.outbox.store import (
     DELETE_OUTBOX_ROWS_BY_ID,
     MESSAGE_KIND_EVENT,
@@ -91,6 +94,34 @@ class RelaySession(LockSession):
         with self._translating_errors():
             result = self._connection.execute(DELETE_OUTBOX_ROWS_BY_ID, {"ids": ids})
             check_all_deleted(ids, result.rowcount)
+
+    def seconds_since_exchange_was_missing(self) -> float | None:
+        """Return how long ago a process has last found the event exchange missing, if ever."""
+        rows = self._query(routes.SELECT_EXCHANGE_MISSING_AT)
+        return (self._database.now() - rows[0].missing_at).total_seconds() if rows else None
+
+    def record_routed(self, event_type: str) -> None:
+        """Record that the latest event of a type has reached a queue."""
+        statement = routes.mark_as_routed(self._database, self._component_name, event_type)
+        with self._translating_errors():
+            self._connection.execute(statement)
+
+    def record_returned(self, event_type: str, cause_ids: Sequence[UUID]) -> bool:
+        """Record returned events, each by its command. Return False if the type has no route."""
+        rows = self._query(routes.SELECT_ROUTE, type=event_type)
+        if not rows:
+            return False
+        route = routes.Route(*rows[0])._replace(is_routed=False)
+        if cause_ids:
+            # An event may have waited in the outbox for long, and `republish` goes by this time.
+            ((since, until),) = self._query(SELECT_PERIOD_OF_COMMANDS, ids=cause_ids)
+            now = self._database.now()
+            route = route.with_returned(len(cause_ids), since or now, until or now)
+        with self._translating_errors():
+            self._connection.execute(
+                routes.upsert_route(self._database, self._component_name, route)
+            )
+        return True
 
     def check_clock_before_purge(self, days: float) -> WrongClockSuspicion | None:
         """Return a reason to distrust the clock before purging the inbox, or None.

@@ -41,6 +41,7 @@ def _partial_index_options(condition: str) -> dict[str, Any]:
 # The conditions of partial indexes. A query uses such an index only if it has this very condition,
 # without bound parameters.
 ENDED_COMMAND_SQL = "status <> 'retrying'"
+UNTYPED_COMMAND_SQL = "type IS NULL"
 DEADLINE_SQL = "reason = 'date'"
 # The rows of `retries` that are neither deadlines nor tasks.
 UNDATED_COMMAND_SQL = "coalesce(reason, '') NOT IN ('date', 'task')"
@@ -76,7 +77,8 @@ def _compile_type_for_postgresql(
     return f"coalesce({compiler.process(element.clauses, **options)} ->> 'type', '')"
 
 
-# One row for each processed command, so that a duplicate is answered and not applied again.
+# One row for each known command, so that a duplicate is answered and not applied again. The rows
+# are also the history of their aggregates.
 inbox = _table_with_component_primary_key(
     "inbox",
     sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
@@ -86,19 +88,47 @@ inbox = _table_with_component_primary_key(
     sa.Column("status", sa.Text, nullable=False),
     # The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
-    # The outcome, kept to answer duplicates.
+    # The outcome, kept to answer duplicates. inbox/encoding.py tells what else it holds.
     sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
     # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
+    # The command's type, or empty if that is unknown. Older releaseleave these three NULL.
+    sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
+    # The subject: the kind and the id of the aggregate to whose history the row belongs.
+    sa.Column("subject_type", exact_text_type()),
+    sa.Column("subject_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
     sa.Index(None, "recorded_at"),
     # The oldest rows may all be those of deadlines, which the purge must not read.
     sa.Index(
         "ix_inbox_ended", "component", "recorded_at", **_partial_index_options(ENDED_COMMAND_SQL)
     ),
+    sa.Index(
+        "ix_inbox_subject",
+        "subject_id",
+        "subject_type",
+        "recorded_at",
+        **_partial_index_options("subject_id IS NOT NULL"),
+    ),
+    sa.Index(
+        "ix_inbox_untyped",
+        "component",
+        "recorded_at",
+        **_partial_index_options(UNTYPED_COMMAND_SQL),
+    ),
     info=_BINARY_COPY_TABLE_MARKER,
 )
 
+# The aggregates that a command has changed besides its subject. A row goes with its inbox row.
+further_subjects = _table_with_serial_id(
+    "further_subjects",
+    sa.Column("command_id", sa.Uuid, nullable=False),
+    sa.Column("subject_type", exact_text_type(), nullable=False),
+    sa.Column("subject_id", exact_text_type(), nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("recorded_at", Timestamp, nullable=False),
+    sa.Index("ix_further_subjects_subject", "subject_id", "subject_type", "recorded_at"),
+    sa.Index(None, "command_id"),
+)
 
 # Messages that were committed and not yet published. The relay deletes a row after the confirm.
 outbox = _table_with_serial_id(
@@ -129,6 +159,23 @@ outbox = _table_with_serial_id(
     },
 )
 
+# The types of events that have ever reached a queue, and those of their events that have not.
+routes = _table_with_component_primary_key(
+    "routes",
+    # Empty for all types, if the exchange is the component's own fanout exchange.
+    sa.Column("type", sa.Text, primary_key=True),
+    # Whether the latest event has reached a queue.
+    sa.Column("is_routed", sa.Boolean, nullable=False),
+    # The events that the broker has returned, and when the first and the last were committed.
+    sa.Column("returned", sa.BigInteger, nullable=False),
+    sa.Column("returned_since", Timestamp),
+    sa.Column("returned_until", Timestamp),
+)
+
+# When a process has last found the event exchange missing. A new exchange has no bindings.
+exchanges = _table_with_component_primary_key(
+    "exchanges", sa.Column("missing_at", Timestamp, nullable=False)
+)
 
 # Waiting commands: stored and acknowledged, to be applied later.
 retries = _table_with_serial_id(

@@ -323,6 +323,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             self.inbox.pending_updates,
             *self.waiting.changes,
             *inserts,
+            self.inbox.pending_subjects,
         ]
         if small_update:
             for step in plan_writes(self._transaction, [small_update, *writes], channel, payload):

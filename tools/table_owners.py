@@ -20,8 +20,11 @@ from sqlalchemy.sql import visitors
 OWNER_BY_TABLE = {
     "removed": "persistence/aggregates",
     "inbox": "persistence/inbox",
+    "further_subjects": "persistence/inbox",
     "senders": "persistence/inbox",
     "outbox": "persistence/outbox",
+    "routes": "persistence/outbox",
+    "exchanges": "persistence/outbox",
     "retries": "persistence/waiting",
     "task_pauses": "persistence/waiting",
     "task_rates": "persistence/waiting",

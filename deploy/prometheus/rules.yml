@@ -107,6 +107,14 @@ groups:
           description: "These messages are not retried automatically. Run worker dead groups to see the causes."
           runbook_url: https://docs.example.com/how-to/runbooks.html#dead-letters
           console_url: https://console.example.com/groups?kind={{ $labels.kind }}
+      - alert: ComponentEventsMissed
+        expr: max by (component, since, until) (component_missed_events) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.component }}: {{ $value }} events have reached no queue, from {{ $labels.since }}{{ if $labels.until }} to {{ $labels.until }}{{ else }} on{{ end }}."
+          description: "Restore the subscriber's binding. Then run worker republish --since {{ $labels.since }}{{ if $labels.until }} --until {{ $labels.until }}{{ end }}"
+          runbook_url: https://docs.example.com/how-to/runbooks.html#events-missed
+          console_url: https://console.example.com/doctor
       - alert: ComponentRetriesRising
         expr: >-
           max by (component) (component_retries_waiting) > 10

@@ -10,6 +10,7 @@ from persistence.stored_messages import StoredCommand
 
 AGGREGATE_ID_HEADER = "aggregate-id"
 AGGREGATE_TYPE_HEADER = "aggregate-type"
+AGGREGATE_VERSION_HEADER = "aggregate-version"
 # The property of a dead letter with the `key` of its aggregate, where the body does not tell it.
 AGGREGATE_KEY_PROPERTY = "aggregate_id"
 

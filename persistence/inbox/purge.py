@@ -7,13 +7,13 @@ import sqlalchemy as sa
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.marks import EARLIEST_TIME
-from persistence.engine.personal_data import ErasableData
+from persistence.engine.personal_data import DeletableData, ErasableData
 from persistence.engine.purge_rules import PurgeRule
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
 from persistence.inbox.status import SELECT_OLDEST_ENDED_TIME, select_oldest_ended
-from persistence.tables import inbox
+from persistence.tables import further_subjects, inbox
 
 # Beyond this difference, one of two clocks must be wrong.
 MAX_CLOCK_DIFFERENCE = timedelta(hours=1)
@@ -38,6 +38,33 @@ INBOX_PURGE_RULE = PurgeRule(
     on_postgresql=(_delete_own.where(inbox.c.command_id == sa.any_(_expired_id_array)),),
 )
 
+_first_subjects = (
+    sa.select(further_subjects.c.id, further_subjects.c.command_id)
+    .where(further_subjects.c.component == sa.bindparam("own"))
+    .where(further_subjects.c.id > sa.bindparam("since"))
+    .order_by(further_subjects.c.id)
+    .limit(sa.bindparam("limit"))
+    .subquery()
+)
+# The offset makes PostgreSQL look up each key, instead of reading the whole inbox.
+_select_inbox_row = (
+    sa.select(inbox.c.command_id)
+    .where(inbox.c.component == sa.bindparam("own"))
+    .where(inbox.c.command_id == _first_subjects.c.command_id)
+    .offset(0)
+)
+_orphan_ids = sa.select(_first_subjects.c.id).where(~sa.exists(_select_inbox_row))
+_delete_subjects = further_subjects.delete().returning(further_subjects.c.id)
+# A further subject goes after its inbox row, whichever release has deleted that.
+FURTHER_SUBJECT_PURGE_RULE = PurgeRule(
+    (_delete_subjects.where(further_subjects.c.id.in_(_orphan_ids)),),
+    on_postgresql=(
+        _delete_subjects.where(
+            further_subjects.c.id == sa.any_(sa.func.array(_orphan_ids.scalar_subquery()))
+        ),
+    ),
+)
+
 
 class WrongClockSuspicion(NamedTuple):
     """A sign that the system clock is wrong, which postpones the purge of old inbox rows.
@@ -52,7 +79,7 @@ class WrongClockSuspicion(NamedTuple):
 
 
 class _Outcomes(ErasableData):
-    """A row loses only its outcome, so duplicates are still known."""
+    """A row loses its outcome, type and subjects. It stays, so duplicates are still known."""
 
     def erase(
         self,
@@ -61,23 +88,48 @@ class _Outcomes(ErasableData):
         row: sa.Row[Any],
         search: PersonalDataSearch,
     ) -> None:
+        erased = {"outcome": sa.null(), "type": "", "subject_type": None, "subject_id": None}
+        connection.execute(inbox.update().where(self._is_row(component_name, row)).values(erased))
         connection.execute(
-            inbox.update().where(self._is_row(component_name, row)).values(outcome=sa.null())
+            further_subjects.delete().where(
+                further_subjects.c.component == component_name,
+                further_subjects.c.command_id == row.key_command_id,
+            )
         )
 
     def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
-        return super()._is_searched(component_name) & inbox.c.outcome.is_not(sa.null())
+        has_data = inbox.c.outcome.is_not(sa.null()) | (inbox.c.type != "")
+        return super()._is_searched(component_name) & (has_data | inbox.c.subject_id.is_not(None))
 
 
 INBOX_PERSONAL_DATA = _Outcomes(inbox)
+# Erasing an inbox row deletes these too. But an older release may have erased or purged that row.
+FURTHER_SUBJECT_PERSONAL_DATA = DeletableData(further_subjects)
+
+
+def is_further_subject(aggregate: AggregateReference) -> sa.ColumnElement[bool]:
+    """Build the condition that a row of `further_subjects` has this aggregate."""
+    return _has_subject(further_subjects, aggregate)
+
+
+def _has_subject(table: sa.Table, aggregate: AggregateReference) -> sa.ColumnElement[bool]:
+    return (table.c.subject_id == str(aggregate.id)) & (table.c.subject_type == aggregate.type)
 
 
 def is_inbox_row_of(
-    aggregate: AggregateReference, dead_letter_commands: sa.Select[Any]
+    component_name: str, aggregate: AggregateReference, dead_letter_commands: sa.Select[Any]
 ) -> sa.ColumnElement[bool]:
     """Build the condition that a row is that of a command of this aggregate.
 
-    The outcome of an invalid command does not name its aggregate, but its dead letter does.
+    The rows of older releases have no subject. Their outcome names the aggregate, or, for an
+    invalid command, their dead letter does.
     """
-    has_dead_letter = (inbox.c.status == FAILED) & inbox.c.command_id.in_(dead_letter_commands)
-    return is_outcome_of(inbox.c.outcome, aggregate) | has_dead_letter
+    changers = sa.select(further_subjects.c.command_id).where(
+        further_subjects.c.component == component_name, is_further_subject(aggregate)
+    )
+    return sa.or_(
+        _has_subject(inbox, aggregate),
+        inbox.c.command_id.in_(changers),
+        is_outcome_of(inbox.c.outcome, aggregate),
+        (inbox.c.status == FAILED) & inbox.c.command_id.in_(dead_letter_commands),
+    )

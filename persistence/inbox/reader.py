@@ -1,11 +1,11 @@
-"""Look up commands in the inbox, and their events in the outbox."""
+"""Look up commands in the inbox: by id, among the latest, and by a text in their outcome."""
 
 from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, Subquery, false, func, or_, select
+from sqlalchemy import ColumnElement, Select, Subquery, func, or_, select
 
 from domain.ids import AggregateId
 from domain.messages import CommandRejected
@@ -17,21 +17,25 @@ from persistence.aggregates.reference import (
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
 from persistence.engine.queries import ColumnInListCondition
+from persistence.inbox.encoding import decode_details
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.outbox.reader import find_unsent_events
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox
 
 # A search reads only this many of the latest commands, because no index helps it.
 MAX_SEARCHED_ROWS = 20_000
 
-_SELECT_INBOX_ENTRIES = select(
-    inbox.c.command_id, inbox.c.status, inbox.c.recorded_at, inbox.c.attempt, inbox.c.outcome
+SELECT_INBOX_ENTRIES = select(
+    inbox.c.command_id,
+    inbox.c.status,
+    inbox.c.recorded_at,
+    inbox.c.attempt,
+    inbox.c.outcome,
+    inbox.c.type,
+    inbox.c.subject_type,
+    inbox.c.subject_id,
 )
-
-# An event and the time at which its command ended. The time is None if the event is still unsent.
-EventWithTime = tuple[OutgoingMessage, datetime | None]
 
 
 class CommandStatus(NamedTuple):
@@ -51,6 +55,8 @@ class CommandStatus(NamedTuple):
         exchange: For a command that was made of a subscribed event, the exchange of that event.
         routing_key: The routing key of that event.
         waiting: The description of a waiting command, for display.
+        type: The command's type, unless an older release has recorded the command.
+        error: The error of the last failed attempt of a command that has ended.
     """
 
     id: UUID | str
@@ -66,6 +72,8 @@ class CommandStatus(NamedTuple):
     exchange: str | None = None
     routing_key: str | None = None
     waiting: dict[str, Any] | None = None
+    type: str | None = None
+    error: str | None = None
 
 
 class CommandReader:
@@ -75,20 +83,20 @@ class CommandReader:
         self._database = database
         self._component_name = component_name
         is_own = without_index(inbox.c.component) == component_name
-        self._latest = _SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
+        self._latest = SELECT_INBOX_ENTRIES.where(is_own).order_by(inbox.c.recorded_at.desc())
         self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
         self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
 
     def find(self, command_id: UUID) -> CommandStatus | None:
         """Return the command with this id, or None if the inbox does not have it."""
-        query = _SELECT_INBOX_ENTRIES.where(
+        query = SELECT_INBOX_ENTRIES.where(
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         return next(iter(self._fetch_command_statuses(query)), None)
 
     def find_many(self, command_ids: Sequence[UUID]) -> list[CommandStatus]:
         """Return those of these commands that the inbox has, in no special order."""
-        query = _SELECT_INBOX_ENTRIES.where(
+        query = SELECT_INBOX_ENTRIES.where(
             inbox.c.component == self._component_name,
             ColumnInListCondition(inbox.c.command_id).params(ids=command_ids),
         )
@@ -105,7 +113,7 @@ class CommandReader:
     def newest(self, limit: int) -> list[CommandStatus]:
         """Return the latest commands, the newest first."""
         return self._fetch_command_statuses(
-            _select_inbox_newest_first(self._latest.limit(limit).subquery())
+            select_newest_first(self._latest.limit(limit).subquery())
         )
 
     def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[CommandStatus]:
@@ -125,44 +133,11 @@ class CommandReader:
             is_in_body,
         )
         return self._fetch_command_statuses(
-            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
+            select_newest_first(self._searched).where(is_match).limit(limit)
         )
-
-    def ended_commands_of(
-        self, aggregates: Sequence[AggregateReference], limit: int
-    ) -> list[CommandStatus]:
-        """Return the recent commands of these aggregates that have ended, the newest first."""
-        outcome = self._searched.c.outcome
-        is_match = or_(false(), *(is_outcome_of(outcome, aggregate) for aggregate in aggregates))
-        return self._fetch_command_statuses(
-            _select_inbox_newest_first(self._searched).where(is_match).limit(limit)
-        )
-
-    def events_of(
-        self, aggregate_id: AggregateId, limit: int, aggregate_type: str | None = None
-    ) -> list[EventWithTime]:
-        """Return the known events of an aggregate, the newest first.
-
-        These are its unsent events and the first event of each command, which the inbox keeps.
-        Without `aggregate_type`, aggregates of all kinds that have this id are included.
-        """
-        headers = {AGGREGATE_ID_HEADER: str(aggregate_id)}
-        if aggregate_type is not None:
-            headers[AGGREGATE_TYPE_HEADER] = aggregate_type
-        unsent_events = find_unsent_events(self._database, self._component_name, headers, limit)
-        unsent_by_id = {event.message_id: event for event in unsent_events}
-        events: list[EventWithTime] = [(event, None) for event in unsent_by_id.values()]
-        outcome = self._searched.c.outcome
-        query = _select_inbox_newest_first(self._searched).where(
-            *(outcome[("headers", name)].as_string() == text for name, text in headers.items())
-        )
-        for command in self._fetch_command_statuses(query.limit(limit)):
-            if command.outcome and command.outcome.message_id not in unsent_by_id:
-                events.append((command.outcome, command.at))
-        return events[:limit]
 
     def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
-        return [_command_from_inbox_row(row) for row in self._database.read_by_index(query)]
+        return [command_from_inbox_row(row) for row in self._database.read_by_index(query)]
 
 
 def is_outcome_of(
@@ -180,7 +155,7 @@ def is_outcome_of(
     return (stored_id == str(aggregate.id)) & (stored_type == aggregate.type)
 
 
-def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
+def select_newest_first(entries: Subquery) -> Select[Any]:
     """Build a SELECT of inbox entries, newest first, with ties ordered by aggregate version."""
     outcome = entries.c.outcome
     version = func.coalesce(
@@ -193,21 +168,23 @@ def _select_inbox_newest_first(entries: Subquery) -> Select[Any]:
     )
 
 
-def _command_from_inbox_row(row: Any) -> CommandStatus:
+def command_from_inbox_row(row: Any) -> CommandStatus:
+    """Convert a row of `SELECT_INBOX_ENTRIES`."""
     state = "waiting" if row.status == RETRYING else row.status
     command = CommandStatus(row.command_id, state, row.recorded_at, row.attempt)
     if not row.outcome:
         return command
     headers = row.outcome["headers"]
-    cause_id = row.outcome.get("cause_id")
-    planned_at = row.outcome.get("planned_at")
+    details = decode_details(row.outcome)
     return command._replace(
         outcome=OutgoingMessage.from_stored(row.outcome),
         aggregate_id=row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER)),
         aggregate_type=row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER)),
-        cause_id=UUID(cause_id) if cause_id else None,
-        schedule=row.outcome.get("schedule"),
-        planned_at=datetime.fromisoformat(planned_at) if planned_at else None,
-        exchange=row.outcome.get("exchange"),
-        routing_key=row.outcome.get("routing_key"),
+        cause_id=details.cause_id,
+        schedule=details.schedule,
+        planned_at=details.planned_at,
+        exchange=details.exchange,
+        routing_key=details.routing_key,
+        type=row.type or None,
+        error=details.error,
     )

@@ -6,9 +6,8 @@ from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Executable, Select, bindparam, cast, null, select, union_all
+from sqlalchemy import Executable, Select, bindparam, null, select, union_all
 
-from domain.ids import AggregateId
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite
@@ -17,8 +16,9 @@ from persistence.engine.queries import (
     select_filtered_by_component,
     uuid_sort_key,
 )
+from persistence.inbox.encoding import NO_DETAILS, Details, Subject, encode_outcome
 from persistence.stored_messages import OutgoingMessage
-from persistence.tables import inbox
+from persistence.tables import further_subjects, inbox
 
 _INBOX_PRIMARY_KEY_NAMES = [column.name for column in inbox.primary_key]
 
@@ -26,11 +26,8 @@ _INBOX_PRIMARY_KEY_NAMES = [column.name for column in inbox.primary_key]
 class InboxEntry(NamedTuple):
     """The inbox row of one command: how it ended, or which attempt it waits for.
 
-    `Inbox.read` leaves out the outcome, which can be large; `Inbox.outcome` returns it.
-    The aggregate's id and type are kept with an outcome whose headers lack them, for searches.
-    `cause_id` is kept with the outcome of a follow-up: it is the command that has caused it.
-    `schedule` and `planned_at` are kept with the outcome of a schedule's run.
-    `exchange` and `routing_key` are kept with the outcome of a foreign event's command.
+    `Inbox.read` leaves out the details and the outcome, which can be large; `Inbox.outcome`
+    returns the latter. `subject` is the aggregate in whose history the command appears.
     """
 
     command_id: UUID
@@ -38,13 +35,9 @@ class InboxEntry(NamedTuple):
     status: str
     attempt: int
     outcome: OutgoingMessage | None = None
-    aggregate_id: AggregateId | None = None
-    cause_id: UUID | None = None
-    aggregate_type: str | None = None
-    schedule: str | None = None
-    planned_at: datetime | None = None
-    exchange: str | None = None
-    routing_key: str | None = None
+    type: str = ""
+    subject: Subject | None = None
+    details: Details = NO_DETAILS
 
 
 class Inbox:
@@ -57,6 +50,8 @@ class Inbox:
         # The status and the attempt of each entry, as the table had them.
         self._state_when_read: dict[UUID, tuple[str, int]] = {}
         self._recorded: set[UUID] = set()
+        self._further_subjects: list[tuple[UUID, Subject]] = []
+        self._written_at: datetime | None = None
 
     def read(self, command_ids: Iterable[UUID]) -> None:
         """Load the inbox entries of these commands into the transaction's cache."""
@@ -81,8 +76,10 @@ class Inbox:
         return {row.command_id for row in rows if row.status is None}
 
     def _cache_entries_from_rows(self, rows: Iterable[Any]) -> None:
-        for command_id, digest, status, attempt in rows:
-            self._entries[command_id] = InboxEntry(command_id, digest, status, attempt)
+        for command_id, digest, status, attempt, subject_type, subject_id in rows:
+            subject = None if subject_id is None else Subject(subject_type, subject_id)
+            entry = InboxEntry(command_id, digest, status, attempt, subject=subject)
+            self._entries[command_id] = entry
             self._state_when_read[command_id] = status, attempt
 
     def get(self, command_id: UUID | None) -> InboxEntry | None:
@@ -107,6 +104,24 @@ class Inbox:
         self._recorded.add(entry.command_id)
         self._entries[entry.command_id] = entry
 
+    def add_subjects(self, command_id: UUID, subjects: Iterable[Subject]) -> None:
+        """Show an applied command in the histories of the further aggregates that it changed."""
+        self._further_subjects += [(command_id, subject) for subject in subjects]
+
+    @property
+    def pending_subjects(self) -> TableRows:
+        rows = [
+            {
+                "component": self._component_name,
+                "command_id": command_id,
+                "subject_type": subject.type,
+                "subject_id": subject.id,
+                "recorded_at": self._time_of_write(),
+            }
+            for command_id, subject in self._further_subjects
+        ]
+        return TableRows(further_subjects, rows)
+
     @property
     def pending_inserts(self) -> TableRows:
         return TableRows(
@@ -125,45 +140,40 @@ class Inbox:
             row["was_status"], row["was_attempt"] = self._state_when_read[row["command_id"]]
         return TableRows(inbox, rows, (*_INBOX_PRIMARY_KEY_NAMES, "was_status", "was_attempt"))
 
+    def _time_of_write(self) -> datetime:
+        """Return one time for all rows of the transaction, which readers then order by version."""
+        self._written_at = self._written_at or self._transaction.database.now()
+        return self._written_at
+
     def _build_rows_to_write(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
         component_name = self._component_name
-        now = self._transaction.database.now()
-        entries = (
-            self._entries[command_id] for command_id in sorted(command_ids, key=uuid_sort_key)
-        )
+        now = self._time_of_write()
+        entries = map(self._entries.__getitem__, sorted(command_ids, key=uuid_sort_key))
         return [
             {
                 "component": component_name,
-                "command_id": entry.command_id,
-                "digest": entry.digest,
-                "status": entry.status,
-                "attempt": entry.attempt,
-                "outcome": _outcome_as_json(entry),
+                "command_id": command_id,
+                "digest": digest,
+                "status": status,
+                "attempt": attempt,
+                "outcome": outcome and encode_outcome(outcome, subject, details),
                 "recorded_at": now,
+                "type": type_,
+                "subject_type": subject and subject.type,
+                "subject_id": subject and subject.id,
             }
-            for entry in entries
+            for command_id, digest, status, attempt, outcome, type_, subject, details in entries
         ]
-
-
-def _outcome_as_json(entry: InboxEntry) -> dict[str, Any] | None:
-    outcome = entry.outcome._asdict() if entry.outcome else None
-    if outcome and entry.aggregate_id is not None:
-        outcome["aggregate_id"] = str(entry.aggregate_id)
-        outcome["aggregate_type"] = entry.aggregate_type
-    if outcome and entry.cause_id:
-        outcome["cause_id"] = str(entry.cause_id)
-    if outcome and entry.planned_at:
-        outcome |= {"schedule": entry.schedule, "planned_at": entry.planned_at.isoformat()}
-    if outcome and entry.exchange is not None:
-        outcome |= {"exchange": entry.exchange, "routing_key": entry.routing_key}
-    return outcome
 
 
 # Built once, because that takes longer than to run them.
 _SELECT_COMMAND_OUTCOME = select(inbox.c.outcome).where(
     *(inbox.c[name] == bindparam(name) for name in (*_INBOX_PRIMARY_KEY_NAMES, "status", "attempt"))
 )
-_inbox_entry_columns = [inbox.c[name] for name in ("command_id", "digest", "status", "attempt")]
+_inbox_entry_columns = [
+    inbox.c[name]
+    for name in ("command_id", "digest", "status", "attempt", "subject_type", "subject_id")
+]
 _SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_columns).where(
     ColumnInListCondition(inbox.c.command_id)
 )
@@ -171,5 +181,5 @@ _SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_
 
 @cache
 def _select_entries_and(select_keys: Select[Any]) -> Executable:
-    nulls = (cast(null(), column.type).label(column.name) for column in _inbox_entry_columns[1:])
+    nulls = (null().label(column.name) for column in _inbox_entry_columns[1:])
     return union_all(_SELECT_INBOX_ENTRIES_BY_ID, select_keys.add_columns(*nulls))

@@ -16,7 +16,12 @@ from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import Pages, PersonalData
 from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
-from persistence.inbox.purge import INBOX_PERSONAL_DATA, is_inbox_row_of
+from persistence.inbox.purge import (
+    FURTHER_SUBJECT_PERSONAL_DATA,
+    INBOX_PERSONAL_DATA,
+    is_further_subject,
+    is_inbox_row_of,
+)
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA
@@ -32,7 +37,12 @@ from persistence.waiting.erasure import (
 
 # Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
 PENDING_MESSAGE_TABLES = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
-_DELETED = (DEAD_LETTER_PERSONAL_DATA, INBOX_PERSONAL_DATA, SENDER_PERSONAL_DATA)
+_DELETED = (
+    DEAD_LETTER_PERSONAL_DATA,
+    FURTHER_SUBJECT_PERSONAL_DATA,
+    INBOX_PERSONAL_DATA,
+    SENDER_PERSONAL_DATA,
+)
 _REDACTED = (
     GROUP_PERSONAL_DATA,
     OPERATION_PERSONAL_DATA,
@@ -87,7 +97,7 @@ class PersonalDataEraser:
 
     def erase(self) -> None:
         """Delete or redact rows that mention the person, except waiting and unsent messages."""
-        # Dead letters go after the inbox, because outcomes can be found through them.
+        # Dead letters and subjects go after the inbox, because outcomes are found through them.
         for table in (*reversed(_DELETED), *_REDACTED):
             for rows in self._matching_pages(table):
                 with translate_driver_errors(), self._database.engine.begin() as connection:
@@ -158,7 +168,10 @@ class AggregateDataEraser(PersonalDataEraser):
         if table is DEAD_LETTER_PERSONAL_DATA:
             return sa.and_(*self._letters.conditions())
         if table is INBOX_PERSONAL_DATA:
-            return is_inbox_row_of(self._aggregate, self._letters.select_command_ids())
+            letter_commands = self._letters.select_command_ids()
+            return is_inbox_row_of(self._component_name, self._aggregate, letter_commands)
+        if table is FURTHER_SUBJECT_PERSONAL_DATA:
+            return is_further_subject(self._aggregate)
         return sa.false()
 
 

@@ -29,6 +29,7 @@ from persistence.inbox.status import (
 )
 from persistence.operations.lock_holders import LockHolder, find_lock_holders
 from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
+from persistence.outbox.routes import ReturnedEvents, read_routes_with_returns, sum_up_returns
 from persistence.processes.releases import RunningRelease, read_running_releases
 from persistence.processes.reports import (
     ROLE_CONSUMER,
@@ -62,6 +63,7 @@ class Backlog:
         at: The time of this status.
         outbox: The number of unsent events and replies.
         oldest_event: The age of the oldest unsent event.
+        returned: The events that subscribers have missed, until they are republished.
         waiting: The number of all waiting commands, by the reason for waiting.
         waiting_bytes: The total size of their bodies, by the reason for waiting.
         is_estimate: Whether the number of planned commands or tasks in these is estimated.
@@ -77,6 +79,7 @@ class Backlog:
     at: datetime
     outbox: int
     oldest_event: float | None
+    returned: ReturnedEvents | None = None
     waiting: dict[str, int]
     waiting_bytes: dict[str, int]
     is_estimate: bool
@@ -178,6 +181,7 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
         at=database.now(),
         outbox=unsent.message_count,
         oldest_event=unsent.oldest_event,
+        returned=sum_up_returns(read_routes_with_returns(database, component_name)),
         waiting=waiting,
         waiting_bytes=waiting_bytes,
         is_estimate=commands.is_estimate or any(status.is_estimate for status in tasks),

@@ -16,16 +16,21 @@ from persistence.engine.queries import (
     select_filtered_by_component,
     select_in_one_row,
 )
-from persistence.outbox.store import OutboxRow, relay_lock_and_channel_name
+from persistence.outbox.store import MESSAGE_KIND_EVENT, OutboxRow, relay_lock_and_channel_name
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 
+REPUBLISHED_HEADER = "republished"
 MAX_SEARCHED_EVENTS = 20_000  # No index helps a search.
 
 OUTBOX_PERSONAL_DATA = PersonalData(outbox)
 
 _IS_EVENT = outbox.c.reply_to.is_(None)
-_select_event_times = select_filtered_by_component(outbox, outbox.c.timestamp).where(_IS_EVENT)
+# A republished event keeps its old timestamp, which does not tell how long it has waited.
+_IS_REPUBLISHED = sa.cast(outbox.c.headers, sa.Text).contains(f'"{REPUBLISHED_HEADER}":')
+_select_event_times = select_filtered_by_component(outbox, outbox.c.timestamp).where(
+    _IS_EVENT, ~_IS_REPUBLISHED
+)
 _SELECT_STATUS = select_in_one_row(
     sa.select(sa.func.count()).select_from(select_counted_rows(outbox, outbox.c.id).subquery()),
     _select_event_times.order_by(outbox.c.id).limit(1),
@@ -44,6 +49,17 @@ def read_outbox_status(database: Database, component_name: str) -> OutboxStatus:
     if timestamp is None:
         return OutboxStatus(count, None)
     return OutboxStatus(count, max(0.0, database.now().timestamp() - timestamp))
+
+
+def read_outbox_id_range(
+    database: Database, component_name: str, kind: str
+) -> tuple[int, int] | None:
+    """Return the lowest and the highest id of the unsent events, or replies; None without any."""
+    is_of_kind = _IS_EVENT if kind == MESSAGE_KIND_EVENT else outbox.c.reply_to.is_not(None)
+    ids = select_filtered_by_component(outbox, outbox.c.id).where(is_of_kind).limit(1)
+    query = select_in_one_row(ids.order_by(outbox.c.id), ids.order_by(outbox.c.id.desc()))
+    ((lowest, highest),) = database.read_by_index(query, {"component": component_name})
+    return None if lowest is None else (lowest, highest)
 
 
 def is_relay_lock_held(database: Database, component_name: str) -> bool:

@@ -125,6 +125,11 @@ class Agenda:
         return self._range(self.whole.time <= self.now)
 
     @property
+    def not_due(self) -> Part:
+        """The other rows. Read them like `whole`."""
+        return self._range(self.whole.time > self.now)
+
+    @property
     def is_long(self) -> bool:
         """Whether it has more planned rows than are examined."""
         return self._first_unexamined is not None

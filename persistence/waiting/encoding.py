@@ -141,6 +141,9 @@ LAST_IF_TIME_IS_OVER = 2
 # In the dead letter of a task, and so in its replay: its give-up task has been stored.
 GIVEN_UP_HEADER = "retry-given-up"
 GIVE_UP_REASON_HEADER = "retry-reason"  # in a give-up task: the reason of that dead letter
+# The last error of a command that was replayed or deferred. Its row has no error, as it does not
+# count as failing, but the history tells of it.
+EARLIER_ERROR_HEADER = "retry-error"
 # Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
 REPLAY_ORIGIN_HEADER = "retry-origin"
 

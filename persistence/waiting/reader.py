@@ -141,6 +141,9 @@ class WaitingCommands:
         within: If given, only commands that began to wait at most this long ago are read.
         aggregates: If given, only the commands of these aggregates are read.
         only_failed: Whether to read only commands that have failed, and wait for another attempt.
+        planned: If given, only the planned commands are read, or only the others.
+        shown_at: If given, only commands that were waiting then are read, and `planned` applies
+            to that time.
     """
 
     database: Database
@@ -149,6 +152,8 @@ class WaitingCommands:
     within: timedelta | None = None
     aggregates: Sequence[AggregateReference] | None = None
     only_failed: bool = False
+    planned: bool | None = None
+    shown_at: datetime | None = None
 
     def due_next(self, limit: int, *, skip: int = 0) -> list[WaitingCommandView]:
         """Return the waiting commands that are due next, in order. Large bodies are left empty.
@@ -161,12 +166,12 @@ class WaitingCommands:
         """
         now = self.database.now()
         agendas, others = self._sources(now)
-        if self.only_failed:
+        if self._skips_rest:
             parts = self._examined(agendas)
         elif self.within is not None and agendas:
             parts = [*self._examined(agendas), self._of_type(newest_part(self.component_name))]
         else:
-            parts = [agenda.whole for agenda in agendas]
+            parts = [agenda.not_due if self.planned else agenda.whole for agenda in agendas]
         positions: list[Any] = []
         for part in self._filtered([*parts, others], now):
             query = select(part.time, retries.c.id).where(part.condition)
@@ -178,7 +183,7 @@ class WaitingCommands:
 
     def may_omit_planned(self) -> bool:
         """Tell whether too many commands are planned to check them all against `within`."""
-        if self.within is None or self.only_failed:
+        if self.within is None or self._skips_rest:
             return False
         return any(agenda.is_long for agenda in self._sources(self.database.now()).agendas)
 
@@ -232,6 +237,12 @@ class WaitingCommands:
         query = query.where(is_own, retries.c.command_id == command_id)
         return next(iter(self._fetch_waiting_commands(query.limit(1)).values()), None)
 
+    def find_many(self, command_ids: Sequence[UUID]) -> list[WaitingCommandView]:
+        """Return those of these commands that wait. Large bodies are left empty."""
+        query = self._select_commands(_BODY_IF_SMALL_SQL_EXPRESSION)
+        query = query.where(self._part_of_commands(command_ids).condition)
+        return list(self._fetch_waiting_commands(query).values()) if command_ids else []
+
     def tasks_containing(self, text: str) -> Iterator[WaitingCommandView]:
         """Yield the tasks that have a text in their bodies, with these bodies, the newest first.
 
@@ -257,7 +268,7 @@ class WaitingCommands:
         found: list[tuple[int, UUID]] = []
         # A command moves from an agenda's rest to its beginning, and from there to a wait list.
         for agenda in agendas:
-            is_selected = not self.only_failed and cause in (None, group_of_planned(agenda))
+            is_selected = not self._skips_rest and cause in (None, group_of_planned(agenda))
             if is_selected:
                 found += self._read_ids_of_rest(agenda)
         for part in self._filtered([*self._examined(agendas), others], now):
@@ -293,6 +304,11 @@ class WaitingCommands:
             self.database, command_ids, retries.c.command_id, is_own
         )
 
+    @property
+    def _skips_rest(self) -> bool:
+        """Whether no command is selected that is only planned, as the rest of each agenda is."""
+        return self.only_failed or self.planned is False
+
     def _sources(self, now: datetime) -> _Sources:
         scope = self.database, self.component_name
         if self.aggregates is not None:
@@ -321,6 +337,11 @@ class WaitingCommands:
     def _filters(self, now: datetime) -> list[Condition]:
         """Return the conditions that no index helps with."""
         conditions = [has_failed(now)] if self.only_failed else []
+        if self.planned is not None:
+            is_planned = state_at(self.shown_at or now) == WaitState.PLANNED
+            conditions.append(is_planned if self.planned else ~is_planned)
+        if self.shown_at is not None:
+            conditions.append(_was_waiting_at(self.shown_at))
         if self.within is None:
             return [*conditions, is_awaited(retries)]
         start = (now - self.within).astimezone(UTC)
@@ -454,6 +475,13 @@ class WaitingCommands:
         parameters = wait_lists.wait_list_query_parameters(self.component_name, list_keys, now)
         rows = self.database.read_by_index(query, parameters | {"rows_per_list": 1})
         return {row.line: row.command_id for row in rows}
+
+
+def _was_waiting_at(moment: datetime) -> Condition:
+    """Build the condition that a command was stored, or had first failed, by this time."""
+    text = moment.astimezone(UTC).isoformat(timespec="milliseconds")
+    first_failed_at = func.substr(ATTEMPT_TIMES, 1, len(text))
+    return (awaited_since(retries) <= moment) | (first_failed_at <= text)
 
 
 def is_command_of(

@@ -37,7 +37,8 @@ from worker.consumer import consumer, database_outage
 from worker.consumer.batcher import Batcher
 from worker.consumer.takeover import Takeover
 from worker.definition.task_handler import TaskHandler
-from worker.processing import recorder, settlement
+from worker.processing import follow_ups as follow_ups_module
+from worker.processing import recorder
 from worker.processing.follow_ups import FollowUpEncoder, store_follow_up
 from worker.relay import outbox_source, publisher
 from worker.runtime.health import require_schema
@@ -211,7 +212,7 @@ def follow_ups_after_commit() -> None:
                 store_follow_up(second_unit, component, follow_up)
             commit(second_unit)
 
-    mutate(settlement, "store_follow_up", keep_in_memory)
+    mutate(follow_ups_module, "store_follow_up", keep_in_memory)
     mutate(UnitOfWork, "commit", commit_and_then_store)
 
 

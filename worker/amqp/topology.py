@@ -63,8 +63,14 @@ class TopologyDeclarer:
     the objects that the process uses, and a mismatch counts as an outage: a restart would not help.
     """
 
-    def __init__(self, settings: BrokerSettings, used_kind: str) -> None:
-        """Store the broker settings, and whether a reconnect redeclares `queue` or `exchange`."""
+    def __init__(
+        self,
+        settings: BrokerSettings,
+        used_kind: str,
+        on_missing_exchange: Callable[[], None] | None = None,
+    ) -> None:
+        """Store the arguments of `declare`. A reconnect declares only objects of `used_kind`."""
+        self._on_missing_exchange = on_missing_exchange
         self._settings = settings
         self._used_kind = used_kind
         self._has_declared_once = False
@@ -74,7 +80,7 @@ class TopologyDeclarer:
         """Declare the queues and exchange. A mismatch is fatal at startup, and later an outage."""
         kind = self._used_kind if self._has_declared_once else None
         try:
-            declare(broker, self._settings, kind)
+            declare(broker, self._settings, kind, self._on_missing_exchange)
         except TopologyMismatch as error:
             if not self._has_declared_once:
                 raise
@@ -87,7 +93,12 @@ class TopologyDeclarer:
         self._logged_errors.clear()
 
 
-def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -> None:
+def declare(
+    broker: Broker,
+    settings: BrokerSettings,
+    kind: str | None = None,
+    on_missing_exchange: Callable[[], None] | None = None,
+) -> None:
     """Declare both queues and the event exchange, or verify that they exist.
 
     A foreign event exchange is left alone: commands do not need it, and events wait for it.
@@ -96,14 +107,23 @@ def declare(broker: Broker, settings: BrokerSettings, kind: str | None = None) -
         broker: An open connection.
         settings: The names of the objects, and whether they may be declared.
         kind: `queue` or `exchange`, to declare only objects of that kind.
+        on_missing_exchange: Is called first, if the event exchange has to be created.
 
     Raises:
         TopologyMismatch: An object exists with arguments that no release has used.
         BrokerUnavailable: An object is missing and may not be declared.
     """
     for declaration in queue_and_exchange_declarations(settings):
-        if kind in (None, declaration.kind) and not declaration.is_foreign:
-            declare_one(broker, settings, declaration)
+        if kind not in (None, declaration.kind) or declaration.is_foreign:
+            continue
+        is_exchange = declaration.kind == "exchange"
+        if is_exchange and on_missing_exchange and _is_missing(broker, declaration):
+            on_missing_exchange()
+        declare_one(broker, settings, declaration)
+
+
+def _is_missing(broker: Broker, declaration: Declaration) -> bool:
+    return inspect_declaration(broker, declaration).exists is False
 
 
 def declare_one(broker: Broker, settings: BrokerSettings, declaration: Declaration) -> None:

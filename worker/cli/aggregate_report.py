@@ -6,6 +6,7 @@ from typing import Any
 from rich.padding import Padding
 from rich.text import Text
 
+from persistence.aggregates.reference import AGGREGATE_ID_HEADER
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from worker.cli import printing
@@ -20,13 +21,13 @@ Entry = Sequence[str | None]
 
 def print_aggregate_state(report: dict[str, Any]) -> None:
     """Print the name of an aggregate, and its state or the reason why there is none."""
-    _print_line(f"{report['type']} {report['id']}", style="bold")
+    print_line(f"{report['type']} {report['id']}", style="bold")
     if report["view"]:
         printing.print_item_as_fields_or_json(report["view"], report["view"])
     elif report["is_view_unreadable"]:
-        _print_line("The state is unknown: the query timed out. Its table may be locked.")
+        print_line("The state is unknown: the query timed out. Its table may be locked.")
     else:
-        _print_line(f"There is no {report['type']} with this id.")
+        print_line(f"There is no {report['type']} with this id.")
 
 
 def print_aggregate_work(report: dict[str, Any]) -> None:
@@ -45,7 +46,7 @@ def print_aggregate_work(report: dict[str, Any]) -> None:
         notes.append(f"No task process is running. Start `{cli_program_name()} tasks`.")
     for note in notes:
         printing.console.print()
-        _print_line(note)
+        print_line(note)
     print_dead_letters(report["letters"])
     finished = report["commands"][:MAX_FINISHED_COMMANDS_PRINTED]
     print_section("Latest finished commands", map(command_entry, finished))
@@ -55,8 +56,8 @@ def print_dead_letters(letters: Sequence[dict[str, Any]]) -> None:
     """Print dead letters with their reasons, and the command that shows more."""
     print_section("Dead letters", map(_dead_letter_entry, letters))
     if letters:
-        _print_line("A dead letter is not retried until you replay it.", style="dim")
-        _print_line(f"Details: {cli_program_name()} dead show ID", style="dim")
+        print_line("A dead letter is not retried until you replay it.", style="dim")
+        print_line(f"Details: {cli_program_name()} dead show ID", style="dim")
 
 
 def print_section(heading: str, entries: Iterable[Entry]) -> None:
@@ -64,9 +65,9 @@ def print_section(heading: str, entries: Iterable[Entry]) -> None:
     for index, (title, *details) in enumerate(entries):
         if index == 0:
             printing.console.print(f"\n{heading}", style="bold")
-        _print_line(title or "", indent=2)
+        print_line(title or "", indent=2)
         for detail in filter(None, details):
-            _print_line(detail, indent=4)
+            print_line(detail, indent=4)
 
 
 def command_entry(command: dict[str, Any]) -> Entry:
@@ -77,11 +78,18 @@ def command_entry(command: dict[str, Any]) -> Entry:
     is_applied = command["state"] == "applied"
     body = {} if is_applied else outcome["body"]
     return [
-        f"{command['id']}  {body.get('command_type') or outcome['type'] or ''}",
+        f"{command['id']}  {_name_ended_command(command, outcome)}",
         f"{command['state']} at {_format_time(command['at'])}{_describe_owner(command)}",
         body.get("reason"),
         *_describe_origin(command),
     ]
+
+
+def _name_ended_command(command: dict[str, Any], outcome: dict[str, Any]) -> str:
+    """Return the type of its event, or its own type if it has saved none."""
+    has_event = AGGREGATE_ID_HEADER in outcome.get("headers", ())
+    own_type = None if has_event else outcome["body"].get("command_type") or command["type"]
+    return str(own_type or outcome["type"] or "")
 
 
 def _running_entry(command: dict[str, Any]) -> Entry:
@@ -127,7 +135,8 @@ def _format_time(time: Any) -> str:
     return f"{printing.format_table_cell(time)} UTC"
 
 
-def _print_line(text: str, indent: int = 0, style: str = "") -> None:
+def print_line(text: str, indent: int = 0, style: str = "") -> None:
+    """Print text that may come from a sender, without secrets. A long line is wrapped."""
     # `Text` keeps rich from reading brackets in a sender's text as markup.
     line = Text(escape_line(mask_secrets(text)), style, overflow="fold")
     printing.console.print(Padding(line, (0, 0, 0, indent), expand=False))

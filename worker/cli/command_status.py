@@ -6,7 +6,7 @@ from worker.cli import aggregate_report, printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.composition import compose
-from worker.operations import history
+from worker.operations import command_status
 
 _COMMAND_STATUS_DETAIL_FIELDS = (
     "id",
@@ -42,10 +42,10 @@ def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
         open_read_only_database(component.settings) as (database, _),
         invalid_input_as_usage_error(),
     ):
-        status = history.build_command_status_report(
+        status = command_status.build_command_status_report(
             component, database, id_or_text, aggregate_type
         )
-    if shown_items := history.audit_parameters(status):
+    if shown_items := command_status.audit_parameters(status):
         audit_message_content_access(**shown_items)
     if not printing.is_human_output():
         printing.print_item_as_fields_or_json(status, {})
@@ -55,7 +55,7 @@ def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
         printing.print_item_as_fields_or_json(status, _flatten_status_for_display(status))
         aggregate_report.print_dead_letters(status["dead_letters"])
         if not (status["at"] or status["running"] or status["dead_letters"]):
-            hint = history.explain_unknown_command_id(component.settings)
+            hint = command_status.explain_unknown_command_id(component.settings)
             printing.console.print(f"\n{hint}", highlight=False)
 
 
@@ -66,7 +66,7 @@ def _print_search_results(status: dict[str, Any]) -> None:
             printing.console.print()
         aggregate_report.print_aggregate_state(report)
         aggregate_report.print_aggregate_work(report)
-    matches = history.unreported_matches(status)
+    matches = command_status.unreported_matches(status)
     heading = "Other commands" if status["aggregates"] else "Commands"
     entries = map(aggregate_report.command_entry, matches["commands"])
     aggregate_report.print_section(heading, entries)
@@ -84,6 +84,10 @@ def _flatten_status_for_display(status: dict[str, Any]) -> dict[str, Any]:
         values["since"] = values.pop("at")
         values["reason"] = waiting["explanation"]
         values.pop("next_attempt" if waiting["is_running"] else "attempt")
+    elif status["is_task"] and status["state"] == "applied":
+        values["task"] = "succeeded"
+    if values.get("command_type") == status["type"] and not waiting:
+        del values["type"]
     running = status["running"]
     if running and (running["is_running"] or not status["at"]):
         values |= {name: value for name, value in running.items() if value is not None}

@@ -14,6 +14,7 @@ from worker.cli.shared_options import (
 )
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.runtime.showing import escape_line, json_text
+from worker.runtime.units import format_count_with_noun
 
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
 
@@ -23,6 +24,7 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "outbox": "messages are sent first",
     "dead_letters": "deleted",
     "inbox": "the outcomes are erased; the command ids are kept",
+    "further_subjects": "deleted",
     "senders": "deleted",
     "dead_letter_groups": "the text is erased",
     "operations": "the text is erased",
@@ -81,12 +83,22 @@ def erase_personal_data(
         click.echo(json_text(result, indent=2))
     elif is_erased:
         click.echo("Forgotten.")
+    if aggregate_counts and not is_json_requested() and (is_erased or not erasable_counts):
+        click.echo(_describe_remaining_rows(aggregate_counts))
     if unsent_count:
         raise click.ClickException(
             f"Messages that the relay has yet to send: {unsent_count}. Matching waiting commands"
             " were cancelled, but nothing was erased. Run this command again when the messages"
             " have been sent."
         )
+
+
+def _describe_remaining_rows(aggregate_counts: Counter[str]) -> str:
+    rows = ", ".join(
+        f"{format_count_with_noun(count, 'row')} of {table}"
+        for table, count in aggregate_counts.items()
+    )
+    return f"The data remains in {rows}. Only your own commands can change aggregates."
 
 
 def _print_follow_up_counts(counts: Counter[str]) -> None:

@@ -27,6 +27,7 @@ from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
+from worker.relay.exchange_wait import announce_missing_exchange
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
@@ -115,7 +116,8 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
     with settings.open_database() as database, ignore_outage:
         require_schema(database)
     with ignore_outage, settings.open_broker("run") as broker:
-        topology.declare(broker, settings)
+        on_missing_exchange = partial(announce_missing_exchange, settings)
+        topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
         if bindings:
             _declare_subscriptions(broker, settings, bindings)
 

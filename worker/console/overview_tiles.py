@@ -1,4 +1,4 @@
-"""Builds the tiles of the overview from a sample. A value that was not measured is `unknown`."""
+"""Builds the figures of the overview from a sample. A value that was not measured is `unknown`."""
 
 from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple
@@ -43,16 +43,25 @@ class Tile(NamedTuple):
     page: str = ""
 
 
-def build_unknown_tiles() -> list[Tile]:
-    """Build the tiles for the case that there is no recent sample."""
-    titles = (*_BACKLOG_TITLES, "Database", "Broker", "Consumers", "Relay")
-    return [Tile(title, UNKNOWN, "No recent measurement.") for title in titles]
+class Figures(NamedTuple):
+    """The tiles of the overview, and the parts of its line about servers and processes."""
+
+    tiles: list[Tile]
+    services: list[Tile]
 
 
-def build_tiles(
+def build_unknown_figures() -> Figures:
+    """Build the figures for the case that there is no recent sample."""
+    return Figures(
+        tiles=[Tile(title, UNKNOWN, "No recent measurement.") for title in _BACKLOG_TITLES],
+        services=[Tile(title, UNKNOWN) for title in ("Database", "Broker", "Consumers", "Relay")],
+    )
+
+
+def build_figures(
     sample: MetricsSample, problems: Mapping[Topic, Findings], component: Component
-) -> list[Tile]:
-    """Build the tiles for a recent sample, and for its findings of each topic."""
+) -> Figures:
+    """Build the figures for a recent sample, and for its findings of each topic."""
     work = sample.work
     is_stalled = bool(problems[Topic.STALLED_CONSUMER])
     if work:
@@ -66,10 +75,10 @@ def build_tiles(
         tiles = [Tile(title, UNKNOWN, _DATABASE_UNREADABLE) for title in _BACKLOG_TITLES]
     if component.handler_by_task or (work and work.tasks):
         tiles.append(_task_tile(work, problems[Topic.TASKS]))
-    tiles += [_database_tile(sample), _broker_tile(sample, is_stalled)]
     if component.definition.subscriptions:
         tiles.append(_subscription_tile(sample, problems[Topic.SUBSCRIPTIONS]))
-    return [*tiles, _consumer_tile(sample, is_stalled), _relay_tile(work)]
+    servers = [_database_tile(sample), _broker_tile(sample, is_stalled)]
+    return Figures(tiles, [*servers, _consumer_tile(sample, is_stalled), _relay_tile(work)])
 
 
 def _rate_tile(rates: Mapping[str, float], is_stalled: bool) -> Tile:

@@ -12,6 +12,7 @@ from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.operations.doctor.findings import CheckFinding
+from worker.operations.history import History
 from worker.operations.letters import describe_dead_letter
 
 # The parts of dead letters and events that every user may see.
@@ -76,6 +77,21 @@ class Redactor:
         """Return the parameters of an audit entry or an operation that the user may see."""
         hidden = () if self.may_see_bodies else REDACTED_AUDIT_PARAMETERS
         return {name: value for name, value in parameters.items() if name not in hidden}
+
+    def redact_history(self, history: History) -> History:
+        """Return a timeline without the bodies, reasons and errors that the user may not see."""
+        if self.may_see_bodies:
+            return history
+        entries = [
+            replace(
+                entry,
+                error=self.redact_reason(entry.error) or None,
+                reason=None,
+                events=[replace(event, body=None) for event in entry.events],
+            )
+            for entry in history.entries
+        ]
+        return replace(history, entries=entries)
 
     def redact_dead_letter(self, letter: DeadLetterView) -> dict[str, Any]:
         """Return a dead letter as a dictionary, with None for values that the user may not see."""

@@ -132,7 +132,9 @@ CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("POST", "/tasks/retry", (ROLE_REPLAY,), tasks.retry_failed_tasks),
     ConsoleRoute("GET", "/events", (ROLE_READ,), events.show_live_events, ("correlation",)),
     ConsoleRoute("GET", "/events/stream", (ROLE_READ,), events.stream_events, ("correlation",)),
-    ConsoleRoute("GET", "/aggregate", (ROLE_READ,), aggregate.show_aggregate, ("id",)),
+    ConsoleRoute(
+        "GET", "/aggregate", (ROLE_READ,), aggregate.show_aggregate, ("id",), is_slow=True
+    ),
     ConsoleRoute("GET", "/send", (ROLE_READ,), send.show_send_form),
     ConsoleRoute("POST", "/send", (ROLE_SEND,), send.send_command),
     ConsoleRoute("GET", "/catalogue", (ROLE_VIEW_CATALOGUE,), catalogue.show_catalogue),

@@ -12,13 +12,14 @@ from persistence.config.project import cli_program_name
 from persistence.fingerprint import innermost_project_frame
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.doctor.stalls import describe_lock_holders
+from worker.operations.history import describe_attempts
 from worker.runtime.showing import (
     escape_multiline,
     format_with_secrets_masked,
     json_text,
     pretty_json,
 )
-from worker.runtime.units import format_count_with_noun, format_duration
+from worker.runtime.units import format_count_with_noun, format_duration, format_utc_time
 from worker.tooling.contract.page import create_template_environment
 
 SECONDS_PER_DAY = 86400
@@ -68,11 +69,6 @@ def split_at_project_frame(traceback: str) -> list[str]:
     return [escape_multiline(mask_secrets(part)) for part in parts]
 
 
-def format_utc_time(time: datetime) -> str:
-    """Format a time in UTC, as in `2026-12-24 18:00:00`."""
-    return time.astimezone(UTC).strftime("%Y-%m-%d %H:%M:%S")
-
-
 def format_time_ago(time: datetime) -> str:
     """Format a past time relative to now, as in `5 min ago`."""
     seconds = (datetime.now(UTC) - time).total_seconds()
@@ -96,6 +92,7 @@ JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
 JINJA_ENVIRONMENT.filters.update(
     {
         "abbreviate_uuid": abbreviate_uuid,
+        "attempts": describe_attempts,
         "consumer_states": describe_consumer_states,
         "count_of": format_count_with_noun,
         "duration": format_duration,

@@ -34,6 +34,7 @@ from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
+from worker.relay.exchange_wait import announce_missing_exchange
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
@@ -71,7 +72,8 @@ class Consumer:
         self._health = health
         self._pause = pause
 
-        self._topology = TopologyDeclarer(settings, "queue")
+        on_missing_exchange = partial(announce_missing_exchange, settings)
+        self._topology = TopologyDeclarer(settings, "queue", on_missing_exchange)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False
         self._lock = ConsumerLock(settings, pause)

@@ -27,6 +27,7 @@ from persistence.operations.erasure import (
     PersonalDataEraser,
 )
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
+from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import reschedule
@@ -48,6 +49,7 @@ from worker.operations.replaying import (
     SingleReplayResult,
     replay_single_letter,
 )
+from worker.operations.republishing import ProgressCallback, Republication
 from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
@@ -215,6 +217,26 @@ class OperatorActions:
             operation_id = insert_replay_or_snapshot_row(unit.session, unit.now(), row)
             unit.commit()
         return operation_id
+
+    # Missed events
+
+    def republish(self, republication: Republication, report_progress: ProgressCallback) -> None:
+        """Put the events of a planned republication into the outbox."""
+        selection = republication.selection
+        self.record(
+            "republish",
+            since=selection.since,
+            until=selection.until,
+            types=selection.types or None,
+            queue=selection.queue,
+            events=republication.planned,
+        )
+        republication.send(report_progress)
+
+    def dismiss_returned_events(self) -> None:
+        """Stop reporting the events that have reached no queue, without sending them again."""
+        self.record("republish dismiss")
+        dismiss_returns(*self.scope)
 
     # Waiting commands
 

@@ -25,6 +25,7 @@ from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
     describe_command_status,
+    read_ended_commands,
     summarize_dead_letter,
 )
 from worker.operations.running_commands import RunningCommands
@@ -55,7 +56,7 @@ def build_aggregate_report(
     all_waiting = WaitingCommands(database, component_name)
     tasks = _read_tasks(component, all_waiting, aggregate)
     commands = CommandReader(database, component_name)
-    ended = commands.ended_commands_of([aggregate], MAX_ITEMS_PER_REPORT_LIST)
+    ended = read_ended_commands(database, component_name, [aggregate])
     reported = RunningCommands(database, component_name)
 
     view = None

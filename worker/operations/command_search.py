@@ -23,6 +23,7 @@ from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
+    read_ended_commands,
     status_of_waiting_command,
 )
 
@@ -73,9 +74,7 @@ def _search_by_aggregate(
         status = status_of_waiting_command(component, row)
         # A large body is not read, but the wait list tells the id.
         commands.append(status._replace(aggregate_id=id_by_type.get(status.aggregate_type or "")))
-    commands += CommandReader(database, component_name).ended_commands_of(
-        aggregates, MAX_ITEMS_PER_REPORT_LIST
-    )
+    commands += read_ended_commands(database, component_name, aggregates)
     reader = DeadLetterReader(database, component_name)
     recent = select_recent_dead_letters(reader)
     selection = aggregate_lookup.restrict_to_aggregate(recent, component, id_text, aggregate_type)

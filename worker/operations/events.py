@@ -1,6 +1,6 @@
 """Listens to a component's events and outcomes, filters them, and converts them for display."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from domain.ids import AggregateId
@@ -9,7 +9,11 @@ from worker.amqp.broker import Broker
 from worker.amqp.intake import listen_to_exchange
 from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.operations.drafts import parse_json_or_keep_text
+from worker.runtime.showing import json_text
 from worker.settings import Settings
+
+# Every event has these fields, so a summary leaves them out.
+COMMON_EVENT_FIELDS = ("event_id", "command_id", "timestamp")
 
 # An event that was received from the broker or read from a table.
 ReceivedOrStoredEvent = ReceivedMessage | OutgoingMessage
@@ -66,3 +70,28 @@ def describe_message(event: ReceivedOrStoredEvent) -> dict[str, Any]:
         "headers": {to_storable_text(name): value for name, value in event.headers.items()},
         "body": parse_json_or_keep_text(event.body),
     }
+
+
+def summarise_event_body(body: object, headers: Mapping[str, object]) -> list[tuple[str, str]]:
+    """Return the name and the text of each field that is specific to an event.
+
+    The values are text because JavaScript would round an integer above 2**53. A body that is not
+    a JSON object becomes one field without a name, and a missing body none.
+    """
+    if body is None:
+        return []
+    if not isinstance(body, dict):
+        return [("", json_text(body))]
+    fields = []
+    for name, value in body.items():
+        text = value if isinstance(value, str) else json_text(value)
+        if name not in COMMON_EVENT_FIELDS and not _repeats_aggregate_id(name, value, headers):
+            fields.append((name, text))
+    return fields
+
+
+def _repeats_aggregate_id(name: str, value: object, headers: Mapping[str, object]) -> bool:
+    """Tell whether a field is the aggregate's own id. Order 7 may also have a quantity of 7."""
+    if str(value) != headers.get("aggregate-id"):
+        return False
+    return isinstance(value, str) or name in ("id", f"{headers.get('aggregate-type')}_id")

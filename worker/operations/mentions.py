@@ -1,9 +1,7 @@
 """Finds the tasks and dead letters that name an aggregate."""
 
-import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable
 from contextlib import suppress
-from functools import lru_cache
 from typing import Any
 from uuid import UUID
 
@@ -12,18 +10,21 @@ from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FromEvent
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
-from schemas.fields import Nested
-from schemas.fields.containers import ContainerField
-from schemas.fields.fast_schema import FastSchema
 from schemas.json_body import parse_json_body
 from worker.amqp.foreign_events import envelope_of
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.definition.task_handler import derive_task_schemas
 from worker.operations.aggregate_lookup import belongs_to, possible_aggregates, type_prefix
 from worker.operations.decoding import upcast_body
 from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.inspection import aggregate_of_message_type
+from worker.processing.subjects import (
+    id_field_names,
+    named_values,
+    normalize_name,
+    only_named_subject,
+    task_values,
+)
 
 
 def is_task_naming(
@@ -50,37 +51,28 @@ def has_id_among(
     or a text counts only in a field that is named after this kind, because 7 may also be an amount.
     Any spelling of a name counts: `order_id`, `orderId` or `OrderId`.
     """
-    own_names = set(map(_normalize_name, id_field_names(component, aggregate.type)))
+    own_names = set(map(normalize_name, id_field_names(component, aggregate.type)))
     if not isinstance(aggregate.id, UUID):
         names = [name for name, value in values if str(value) == str(aggregate.id)]
-        return any(_normalize_name(name) in own_names for name in names)
+        return any(normalize_name(name) in own_names for name in names)
     foreign_names = {
-        _normalize_name(name)
+        normalize_name(name)
         for entry in component.aggregates
         if entry.name != aggregate.type and entry.id_type is UUID
         for name in (entry.name, *id_field_names(component, entry.name))
     }
     names = [name for name, value in values if uuid_or_none(str(value)) == aggregate.id]
-    return any(_normalize_name(name) not in foreign_names - own_names for name in names)
-
-
-def _normalize_name(field_name: str) -> str:
-    return re.sub("[-_]", "", field_name).casefold()
+    return any(normalize_name(name) not in foreign_names - own_names for name in names)
 
 
 def only_aggregate_named_by_task(
     component: Component, stored: StoredCommand
 ) -> AggregateReference | None:
     """Return the aggregate whose id a task has in an id field. None if it has none, or several."""
-    values = _task_values(component, stored)
-    named_ids = set()
-    for entry in component.aggregates:
-        id_fields = id_field_names(component, entry.name)
-        named_ids |= {(str(value), entry.name) for name, value in values if name in id_fields}
-    if len(named_ids) != 1:
+    subject = only_named_subject(component, _task_values(component, stored))
+    if subject is None:
         return None
-    ((id_text, aggregate_type),) = named_ids
-    return next(iter(possible_aggregates(component, id_text, aggregate_type)), None)
+    return next(iter(possible_aggregates(component, subject.id, subject.type)), None)
 
 
 def _task_values(component: Component, stored: StoredCommand) -> list[tuple[str, Any]]:
@@ -91,13 +83,7 @@ def _task_values(component: Component, stored: StoredCommand) -> list[tuple[str,
     message = message_from_stored_command(stored)
     if not _is_task(component, message):
         return []
-    try:
-        content = parse_json_body(stored.body)
-    except Undecodable:  # A body that is no JSON has no fields.
-        return []
-    is_known = message.type in component.handler_by_task_type
-    attributes = _attributes_by_json_key(component, message.type) if is_known else {}
-    return [(attributes.get(key, key), value) for key, value in named_values("", content)]
+    return task_values(component, message)
 
 
 def _is_task(component: Component, message: ReceivedMessage) -> bool:
@@ -109,53 +95,6 @@ def _is_task(component: Component, message: ReceivedMessage) -> bool:
     task_prefixes = {"", "task", *map(type_prefix, component.handler_by_task_type)}
     has_task_prefix = type_prefix(message.type or "") in task_prefixes
     return has_task_prefix and aggregate_of_message_type(component, message) is None
-
-
-@lru_cache
-def _attributes_by_json_key(component: Component, task_type: str) -> dict[str, str]:
-    """Return the name in Python of each field of a task, in all versions and at any depth."""
-    handler = component.handler_by_task_type[task_type]
-    task_class = component.codec.task_class_by_type[task_type]
-    schemas: list[FastSchema] = [
-        each() for each in derive_task_schemas(handler) if each.message is task_class
-    ]
-    attributes = {}
-    while schemas:
-        for name, field in schemas.pop().fields.items():
-            attributes[field.data_key or name] = field.attribute or name
-            member = field
-            while isinstance(member, ContainerField):
-                member = member.inner
-            if isinstance(member, Nested):
-                schemas.append(member.schema)
-    return attributes
-
-
-def id_field_names(component: Component, aggregate_type: str) -> set[str]:
-    """Return the names of the fields that can only hold ids of this kind, with their plurals."""
-    own_keys: set[str] = set()
-    ambiguous_keys = {"id"}
-    for entry in component.aggregates:
-        keys = own_keys if entry.name == aggregate_type else ambiguous_keys
-        keys.update(entry.keys)
-        for name, kind in entry.others.items():
-            keys = own_keys if kind == aggregate_type else ambiguous_keys
-            keys.add(name)
-    names = (own_keys - ambiguous_keys) | {f"{aggregate_type}_id"}
-    return names | {f"{name}s" for name in names}
-
-
-def named_values(name: str, value: Any) -> Iterator[tuple[str, Any]]:
-    """Yield each single JSON value at any depth, with the name of the field that holds it."""
-    if isinstance(value, Mapping):
-        for key, member in value.items():
-            yield name, key
-            yield from named_values(str(key), member)
-    elif isinstance(value, list):
-        for member in value:
-            yield from named_values(name, member)
-    elif value is not None:
-        yield name, value
 
 
 def is_about_aggregate(

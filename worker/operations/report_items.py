@@ -1,8 +1,13 @@
 """Describe the commands and dead letters that reports and search results list."""
 
+from collections.abc import Sequence
 from typing import Any
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.dead_letters.store import DeadLetterView
+from persistence.engine.database import Database
+from persistence.inbox.encoding import Subject
+from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import CommandStatus
 from persistence.waiting.reader import WaitingCommandView
 from worker.component import Component
@@ -45,6 +50,7 @@ def status_of_waiting_command(component: Component, row: WaitingCommandView) -> 
         exchange=described["exchange"],
         routing_key=described["routing_key"],
         waiting=described,
+        type=described["type"],
     )
 
 
@@ -59,4 +65,30 @@ def describe_command_status(component: Component, command: CommandStatus) -> dic
         )
         if known and isinstance(known[0].id, int):
             aggregate_id = known[0].id
-    return {**command._asdict(), "outcome": outcome, "aggregate_id": aggregate_id}
+    return {
+        **command._asdict(),
+        "outcome": outcome,
+        "aggregate_id": aggregate_id,
+        "is_task": is_task_type(component, command.type),
+    }
+
+
+def is_task_type(component: Component, message_type: str | None) -> bool:
+    """Tell whether a type is that of a task, even of one that this release has no longer."""
+    if message_type in component.handler_by_task_type:
+        return True
+    has_task_prefix = aggregate_lookup.type_prefix(message_type or "") == "task"
+    return has_task_prefix and not aggregate_lookup.possible_owners(component, message_type)
+
+
+def read_ended_commands(
+    database: Database, component_name: str, aggregates: Sequence[AggregateReference]
+) -> list[CommandStatus]:
+    """Return the latest ended commands and tasks of these aggregates, the newest first."""
+    reader = HistoryReader(database, component_name)
+    commands = []
+    for aggregate in aggregates:
+        subject = Subject(aggregate.type, str(aggregate.id))
+        commands += [row.command for row in reader.ended(subject, MAX_ITEMS_PER_REPORT_LIST)]
+    commands.sort(key=lambda command: command.at or 0, reverse=True)
+    return commands[:MAX_ITEMS_PER_REPORT_LIST]

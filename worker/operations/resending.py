@@ -15,6 +15,7 @@ from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import (
+    EARLIER_ERROR_HEADER,
     LAST_TASK_ATTEMPT_HEADER,
     REPLAY_ORIGIN_HEADER,
     encode_attempt,
@@ -28,6 +29,7 @@ from worker.operations.foreign_events import stored_foreign_event, why_event_nee
 from worker.operations.tasks import is_task_letter
 from worker.processing.decoding import DecodedMessage
 from worker.processing.older_releases import message_matches_stored_digest
+from worker.processing.recorder import Recorder, last_error_of
 from worker.processing.wait_lists import wait_list_key
 from worker.relay.unsendable import return_dead_letter_to_outbox
 from worker.runtime.exceptions import NotReplayable
@@ -136,11 +138,13 @@ class DeadLetterResender:
         # The attempt numbers continue. If they began again at 1, an old copy of the command that
         # is still in a queue would be mistaken for the new attempt.
         entry = _inbox_entry_for_next_attempt(unit, letter, decoded)
-        unit.inbox.record(entry)
+        subject = Recorder(unit, self.component).subject_of(decoded)
+        unit.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
         is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
         first_counted = entry.attempt if is_task else entry.attempt - self.used_attempts
         headers = encode_attempt(CommandAttempt(entry.attempt, first_counted, history=[]))
         headers[REPLAY_ORIGIN_HEADER] = replay_origin_header_for(letter)
+        headers[EARLIER_ERROR_HEADER] = last_error_of(letter)
         if is_task:
             # Always set, because the dead letter may have this header from an earlier replay.
             headers[LAST_TASK_ATTEMPT_HEADER] = int(self.is_last_task_attempt)

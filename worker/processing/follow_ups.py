@@ -12,6 +12,7 @@ from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND, FollowUp
 from domain.ids import derive_command_id
 from domain.messages import Command, InternalCommand, RunSchedule, Task
 from domain.plain_errors import plain_error
+from persistence.inbox.encoding import Subject
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
@@ -37,6 +38,7 @@ from worker.component import Component
 from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
 from worker.processing.read_back import find_changed_field
+from worker.processing.subjects import subject_in_body, subject_of_command
 
 FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
 
@@ -57,6 +59,7 @@ class EncodedFollowUp(NamedTuple):
         digest: The hash of its content, for the inbox.
         message: Its body and properties.
         due_at: The time from which it can be applied.
+        subject: The aggregate that it is for, or that a task names.
     """
 
     command: Command
@@ -64,6 +67,7 @@ class EncodedFollowUp(NamedTuple):
     digest: str
     message: StoredCommand
     due_at: datetime
+    subject: Subject | None = None
 
 
 class FollowUpEncoder:
@@ -229,7 +233,13 @@ class FollowUpEncoder:
         decoded = self.encode_command(command, command_id, cause, origin, correlation_id)
         assert decoded.command is not None
         message = decoded.message.to_stored_command()
-        return EncodedFollowUp(decoded.command, command_id, decoded.digest, message, due_at)
+        if isinstance(decoded.command, Task):
+            subject = subject_in_body(self._component, decoded.message)
+        else:
+            subject = subject_of_command(self._component, decoded.command)
+        return EncodedFollowUp(
+            decoded.command, command_id, decoded.digest, message, due_at, subject
+        )
 
     def _require_handler(self, command: Command, subject: str) -> None:
         if isinstance(command, Task):
@@ -267,10 +277,40 @@ def _storable_due_time(follow_up: FollowUp, now: datetime) -> datetime | None:
     return due_at if due_at < NEVER_DUE_TIMESTAMP else None
 
 
+def store_follow_ups(
+    unit: UnitOfWork,
+    component: Component,
+    follow_ups: Sequence[EncodedFollowUp],
+    subject: Subject | None,
+) -> list[UUID]:
+    """Store the follow-ups of a command with this subject, which tasks without one inherit.
+
+    Return the ids of those that the history of that subject would not find by itself.
+    """
+    ids_elsewhere = []
+    for follow_up in follow_ups:
+        own_subject = follow_up.subject or subject
+        store_follow_up(unit, component, follow_up._replace(subject=own_subject))
+        if subject is None or own_subject != subject:
+            ids_elsewhere.append(follow_up.command_id)
+    return ids_elsewhere
+
+
 def store_follow_up(unit: UnitOfWork, component: Component, follow_up: EncodedFollowUp) -> None:
     """Add a follow-up to the inbox, and as a row that waits for its date or for a task process."""
     attempt = FIRST_ATTEMPT.number
-    unit.inbox.record(InboxEntry(follow_up.command_id, follow_up.digest, RETRYING, attempt))
+    type_ = follow_up.message.properties["type"]
+    unit.inbox.record(
+        InboxEntry(
+            follow_up.command_id,
+            follow_up.digest,
+            RETRYING,
+            attempt,
+            None,
+            type_,
+            follow_up.subject,
+        )
+    )
     new = NewWaitingCommand(follow_up.message, follow_up.command_id, attempt)
     if isinstance(follow_up.command, Task):
         unit.waiting.schedule_task(new, follow_up.due_at)

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.exceptions import DomainError
-from domain.ids import AggregateId, aggregate_uuid
+from domain.ids import aggregate_uuid
 from domain.messages import (
     Command,
     CommandAccepted,
@@ -20,13 +20,15 @@ from domain.messages import (
 from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
-from persistence.dead_letters.store import DeadLetter
+from persistence.config.masking import mask_secrets
+from persistence.dead_letters.store import DeadLetter, DeadLetterView
 from persistence.inbox import results
+from persistence.inbox.encoding import NO_DETAILS, Details, Subject, subject_of_event
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import encode_attempt
+from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt, encode_attempt
 from persistence.waiting.kinds import (
     CommandAttempt,
     FromCommand,
@@ -35,15 +37,18 @@ from persistence.waiting.kinds import (
     ReplyAddress,
 )
 from schemas.codec import EncodedEvent
+from schemas.errors import Undecodable
 from worker.amqp import wire
 from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_declaration
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, select_correlation_headers, to_storable_text
-from worker.component import Aggregate, Component
+from worker.component import Component
 from worker.processing import inspection, older_releases
 from worker.processing.decisions import is_awaited_attempt
-from worker.processing.decoding import DecodedMessage
+from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
+from worker.processing.error_texts import describe_failed_attempt
 from worker.processing.headers import valid_trace_headers
+from worker.processing.subjects import subject_in_body, subject_of_command
 from worker.runtime.logger import log
 
 
@@ -70,10 +75,12 @@ class Recorder:
         internal_types = self._component.codec.internal_command_types
         return item.message.type in internal_types or item.message.is_internal
 
-    def record_applied(self, item: DecodedMessage, outcome: OutgoingMessage) -> CommandResult:
+    def record_applied(
+        self, item: DecodedMessage, outcome: OutgoingMessage, details: Details = NO_DETAILS
+    ) -> CommandResult:
         """Mark a command as applied in the inbox, and send its outcome to its reply addresses."""
         self._reply(item, outcome)
-        return self._record_inbox_entry(item, results.APPLIED, outcome)
+        return self._record_inbox_entry(item, results.APPLIED, outcome, details)
 
     def record_rejected(
         self, item: DecodedMessage, rejection: DomainError, version: int | None
@@ -113,7 +120,8 @@ class Recorder:
             else dead_letter.kind != SENDER_NOT_ALLOWED_ERROR_CODE
         )
         if item.command_id and owns_id:
-            return self._record_outcome(item, results.FAILED, outcome)
+            details = Details(error=last_error_of(dead_letter), failed_at=dead_letter.attempts)
+            return self._record_outcome(item, results.FAILED, outcome, details)
         self._reply(item, outcome)
         return results.DEAD
 
@@ -142,15 +150,19 @@ class Recorder:
 
     # The inbox and dead letters
 
-    def _aggregate_of(self, item: DecodedMessage) -> tuple[Aggregate | None, AggregateId | None]:
-        """Return a command's kind of aggregate and its id. A stored one need not be decoded."""
+    def subject_of(self, item: DecodedMessage) -> Subject | None:
+        """Return the aggregate that a command belongs to. It need not be decoded."""
         component = self._component
-        if item.command is not None or item.row is None:
-            return component.aggregate_for(item.command), component.aggregate_id(item.command)
+        subject = item.command and subject_of_command(component, item.command)
+        if subject:
+            return subject
+        entry = self._unit.inbox.get(item.command_id)
+        if entry and entry.subject:
+            return entry.subject
         aggregate = inspection.aggregate_of_message_type(component, item.message)
-        if aggregate and aggregate.id_type is UUID and item.row.list_key:
-            return aggregate, item.row.list_key
-        return aggregate, inspection.aggregate_id_in_body(component, item.message)
+        if aggregate and aggregate.id_type is UUID and item.row and item.row.list_key:
+            return Subject(aggregate.name, str(item.row.list_key))
+        return subject_in_body(component, item.message) if _is_safe_to_parse(item) else None
 
     def _with_aggregate_key(self, item: DecodedMessage, dead_letter: DeadLetter) -> DeadLetter:
         """Keep the key of a command's wait list in its dead letter, if its JSON does not tell it.
@@ -172,18 +184,23 @@ class Recorder:
         return replace(dead_letter, command=replace(dead_letter.command, properties=properties))
 
     def _record_outcome(
-        self, item: DecodedMessage, status: results.InboxStatus, outcome: OutgoingMessage
+        self,
+        item: DecodedMessage,
+        status: results.InboxStatus,
+        outcome: OutgoingMessage,
+        details: Details = NO_DETAILS,
     ) -> CommandResult:
         if not self.is_internal(item):
             self._unit.outbox.add(outcome)
         self._reply(item, outcome)
-        return self._record_inbox_entry(item, status, outcome)
+        return self._record_inbox_entry(item, status, outcome, details)
 
     def _record_inbox_entry(
         self,
         item: DecodedMessage,
         status: results.InboxStatus,
         outcome: OutgoingMessage | None = None,
+        details: Details = NO_DETAILS,
         *,
         attempt_number: int | None = None,
     ) -> CommandResult:
@@ -195,23 +212,16 @@ class Recorder:
             self._unit.waiting.delete_rows_of_command(command_id)
         number = attempt_number or (entry.attempt if entry else 1)
         digest = entry.digest if entry and item.row else item.digest
-        new_entry = InboxEntry(command_id, digest, status, number, outcome)
-        origin = item.message.origin
-        if isinstance(origin, FromCommand) and item.row:
-            new_entry = new_entry._replace(cause_id=origin.cause_id)
-        elif isinstance(origin, FromEvent):
-            new_entry = new_entry._replace(exchange=origin.exchange, routing_key=origin.routing_key)
-        # An aggregate's event names its aggregate in headers; other outcomes do not.
-        if outcome is not None and "aggregate-id" not in outcome.headers:
-            aggregate, aggregate_id = self._aggregate_of(item)
-            if aggregate is not None:
-                new_entry = new_entry._replace(
-                    aggregate_id=aggregate_id, aggregate_type=aggregate.name
-                )
-            elif isinstance(item.command, RunSchedule) and item.row:
-                run = item.command
-                new_entry = new_entry._replace(schedule=run.schedule, planned_at=run.planned_at)
-        self._unit.inbox.record(new_entry)
+        subject = self.subject_of(item)
+        if outcome and item.message.is_stored:
+            details = _with_origin_and_failures(details, item)
+        if outcome and (details.further_events or subject_of_event(outcome) != subject):
+            changed = map(subject_of_event, [outcome, *details.further_events])
+            self._unit.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
+        type_ = item.message.type or ""
+        self._unit.inbox.record(
+            InboxEntry(command_id, digest, status, number, outcome, type_, subject, details)
+        )
         return status
 
     # Events, outcomes and replies
@@ -231,13 +241,16 @@ class Recorder:
         # A reply has the oldest schema version, which all subscribers can read.
         return EncodedEvents(events, encoded, outcome_messages[0])
 
-    def record_events(self, encoded: EncodedEvents) -> OutgoingMessage:
-        """Add encoded events to the outbox, and return the outcome among them."""
+    def record_events(self, encoded: EncodedEvents) -> list[OutgoingMessage]:
+        """Add encoded events to the outbox, and return their messages besides the outcome."""
+        further = []
         for saved, messages in zip(encoded.events, encoded.messages, strict=True):
             ordering_key = aggregate_uuid(saved.aggregate_type, saved.aggregate_id)
             for outgoing in messages:
                 self._unit.outbox.add(outgoing, aggregate_id=ordering_key)
-        return encoded.outcome
+                if outgoing is not encoded.outcome:
+                    further.append(outgoing)
+        return further
 
     def record_acceptance(
         self, command: Command, message: ReceivedMessage, version: int | None
@@ -338,6 +351,35 @@ class Recorder:
             elif reply_to:
                 reply = outcome._replace(correlation_id=correlation_id or outcome.correlation_id)
                 self._unit.outbox.add(reply, reply_to=reply_to)
+
+
+def last_error_of(letter: DeadLetter | DeadLetterView) -> str:
+    """Return the reason of a dead letter in one line, as a waiting command has its error."""
+    return describe_failed_attempt(mask_secrets(letter.reason), None)
+
+
+def _is_safe_to_parse(item: DecodedMessage) -> bool:
+    """Tell whether a body may be parsed again. A huge one could exhaust the memory."""
+    refusals = (FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE)
+    is_refused = isinstance(item.error, Undecodable) and item.error.kind in refusals
+    return item.row is not None or not is_refused
+
+
+def _with_origin_and_failures(details: Details, item: DecodedMessage) -> Details:
+    """Add where a stored command comes from, and how its earlier attempts have failed."""
+    headers = item.message.headers
+    changes: dict[str, Any] = {}
+    origin = item.message.origin
+    if isinstance(origin, FromEvent):
+        changes = {"exchange": origin.exchange, "routing_key": origin.routing_key}
+    elif isinstance(origin, FromCommand) and item.row:
+        changes = {"cause_id": origin.cause_id}
+    elif isinstance(item.command, RunSchedule) and item.row:
+        changes = {"schedule": item.command.schedule, "planned_at": item.command.planned_at}
+    if item.row and details.error is None:
+        changes["error"] = item.row.error or headers.get(EARLIER_ERROR_HEADER)
+        changes["failed_at"] = decode_attempt(headers, item.row.attempt or 1).history
+    return details._replace(**changes)
 
 
 @cache

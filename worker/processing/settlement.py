@@ -14,6 +14,7 @@ from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.errors import PersistenceError, SavepointsRequired
 from persistence.inbox import results
+from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
@@ -50,10 +51,11 @@ from worker.processing.follow_ups import (
     EncodedFollowUp,
     FollowUpEncoder,
     InvalidFollowUp,
-    store_follow_up,
+    store_follow_ups,
 )
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.recorder import Recorder
+from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
 from worker.runtime.logger import log
@@ -162,14 +164,15 @@ class Settlement:
         """Call a command's handler, and record it as applied, rejected or as a failed attempt."""
         command = item.command
         assert command is not None
+        details = NO_DETAILS
         try:
             if isinstance(command, BuiltinCommand):
                 builtin = BuiltinHandlers(self._unit, self._component, self._recorder)
                 outcome = builtin.handle(command, item.message)
             elif isinstance(command, RunSchedule):
-                outcome = self._run_schedule(command, item.message)
+                outcome, details = self._run_schedule(command, item.message)
             else:
-                outcome = self._run_handler(command, item.message, expected_version)
+                outcome, details = self._run_handler(command, item.message, expected_version)
         except Undecodable as fault:  # from a built-in handler
             return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
@@ -178,11 +181,11 @@ class Settlement:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
             return self._fail_attempt(item, error)
-        return self._recorder.record_applied(item, outcome)
+        return self._recorder.record_applied(item, outcome, details)
 
     def _run_handler(
         self, command: Command, message: ReceivedMessage, expected_version: int | None
-    ) -> OutgoingMessage:
+    ) -> tuple[OutgoingMessage, Details]:
         """Apply a command, add its events and follow-ups to the batch, and return its outcome.
 
         A command that raises leaves nothing behind.
@@ -193,6 +196,7 @@ class Settlement:
                 raise VersionConflict(f"The version is {version}, not {expected_version}.")
         unit = self._unit
         follow_ups: Sequence[EncodedFollowUp] = ()
+        further_events: Sequence[OutgoingMessage] = ()
         try:
             with unit.command(), self._guard:  # undone if anything in the block raises
                 # The project's handler runs here. Its first event is the command's outcome.
@@ -216,12 +220,16 @@ class Settlement:
             version = self._dispatcher.version(command)
             outcome = self._recorder.record_acceptance(command, message, version)
         else:
-            outcome = self._recorder.record_events(encoded)
-        for follow_up in follow_ups:
-            store_follow_up(unit, self._component, follow_up)
+            outcome = encoded.outcome
+            further_events = self._recorder.record_events(encoded)
+        details = NO_DETAILS
+        if follow_ups or further_events:
+            subject = subject_of_command(self._component, command)
+            follow_up_ids = store_follow_ups(unit, self._component, follow_ups, subject)
+            details = Details(further_events, follow_up_ids)
         if self._observer:
             self._observer.applied(returned)
-        return outcome
+        return outcome, details
 
     def _react(self, events: Sequence[SavedEvent]) -> dict[str, list[FollowUp]]:
         """Call the reactions to a command's events; return their results, by their names."""
@@ -232,9 +240,12 @@ class Settlement:
                 by_reaction[reaction.name] = follow_ups
         return by_reaction
 
-    def _run_schedule(self, run: RunSchedule, message: ReceivedMessage) -> OutgoingMessage:
+    def _run_schedule(
+        self, run: RunSchedule, message: ReceivedMessage
+    ) -> tuple[OutgoingMessage, Details]:
         """Call a schedule's function, add its follow-ups to the batch, and return the outcome."""
         schedule = find_schedule_of_run(self._component.definition.schedules, run)
+        follow_ups: Sequence[EncodedFollowUp] = ()
         if schedule is None:
             log.info(
                 "skipped a run that no schedule plans any more",
@@ -245,9 +256,9 @@ class Settlement:
             with self._guard:
                 returned = schedule.follow_ups(run.planned_at)
                 follow_ups = self._encode_follow_ups(returned, run, message)
-            for follow_up in follow_ups:
-                store_follow_up(self._unit, self._component, follow_up)
-        return self._recorder.record_acceptance(run, message, version=None)
+        follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject=None)
+        outcome = self._recorder.record_acceptance(run, message, version=None)
+        return outcome, Details(follow_up_ids=follow_up_ids)
 
     def _encode_follow_ups(
         self,

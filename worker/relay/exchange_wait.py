@@ -1,20 +1,40 @@
-"""Tells the relay when it may publish to an event exchange that another system declares."""
+"""Tells the relay when it may publish to an event exchange that was missing a moment ago."""
 
 from time import monotonic
 
+from persistence.engine.database import Database
+from persistence.engine.errors import PersistenceError
+from persistence.outbox.routes import record_missing_exchange
+from persistence.schema.inspection import is_missing_sqlite_file
 from worker.amqp.bindings import RENEW_BINDINGS_INTERVAL_SECONDS
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_exchange
 from worker.amqp.topology import inspect_declaration
 from worker.runtime.logger import log
+from worker.settings import Settings
 
 CHECK_INTERVAL_SECONDS = 1.0
 # An exchange that was declared again has no bindings, and would drop every event.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
+RECORD_TIMEOUT_SECONDS = 2.0
+
+
+def announce_missing_exchange(settings: Settings) -> None:
+    """Make every relay wait for bindings. A process calls this before it creates the exchange.
+
+    If the database fails, this is only logged: an event that is lost then can be republished.
+    """
+    with Database(settings.database_url, RECORD_TIMEOUT_SECONDS) as database:
+        if is_missing_sqlite_file(database):
+            return
+        try:
+            record_missing_exchange(database, settings.component_name)
+        except PersistenceError as error:
+            log.info("cannot tell the relay that its exchange is new", error=str(error))
 
 
 class ExchangeWait:
-    """Holds events back until a foreign exchange exists, and its subscribers could bind to it."""
+    """Holds events back until their exchange exists, and its subscribers could bind to it."""
 
     def __init__(self, name: str) -> None:
         self._name = name
@@ -25,6 +45,11 @@ class ExchangeWait:
     def begin(self) -> None:
         """Begin to wait, because the exchange is missing, or may have been until a moment ago."""
         self._may_be_missing = True
+
+    def resume(self, seconds_waited: float) -> None:
+        """Wait for the rest of the time, because a process has created the exchange a while ago."""
+        seconds_left = WAIT_FOR_BINDINGS_SECONDS - abs(seconds_waited)  # A clock may step back.
+        self._ends_at = max(self._ends_at, monotonic() + seconds_left)
 
     def seconds_left(self, broker: Broker) -> float:
         """Return the seconds after which to ask again, or 0 if events may be published now."""

@@ -10,6 +10,7 @@ from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY, Out
 from persistence.relay_session import RelaySession
 from worker.component import Component
 from worker.relay.publisher import PublishCounts, SentMessages
+from worker.relay.returns import ReturnRecorder
 from worker.relay.unsendable import give_up_message
 from worker.runtime.logger import IS_STARTED_BY_DEV
 from worker.runtime.metrics import Metrics
@@ -57,19 +58,34 @@ class EventSource(OutboxSource):
 
     kind = MESSAGE_KIND_EVENT
 
+    def __init__(self, component: Component, metrics: Metrics) -> None:
+        super().__init__(component, metrics)
+        self._returns = self._create_return_recorder()
+
     def settle(
         self, session: RelaySession, sent: SentMessages[OutboxRow], seconds: float
     ) -> PublishCounts:
+        confirmed = [(row, status) for row, status in sent if status.confirmed]
+        returned = unwanted = 0
+        if not IS_STARTED_BY_DEV:  # In development, subscribers are optional.
+            returned = sum(status.returned for _, status in confirmed)
+            # This comes before the deletion, so that no crash can hide a loss.
+            unwanted = self._returns.record(session, confirmed)
         session.delete_outbox(deletable_outbox_event_ids(sent))
-        confirmed = [status for _, status in sent if status.confirmed]
-        returned = sum(status.returned for status in confirmed)
         return PublishCounts(
             confirmed=len(confirmed),
-            # In development, subscribers are optional.
-            undelivered=0 if IS_STARTED_BY_DEV else returned,
+            undelivered=returned,
             refused=sum(status.nacked for _, status in sent),
             target=self._component.settings.event_exchange,
+            unwanted=unwanted,
         )
+
+    def close(self) -> None:
+        """Forget the routes, because another relay may change them before our next term."""
+        self._returns = self._create_return_recorder()
+
+    def _create_return_recorder(self) -> ReturnRecorder:
+        return ReturnRecorder(routes_by_type=not self._component.settings.declare_event_exchange)
 
 
 class ReplySource(OutboxSource):

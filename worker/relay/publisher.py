@@ -67,12 +67,14 @@ class PublishCounts(NamedTuple):
         undelivered: The number of messages that reached no queue, and are not published again.
         refused: The number of messages that the broker has refused, and that are published again.
         target: The destination of the batch, for the log.
+        unwanted: How many of the undelivered ones are events that never had a subscriber.
     """
 
     confirmed: int
     undelivered: int
     refused: int
     target: str
+    unwanted: int = 0
 
 
 class Source(Protocol[Item]):
@@ -147,7 +149,7 @@ class BatchPublisher(Generic[Item]):
         settings: The settings of the process.
         tracing: Gets a span for each batch.
         metrics: Gets the counts of messages.
-        exchange_wait: Holds the messages back, if they go to an exchange that others declare.
+        exchange_wait: Holds the messages back, if they go to an exchange.
     """
 
     _main: Broker  # The relay's main connection in the current term.
@@ -184,6 +186,7 @@ class BatchPublisher(Generic[Item]):
 
         self._undelivered_since_log = 0
         self._log_undelivered_at = 0.0
+        self._has_warned_of_unwanted = False
 
     @property
     def awaits_confirms(self) -> bool:
@@ -202,7 +205,7 @@ class BatchPublisher(Generic[Item]):
         self._main = main
         if self._policy.uses_event_exchange:
             self._broker = main
-        if self._exchange_wait:
+        if self._exchange_wait and not self._settings.declare_event_exchange:
             self._exchange_wait.begin()
         self._source.request_read()
 
@@ -356,15 +359,15 @@ class BatchPublisher(Generic[Item]):
 
     def _report_undelivered(self, counts: PublishCounts) -> None:
         self._metrics.returned.labels(self.kind).inc(counts.undelivered)
-        self._undelivered_since_log += counts.undelivered
-        if monotonic() < self._log_undelivered_at:
+        log_event = f"no queue takes this {self.kind}"
+        if counts.unwanted and not self._has_warned_of_unwanted:
+            self._has_warned_of_unwanted = True
+            log.warning(log_event, target=counts.target, messages=counts.unwanted)
+        self._undelivered_since_log += counts.undelivered - counts.unwanted
+        if not self._undelivered_since_log or monotonic() < self._log_undelivered_at:
             return
-        log.log(
-            self._policy.undelivered_log_level,
-            f"no queue takes this {self.kind}",
-            target=counts.target,
-            messages=self._undelivered_since_log,
-        )
+        level = self._policy.undelivered_log_level
+        log.log(level, log_event, target=counts.target, messages=self._undelivered_since_log)
         self._undelivered_since_log = 0
         self._log_undelivered_at = monotonic() + UNDELIVERED_LOG_INTERVAL_SECONDS
 
@@ -404,9 +407,10 @@ class BatchPublisher(Generic[Item]):
                 self._log_and_back_off("the broker takes nothing of what it is sent", str(error))
 
     def _handle_broker_outage(self, error: BrokerUnavailable) -> None:
+        is_exchange_foreign = not self._settings.declare_event_exchange
         if error.code == AMQP_ACCESS_REFUSED:
             self._log_and_back_off("messages may not be published", str(error))
-        elif error.code == AMQP_NOT_FOUND and self._exchange_wait:
+        elif error.code == AMQP_NOT_FOUND and self._exchange_wait and is_exchange_foreign:
             self._exchange_wait.begin()
             self._log_and_back_off("messages wait for the broker", str(error))
         elif self._policy.uses_event_exchange:

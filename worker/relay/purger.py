@@ -6,7 +6,11 @@ from time import monotonic
 
 from persistence.engine.errors import PersistenceError
 from persistence.engine.purge_rules import PurgeRule
-from persistence.inbox.purge import INBOX_PURGE_RULE, WrongClockSuspicion
+from persistence.inbox.purge import (
+    FURTHER_SUBJECT_PURGE_RULE,
+    INBOX_PURGE_RULE,
+    WrongClockSuspicion,
+)
 from persistence.inbox.senders import SENDER_COUNTS_PURGE_RULE
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
@@ -23,6 +27,7 @@ PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
 def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
     """Return the days for which rows are kept, for each purged table other than the inbox."""
     days = {
+        FURTHER_SUBJECT_PURGE_RULE: settings.inbox_retention_days,
         DEAD_LETTER_PURGE_RULE: settings.dead_letter_retention_days,
         AUDIT_PURGE_RULE: settings.audit_retention_days,
         OPERATION_PURGE_RULE: settings.audit_retention_days,

@@ -18,7 +18,7 @@ from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.relay.exchange_wait import ExchangeWait
+from worker.relay.exchange_wait import ExchangeWait, announce_missing_exchange
 from worker.relay.outbox_source import EventSource, ReplySource
 from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
@@ -66,8 +66,9 @@ class Relay:
         self._may_have_notifications = True
         about = "1 while this relay is the one that works."
         health.metrics.add_callback_gauge("relay_leader", about, lambda: health.is_active)
-        self._topology = TopologyDeclarer(self._settings, "exchange")
-        self._publishers = _create_publishers(component, health.metrics)
+        self._topology = TopologyDeclarer(self._settings, "exchange", self._wait_for_new_exchange)
+        self._exchange_wait = ExchangeWait(self._settings.event_exchange)
+        self._publishers = _create_publishers(component, health.metrics, self._exchange_wait)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, self._pause)
         handled = DatabaseUnavailable, TransactionConflict, StatementRefused
         self._retry_database = OutageRetrier(OutageTracker("the database"), handled, self._pause)
@@ -132,6 +133,10 @@ class Relay:
         self._health.clear_problem()
         self._retry_database.record_recovery()
 
+    def _wait_for_new_exchange(self) -> None:
+        announce_missing_exchange(self._settings)
+        self._exchange_wait.begin()
+
     def _publish_as_leader(self, session: RelaySession) -> None:
         self._health.set_serving(False)  # until we are connected
         broker = self._settings.open_broker(
@@ -139,6 +144,10 @@ class Relay:
         )
         with broker.close_on_error():
             self._topology.declare(broker)
+            # Another process may have created the exchange, or this one before its restart.
+            seconds_waited = session.seconds_since_exchange_was_missing()
+        if seconds_waited is not None:
+            self._exchange_wait.resume(seconds_waited)
         with self._pause.polling_connection(broker.step), broker, ExitStack() as stack:
             self._health.record_connection(broker)
             if (fileno := session.fileno()) is not None:
@@ -205,10 +214,11 @@ class Relay:
         return RelaySession(database, self._settings.component_name)
 
 
-def _create_publishers(component: Component, metrics: Metrics) -> list[BatchPublisher[Any]]:
+def _create_publishers(
+    component: Component, metrics: Metrics, wait: ExchangeWait
+) -> list[BatchPublisher[Any]]:
     settings = component.settings
     shared = settings, component.tracing, metrics
-    wait = None if settings.declare_event_exchange else ExchangeWait(settings.event_exchange)
     return [
         BatchPublisher(EventSource(component, metrics), EVENT_PUBLISHING_POLICY, *shared, wait),
         BatchPublisher(ReplySource(component, metrics), REPLY_PUBLISHING_POLICY, *shared),

@@ -17,6 +17,7 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.runtime.metrics import build_metric_family
+from worker.runtime.units import format_period_options
 
 # For each query; Prometheus allows ten seconds for the whole scrape.
 BACKLOG_QUERY_TIMEOUT_SECONDS = 2.0
@@ -73,6 +74,14 @@ class BacklogMetrics(Collector):
         )
         yield build_metric_family(
             "outbox_messages", "Events and replies to be sent.", backlog.outbox
+        )
+        returned = backlog.returned
+        period = format_period_options(returned.since, returned.until) if returned else ("", "")
+        yield build_metric_family(
+            "missed_events",
+            "Events that reached no queue although they had a subscriber, until republished.",
+            {period: returned.events if returned else 0},
+            "since until",
         )
         yield build_metric_family(
             "retries_waiting", "Commands that wait, except tasks and deadlines.", backlog.retries

@@ -22,6 +22,18 @@ def format_count_with_noun(number: int, noun: str) -> str:
     return f"{number:,} {noun}" if number == 1 else f"{number:,} {noun}s"
 
 
+def format_utc_time(moment: datetime) -> str:
+    """Format a time in UTC, as in `2026-12-24 18:00:00`."""
+    return moment.astimezone(UTC).strftime("%Y-%m-%d %H:%M:%S")
+
+
+def format_period_options(since: datetime, until: datetime | None) -> tuple[str, str]:
+    """Return values for `--since` and `--until`, in whole seconds. An open end is empty."""
+    pattern = "%Y-%m-%dT%H:%M:%SZ"
+    end = (until + timedelta(seconds=1)).astimezone(UTC).strftime(pattern) if until else ""
+    return since.astimezone(UTC).strftime(pattern), end
+
+
 def format_duration(seconds: float) -> str:
     """Format a duration in the largest unit that fits twice: `90 s`, `3 min`, `25 h`, `4 days`."""
     for unit, unit_seconds in _SECONDS_PER_UNIT.items():

@@ -11,6 +11,7 @@ from domain.ids import derive_command_id
 from domain.messages import Task
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.encoding import (
+    EARLIER_ERROR_HEADER,
     GIVE_UP_REASON_HEADER,
     GIVEN_UP_HEADER,
     INTERNAL_COMMAND_HEADER,
@@ -46,7 +47,7 @@ def build_give_up_task(
     headers = {
         name: value
         for name, value in without_origin(properties["headers"]).items()
-        if name not in (LAST_TASK_ATTEMPT_HEADER, REPLAY_ORIGIN_HEADER)
+        if name not in (EARLIER_ERROR_HEADER, LAST_TASK_ATTEMPT_HEADER, REPLAY_ORIGIN_HEADER)
     }
     headers |= encode_origin(FromCommand(task_id)) | encode_attempt(FIRST_ATTEMPT)
     headers[INTERNAL_COMMAND_HEADER] = 1

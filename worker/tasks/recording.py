@@ -9,10 +9,12 @@ from uuid import UUID
 from domain.messages import CommandAccepted, CommandID
 from persistence.dead_letters.store import DeadLetter
 from persistence.inbox import results
+from persistence.inbox.encoding import Details, Subject
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.encoding import (
+    EARLIER_ERROR_HEADER,
     GIVEN_UP_HEADER,
     LAST_IF_TIME_IS_OVER,
     LAST_TASK_ATTEMPT_HEADER,
@@ -27,7 +29,7 @@ from worker.definition.retry_later import RetryLater
 from worker.processing.attempts import current_attempt, uncounted_attempt
 from worker.processing.decoding import DecodedMessage
 from worker.processing.error_texts import describe_failed_attempt
-from worker.processing.follow_ups import InvalidFollowUp, store_follow_up
+from worker.processing.follow_ups import InvalidFollowUp, store_follow_ups
 from worker.processing.recorder import Recorder
 from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, FinishedAttempt, Succeeded
 from worker.tasks.decisions import (
@@ -153,14 +155,14 @@ class _AttemptRecorder:
     def _record_success(self, item: DecodedMessage, success: Succeeded) -> CommandResult:
         assert item.command_id is not None
         now = self._unit.now()
-        for follow_up in success.follow_ups:
-            # The result may have waited in memory. The consumer looks only for recent due times.
-            due_at = max(follow_up.due_at, now)
-            store_follow_up(self._unit, self._component, follow_up._replace(due_at=due_at))
+        # The result may have waited in memory. The consumer looks only for recent due times.
+        follow_ups = [each._replace(due_at=max(each.due_at, now)) for each in success.follow_ups]
+        subject = self._commands.subject_of(item)
+        follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject)
         event = CommandAccepted(command_id=item.command_id, command_type=item.message.type or "")
         outcome = self._commands.encode_outcome(event, item.message)
         self._unit.waiting.delete_rows_of_command(item.command_id)  # even without an inbox entry
-        return self._commands.record_applied(item, outcome)
+        return self._commands.record_applied(item, outcome, Details(follow_up_ids=follow_up_ids))
 
     def _retry_or_give_up(
         self, item: DecodedMessage, wait: TaskWait, failure: AttemptFailed
@@ -204,13 +206,20 @@ class _AttemptRecorder:
     ) -> None:
         assert item.command_id is not None
         number = attempt.number
-        self._unit.inbox.record(InboxEntry(item.command_id, item.digest, results.RETRYING, number))
+        self._await_attempt(item, number, self._commands.subject_of(item))
+        locked = self._locked[item.command_id]
         headers = encode_attempt(attempt)
         headers[LAST_TASK_ATTEMPT_HEADER] = LAST_IF_TIME_IS_OVER if retry.is_last else 0
+        if error is None and locked.error:
+            headers[EARLIER_ERROR_HEADER] = locked.error
         message = item.message.to_stored_command(**headers)
-        locked = self._locked[item.command_id]
         self._unit.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
         self._locked[item.command_id] = locked._replace(attempt=number)
+
+    def _await_attempt(self, task: DecodedMessage, number: int, subject: Subject | None) -> None:
+        assert task.command_id is not None
+        entry = InboxEntry(task.command_id, task.digest, results.RETRYING, number)
+        self._unit.inbox.record(entry._replace(type=task.message.type or "", subject=subject))
 
     def _give_up(self, item: DecodedMessage, last: AttemptFailed) -> CommandResult:
         reason = with_unknown_result_notice(last.reason)
@@ -245,7 +254,8 @@ class _AttemptRecorder:
         task_id = give_up_task_id(item.command_id)
         if not self._unit.inbox.stored_ids_among([task_id]):  # An export may have been edited.
             message = task.message.to_stored_command()
-            self._unit.inbox.record(InboxEntry(task_id, task.digest, results.RETRYING, 1))
+            stored = task._replace(command_id=CommandID(task_id))
+            self._await_attempt(stored, 1, self._commands.subject_of(item))
             new = NewWaitingCommand(message, task_id, attempt=1)
             self._unit.waiting.schedule_task(new, self._unit.now())
         return True

@@ -1,7 +1,4 @@
-"""Index the waiting commands so that no query has to read all planned ones.
-
-The inbox has a migration of its own: locking both tables could deadlock with running processes.
-"""
+"""Index the waiting commands so that no query has to read all planned ones."""
 
 import sqlalchemy as sa
 from alembic import op
@@ -35,6 +32,14 @@ def downgrade() -> None:
 
 def _create(name: str, columns: list[str | sa.TextClause], condition: str) -> None:
     where = sa.text(condition)
-    op.create_index(
-        name, "retries", ["component", *columns], postgresql_where=where, sqlite_where=where
-    )
+    with op.get_context().autocommit_block():
+        # An interrupted run leaves an invalid index.
+        op.drop_index(name, if_exists=True, postgresql_concurrently=True)
+        op.create_index(
+            name,
+            "retries",
+            ["component", *columns],
+            postgresql_where=where,
+            sqlite_where=where,
+            postgresql_concurrently=True,
+        )

@@ -118,6 +118,29 @@ show = lazy_cli_command(
     ],
 )
 
+history = lazy_cli_command(
+    "history",
+    "history:show_history",
+    help="""Show what has happened to an aggregate.
+
+    Lists its commands with their events, its tasks with their attempts, foreign events, dead
+    letters, and what is planned. ID may also be the command_id of any of these. TYPE is required
+    if aggregates of several types have this id.
+    """,
+    params=[
+        Argument(["type_words"], nargs=-1, metavar="[TYPE]"),
+        Argument(["id_text"], metavar="ID"),
+        Option(
+            ["--limit"],
+            default=100,
+            type=IntRange(1, 10_000),
+            help="The number of latest finished commands to show.",
+        ),
+        AUDIT_ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
 watch = lazy_cli_command(
     "watch",
     "watch:watch_events",
@@ -166,6 +189,45 @@ send = lazy_cli_command(
             metavar="SECONDS",
             help="With --wait, give up if no outcome arrives for this long.",
         ),
+        AUDIT_ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
+republish = lazy_cli_command(
+    "republish",
+    "republish:republish",
+    help="""Publish the events of a period again.
+
+    Use this for subscribers that have missed events; the doctor names the period. The events keep
+    their ids and get the header `republished`. They arrive after newer events of their aggregates.
+    The relay sends them, so it must be running.
+    """,
+    params=[
+        Option(
+            ["--since"],
+            type=PAST_TIME_CLICK_TYPE,
+            help="The start of the period: an age such as 2h, or a time in UTC such as 18:00.",
+        ),
+        Option(["--until"], type=PAST_TIME_CLICK_TYPE, help="Its end. Defaults to now."),
+        Option(
+            ["--type", "types"],
+            multiple=True,
+            metavar="TYPE",
+            help="Publish only events of this type. May be given more than once.",
+        ),
+        Option(
+            ["--to", "queue"],
+            metavar="QUEUE",
+            help="Send them to this queue alone, instead of the exchange.",
+        ),
+        Option(
+            ["--dismiss"],
+            is_flag=True,
+            help="Publish nothing, and stop reporting the events that have reached no queue.",
+        ),
+        DRY_RUN_OPTION,
+        YES_OPTION,
         AUDIT_ACTOR_OPTION,
         JSON_OPTION,
     ],

@@ -1,56 +1,82 @@
-"""The page of one aggregate: its state, commands, tasks, dead letters and events."""
+"""The page of one aggregate: its state, its problems and its timeline."""
 
-import json
 from collections.abc import Sequence
+from operator import itemgetter
 from typing import Any
 
+import click
 from starlette.responses import Response
 
 from persistence.aggregates.reference import AggregateReference
-from persistence.inbox.reader import CommandReader
 from worker.console.errors import RequestError
-from worker.console.pages.events import summarise_event_body
 from worker.console.pages.filters import AggregateIdField
 from worker.console.request import ConsoleRequest
 from worker.console.state import ConsoleState
+from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
+from worker.operations.aggregate_lookup import possible_aggregates
 from worker.operations.aggregate_report import (
     build_aggregate_report,
-    group_unfinished_commands,
     is_known_aggregate,
     type_to_filter_by,
 )
+from worker.operations.history import Historian, History
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
 
 def show_aggregate(request: ConsoleRequest) -> Response:
-    """Show the search form for aggregates, and the aggregate with the requested type and id."""
+    """Show the search form for aggregates, and the aggregate with this id or with this command."""
     state = request.app_state
+    historian = Historian(state.component, state.read_database)
     type_names = sorted(aggregate.name for aggregate in state.component.aggregates)
     type_name = request.field("type")
     id_text = request.field("id")
     if id_text and type_name and type_name not in type_names:
         raise RequestError(422, f"Unknown aggregate type. Choose from: {', '.join(type_names)}.")
     candidates = request.parse_filter_field("id", AggregateIdField(state.component, type_name))
-    data: dict[str, Any] = {
-        "types": type_names,
-        "type": type_name or type_names[0],
-        "id": id_text,
-        "view": None,
-    }
-    if not candidates:
-        return request.render("aggregate.html", data)
+    command_id = request.parse_field("command", click.UUID)
+    form = {"types": type_names, "type": type_name or type_names[0], "id": id_text, "view": None}
+    if candidates:
+        aggregate, report = _report_first_known_aggregate(state, candidates)
+        history = historian.of_aggregate(aggregate)
+        return _render_aggregate(request, form | report | {"id": id_text}, aggregate, history)
+    if command_id is None:
+        return request.render("aggregate.html", form | {"history": None})
+    return _show_history_of_command(request, form, historian.of_command(command_id))
 
-    aggregate, report = _report_first_known_aggregate(state, candidates)
-    request.audit_body_access(aggregate=str(aggregate.id), aggregate_type=aggregate.type)
-    data |= {**report, "id": id_text, "events": _read_recent_aggregate_events(state, aggregate)}
+
+def _show_history_of_command(
+    request: ConsoleRequest, form: dict[str, Any], history: History | None
+) -> Response:
+    """Show a command's timeline. Only with the role `bodies`, show its aggregate's state too."""
+    if history is None:
+        raise RequestError(404, "No command with this id is recorded, or it was forgotten.")
+    state = request.app_state
+    if history.type is not None:
+        form = form | {"type": history.type, "id": str(history.id)}
+    if history.type is None or not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
+        request.audit_body_access(**history.audit_parameters)
+        redacted = request.redactor.redact_history(history)
+        return request.render("aggregate.html", form | {"history": redacted}, report=None)
+    (aggregate,) = possible_aggregates(state.component, str(history.id), history.type)
+    report = build_aggregate_report(state.component, state.read_database, aggregate)
+    return _render_aggregate(request, report | form | {"view": report["view"]}, aggregate, history)
+
+
+def _render_aggregate(
+    request: ConsoleRequest, data: dict[str, Any], aggregate: AggregateReference, history: History
+) -> Response:
+    request.audit_body_access(**history.audit_parameters)
     filter_fields = {"aggregate": str(aggregate.id)}
-    if type_filter := type_to_filter_by(state.component, aggregate):
+    if type_filter := type_to_filter_by(request.app_state.component, aggregate):
         filter_fields["aggregate_type"] = type_filter
+    # A task or a dead letter may name the aggregate without belonging to it.
+    shown_ids = {each for entry in history.entries for each in (entry.id, entry.dead_letter)}
     return request.render(
         "aggregate.html",
-        data,
-        report=report,
-        groups=group_unfinished_commands(report),
+        data | {"history": history, "events": _list_events(history)},
+        report=data,
+        other_tasks=[task for task in data["tasks"] if task["id"] not in shown_ids],
+        other_letters=[letter for letter in data["letters"] if letter["id"] not in shown_ids],
         filter_fields=filter_fields,
     )
 
@@ -69,23 +95,20 @@ def _report_first_known_aggregate(
     return next(known, reports[0])
 
 
-def _read_recent_aggregate_events(
-    state: ConsoleState, aggregate: AggregateReference
-) -> list[dict[str, Any]]:
-    """Return the aggregate's recent events, including those that still wait in the outbox."""
-    commands = CommandReader(state.read_database, state.component_name)
-    events = commands.events_of(aggregate.id, MAX_ITEMS_PER_REPORT_LIST, aggregate.type)
-    descriptions = []
-    for event, at in events:
-        body = json.loads(event.body)
-        description = {
+def _list_events(history: History) -> list[dict[str, Any]]:
+    """Return the aggregate's latest events, the newest first, for the key `events` of the JSON."""
+    events = [
+        {
             "type": event.type,
-            "version": event.headers.get("aggregate-version"),
-            "body": body,
-            "summary": summarise_event_body(body, event.headers),
-            "caused_by": event.headers.get("causation-id"),
-            "at": at,
-            "is_waiting": at is None,
+            "version": event.version,
+            "body": event.body,
+            "summary": event.summarise(),
+            "caused_by": entry.id,
+            "at": None if event.is_waiting else entry.at,
+            "is_waiting": event.is_waiting,
         }
-        descriptions.append(description)
-    return descriptions
+        for entry in history.entries
+        for event in entry.events
+        if history.is_own(event)
+    ]
+    return sorted(events, key=itemgetter("version"), reverse=True)[:MAX_ITEMS_PER_REPORT_LIST]

@@ -10,7 +10,7 @@ from schemas.codec import uuid_or_none
 from worker.console.redaction import Redactor, redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
-from worker.operations import history
+from worker.operations import command_status
 from worker.operations.aggregate_report import group_unfinished_commands
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
@@ -27,9 +27,9 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
     return request.render(
         "command.html",
         report,
-        other_matches=history.unreported_matches(report),
+        other_matches=command_status.unreported_matches(report),
         group_unfinished_commands=group_unfinished_commands,
-        unknown_command_hint=history.explain_unknown_command_id(request.app_state.settings),
+        unknown_command_hint=command_status.explain_unknown_command_id(request.app_state.settings),
         max_searched=MAX_SEARCHED_ROWS,
         max_planned=MAX_EXAMINED_PLANNED,
         max_shown=MAX_ITEMS_PER_REPORT_LIST,
@@ -38,10 +38,10 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
 
 def _search_and_audit(request: ConsoleRequest, search_text: str) -> dict[str, Any]:
     state = request.app_state
-    report = history.build_command_status_report(
+    report = command_status.build_command_status_report(
         state.component, state.read_database, search_text, request.field("aggregate_type")
     )
-    if shown_items := history.audit_parameters(report):
+    if shown_items := command_status.audit_parameters(report):
         request.audit_body_access(**shown_items)
     return report
 
@@ -52,7 +52,7 @@ def _look_up_and_redact(request: ConsoleRequest, search_text: str) -> dict[str, 
         # The text cannot be a command id, so this would search text that senders have written.
         request.require_roles(ROLE_VIEW_MESSAGE_BODIES)
     state = request.app_state
-    report = history.look_up_command(state.component, state.read_database, search_text)
+    report = command_status.look_up_command(state.component, state.read_database, search_text)
     redacted = _redact_command_status_report(request.redactor, report)
     return redacted | {"missing_role": ROLE_VIEW_MESSAGE_BODIES}
 
@@ -63,6 +63,7 @@ def _redact_command_status_report(redactor: Redactor, result: dict[str, Any]) ->
     if result["waiting"]:
         error = redactor.redact_reason(result["waiting"]["error"])
         redacted["waiting"] = {**result["waiting"], "error": error}
+    redacted["error"] = redactor.redact_reason(result["error"]) or None
     if result["outcome"]:
         redacted["outcome"] = redact_event(result["outcome"])
     redacted["unsent_events"] = [redact_event(event) for event in result["unsent_events"]]

@@ -2,7 +2,7 @@
 
 import json
 from asyncio import sleep
-from collections.abc import AsyncIterator, Callable, Mapping
+from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from typing import Any
 
@@ -32,9 +32,6 @@ STREAM_UPDATE_INTERVAL_SECONDS = 0.5
 # A new stream begins with the outcomes of this many recent commands.
 RECENT_OUTCOMES_TO_PRELOAD = 100
 FILTER_FIELDS = ("type", "aggregate", "aggregate_type", "correlation")
-
-# Every event has these fields, so a summary leaves them out.
-COMMON_EVENT_FIELDS = ("event_id", "command_id", "timestamp")
 
 
 def show_live_events(request: ConsoleRequest) -> Response:
@@ -133,30 +130,5 @@ def _drain_events_into_browser_update(
     if not may_see_bodies:
         events = [redact_event(event) for event in events]
     for event in events:
-        event["summary"] = summarise_event_body(event["body"], event["headers"])
+        event["summary"] = events_module.summarise_event_body(event["body"], event["headers"])
     return {"events": events, "missed": dropped_count, "trouble": listener.broker_error}
-
-
-def summarise_event_body(body: object, headers: Mapping[str, object]) -> list[tuple[str, str]]:
-    """Return the name and the text of each field that is specific to an event.
-
-    The values are text because JavaScript would round an integer above 2**53. A body that is not
-    a JSON object becomes one field without a name, and a missing body none.
-    """
-    if body is None:
-        return []
-    if not isinstance(body, dict):
-        return [("", json_text(body))]
-    fields = []
-    for name, value in body.items():
-        text = value if isinstance(value, str) else json_text(value)
-        if name not in COMMON_EVENT_FIELDS and not _repeats_aggregate_id(name, value, headers):
-            fields.append((name, text))
-    return fields
-
-
-def _repeats_aggregate_id(name: str, value: object, headers: Mapping[str, object]) -> bool:
-    """Tell whether a field is the aggregate's own id. Order 7 may also have a quantity of 7."""
-    if str(value) != headers.get("aggregate-id"):
-        return False
-    return isinstance(value, str) or name in ("id", f"{headers.get('aggregate-type')}_id")

@@ -8,7 +8,7 @@ from starlette.responses import Response
 
 from persistence.processes.reports import list_processes
 from worker.console.errors import RequestError
-from worker.console.overview_tiles import build_tiles, build_unknown_tiles
+from worker.console.overview_tiles import build_figures, build_unknown_figures
 from worker.console.plots import build_plots
 from worker.console.redaction import Redactor
 from worker.console.request import ConsoleRequest
@@ -48,14 +48,17 @@ def show_overview(request: ConsoleRequest) -> Response:
     if span == "day":
         step_seconds *= SAMPLES_PER_POINT_IN_24H_PLOT
     if latest is None or _age_seconds(latest) > STALE_SAMPLE_SECONDS:
-        tiles = build_unknown_tiles()
+        figures = build_unknown_figures()
     else:
-        tiles = build_tiles(data["now"], _problems_by_topic(request), request.app_state.component)
+        figures = build_figures(
+            data["now"], _problems_by_topic(request), request.app_state.component
+        )
     has_tasks = bool(request.app_state.component.handler_by_task)
     return request.render(
         "overview.html",
         data,
-        tiles=tiles,
+        tiles=figures.tiles,
+        services=figures.services,
         plots=build_plots(samples, step_seconds, datetime.now(UTC), has_tasks=has_tasks),
         span=span,
         step_seconds=step_seconds,

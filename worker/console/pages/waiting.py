@@ -11,6 +11,7 @@ import click
 from starlette.responses import Response
 
 from persistence.processes.reports import list_processes
+from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import read_task_status
@@ -24,13 +25,13 @@ from worker.operations.waiting import (
     describe_waiting_command,
     explain_failed_cancel_or_reschedule,
     explain_group_wait,
-    planned_commands_notice,
     suggest_command_types,
 )
 from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYPE
 
 COMMANDS_PER_PAGE = 100
 MAX_WAIT_CAUSES_LISTED = 200
+TIME_FIELD = click.DateTime(["%Y-%m-%dT%H:%M:%S.%f%z"])
 SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
 
 
@@ -52,14 +53,17 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     waiting = replace(
         state.waiting_commands, type=command_type, within=since, only_failed=only_failed
     )
-    rows = waiting.due_next(COMMANDS_PER_PAGE, skip=offset)
+    shown_at = state.read_database.now()
+    listed = replace(waiting, planned=_parse_planned_field(request))
+    rows = listed.due_next(COMMANDS_PER_PAGE, skip=offset)
     commands = [describe_waiting_command(state.component, row) for row in rows]
     # The page shows no bodies, but an error message may quote one.
     ids_with_error = [str(command["id"]) for command in commands if command["error"]]
     request.audit_body_access(commands=ids_with_error)
     commands = [_row_with_redacted_error(request, command) for command in commands]
     causes = waiting.causes()
-    is_partial = waiting.may_omit_planned()
+    is_partial = listed.may_omit_planned()
+    listed_causes = [each for each in causes if listed.planned in (None, bool(each.planned))]
     # From these, the heading, the states and the table of tasks add up.
     counts_by_task_type = waiting.count_by_state()
     counts = sum(counts_by_task_type.values(), Counter[WaitState]())
@@ -73,7 +77,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
             _row_with_redacted_error(
                 request, {**cause._asdict(), "explanation": explain_group_wait(cause)}
             )
-            for cause in causes[:MAX_WAIT_CAUSES_LISTED]
+            for cause in listed_causes[:MAX_WAIT_CAUSES_LISTED]
         ],
         "count": counts.total(),
         "states": {state: counts[state] for state in WaitState},
@@ -92,11 +96,18 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
         data,
         next=next_offset,
         only_failed=only_failed,
+        shows_planned=listed.planned,
+        shown_at=shown_at,
         omitted_notice=OMITTED_PLANNED_NOTICE if is_partial else None,
         old_process_warning=old_process_warning(list_processes(*scope)) if is_steered else None,
-        planned_notice=planned_commands_notice,
         similar_types=[] if rows else suggest_command_types(waiting),
     )
+
+
+def _parse_planned_field(request: ConsoleRequest) -> bool | None:
+    """Return whether to list planned commands or the others. By default, JSON has them all."""
+    planned = request.parse_filter_field("planned", click.BOOL)
+    return planned if request.wants_json else bool(planned)
 
 
 def _row_with_redacted_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
@@ -139,6 +150,28 @@ def cancel_commands(request: ConsoleRequest) -> Response:
     )
 
 
+def _confirmed_ids(
+    request: ConsoleRequest, matching: WaitingCommands, cause: str | None
+) -> list[UUID]:
+    """Return the ids of the matching commands, as far as the request has confirmed them.
+
+    The page's buttons tell when it was built, and so need no exact count: that moves during an
+    incident. They select the commands that were shown then, which were never only planned.
+    """
+    shown_at = request.parse_field("shown_at", TIME_FIELD)
+    if shown_at is None:
+        command_ids = matching.ids(cause)
+        request.require_confirmed_count(len(command_ids))
+        return command_ids
+    count = request.parse_int_field("count", minimum=1)
+    if count is None:
+        raise invalid_field_error("count", "Give the number of commands that were shown.")
+    request.require_confirmed_count(count)
+    within = matching.within and matching.within + (matching.database.now() - shown_at)
+    shown = replace(matching, within=within, planned=False, shown_at=shown_at)
+    return shown.ids(cause)[:count]
+
+
 def _change_selected_commands(
     request: ConsoleRequest, change: Callable[..., list[UUID]]
 ) -> _ActionResult:
@@ -161,8 +194,7 @@ def _change_selected_commands(
         filters["since"] = request.parse_field("since", DURATION_CLICK_TYPE)
         filters["cause"] = request.field("cause")
         matching = replace(waiting, type=filters["type"], within=filters["since"])
-        command_ids = matching.ids(filters["cause"])
-        request.require_confirmed_count(len(command_ids))
+        command_ids = _confirmed_ids(request, matching, filters["cause"])
     planned_count = 0
     if len(requested_ids) != 1:
         planned_count = count_planned(waiting.database, waiting.component_name, command_ids)

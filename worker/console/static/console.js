@@ -39,7 +39,7 @@ document.addEventListener("submit", async (event) => {
     if (response.ok) return location.assign(response.url);
     const error = new DOMParser().parseFromString(await response.text(), "text/html").querySelector(".error");
     field = error?.dataset.field;
-    note.textContent = error?.textContent.replace(`${field}: `, "") ?? (response.status === 401 ? "You are logged out. Log in using another tab, then try again." : `The console returned HTTP status ${response.status}.`);
+    note.textContent = (field ? error.textContent.replace(`${field}: `, "") : error?.textContent) ?? (response.status === 401 ? "You are logged out. Log in using another tab, then try again." : `The console returned HTTP status ${response.status}.`);
   } catch {
     note.textContent = "Cannot connect to the console.";
   }
@@ -150,7 +150,11 @@ for (const button of document.querySelectorAll("[data-copy]")) {
   });
 }
 
-document.querySelector("nav [aria-current]")?.scrollIntoView({ inline: "center", block: "nearest" });
+// Close the menu at a click elsewhere, or at Escape.
+const menu = document.querySelector("nav .more");
+document.addEventListener("click", ({ target }) => menu?.contains(target) || menu?.removeAttribute("open"));
+document.addEventListener("keydown", ({ key }) => key === "Escape" && menu?.removeAttribute("open"));
+
 installKeyboardShortcuts();
 const list = document.getElementById("events");
 if (list) streamEvents(list, document.getElementById("events-state"));

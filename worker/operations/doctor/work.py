@@ -3,6 +3,7 @@
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.operations.status import WorkStatus, read_consumer_progress
+from persistence.outbox.routes import ReturnedEvents
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 from worker.operations.doctor.dead_letters import (
     build_dead_letter_group_warning,
@@ -26,8 +27,14 @@ from worker.operations.doctor.stalls import (
     report_stalled_consumer,
 )
 from worker.operations.failure_summary import describe_failing_commands
+from worker.operations.republishing import republish_command
 from worker.operations.waiting import describe_states
-from worker.runtime.units import format_duration, format_estimate
+from worker.runtime.units import (
+    format_count_with_noun,
+    format_duration,
+    format_estimate,
+    format_utc_time,
+)
 from worker.settings import Settings
 
 MAX_BACKLOG_DELAY_SECONDS = 60
@@ -43,6 +50,8 @@ def check_processes_and_backlogs(
     yield from report_broker_nodes_down(work, queue)
     yield from report_stalled_consumer(work, progress, queue, settings)
     yield check_outbox_relay(work)
+    if work.returned:
+        yield _build_returned_events_warning(work.returned)
     queued_commands = queue.ready if queue else None
     # The finding about a hanging handler covers the consumers that it has ended.
     processes = [each for each in work.processes if each.hung_command not in progress.timeouts]
@@ -71,6 +80,26 @@ def check_processes_and_backlogs(
     yield check_dead_letters(work)
     yield _check_inbox_retention(work, settings)
     yield from warn_if_held_dead_letter_groups_grew(groups, work)
+
+
+def _build_returned_events_warning(returned: ReturnedEvents) -> CheckFinding:
+    events = format_count_with_noun(returned.events, "event")
+    types = f" of {', '.join(returned.types)}" if returned.types else ""
+    sentence = (
+        f"Subscribers have missed events. The broker has returned {events}{types} that no queue"
+        f" took, from {format_utc_time(returned.since)} UTC"
+    )
+    if returned.until:
+        sentence += f" to {format_utc_time(returned.until)} UTC."
+        first_step = "Run"
+    else:
+        sentence += " on. No later event has reached a queue yet."
+        first_step = "Restore the subscriber's binding, and then run"
+    remedy = (
+        f"{first_step} `{republish_command(returned)}`. If nobody needs them, use the option"
+        " --dismiss alone."
+    )
+    return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, affected_commands=returned.events)
 
 
 def _summarize_waiting(work: WorkStatus) -> str:

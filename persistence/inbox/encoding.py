@@ -1,0 +1,116 @@
+"""How the column `outcome` encodes what became of a command.
+
+It is a JSON object with the fields of the outcome's message. Everything else that may hold
+personal data is a further key of that object, because every release's `forget` erases this column.
+"""
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE_HEADER
+from persistence.stored_messages import OutgoingMessage
+
+# Older releases keep only the outcome. So this key is written even if there are no further events.
+_FURTHER_EVENTS_KEY = "further"
+
+
+class Subject(NamedTuple):
+    """The kind of an aggregate, and its id as text."""
+
+    type: str
+    id: str
+
+
+class Details(NamedTuple):
+    """What the history keeps of an ended command, beside its outcome.
+
+    Attributes:
+        further_events: The other messages of its aggregates' events, in all published versions.
+        follow_up_ids: Those of its follow-ups that its subject's history would not have otherwise.
+        error: The error of its last failed attempt.
+        failed_at: The times of its first and its latest failed attempts, in ISO 8601.
+        cause_id: For a follow-up, the command that has caused it.
+        schedule: For a run of a schedule, the name of that schedule.
+        planned_at: The time for which that run was planned.
+        exchange: For a command that was made of a foreign event, the exchange of that event.
+        routing_key: The routing key of that event.
+    """
+
+    further_events: Sequence[OutgoingMessage] = ()
+    follow_up_ids: Sequence[UUID] = ()
+    error: str | None = None
+    failed_at: Sequence[str] = ()
+    cause_id: UUID | None = None
+    schedule: str | None = None
+    planned_at: datetime | None = None
+    exchange: str | None = None
+    routing_key: str | None = None
+
+
+NO_DETAILS = Details()
+
+
+def encode_outcome(
+    outcome: OutgoingMessage, subject: Subject | None, details: Details
+) -> dict[str, Any]:
+    """Return the value for the column `outcome`."""
+    stored = {  # faster than `_asdict`
+        "type": outcome.type,
+        "body": outcome.body,
+        "message_id": outcome.message_id,
+        "correlation_id": outcome.correlation_id,
+        "timestamp": outcome.timestamp,
+        "headers": outcome.headers,
+        _FURTHER_EVENTS_KEY: (),
+    }
+    # Older releases do not know the subject's columns. An event has its aggregate in headers.
+    if subject and AGGREGATE_ID_HEADER not in outcome.headers:
+        stored |= {"aggregate_id": subject.id, "aggregate_type": subject.type}
+    if details is NO_DETAILS:
+        return stored
+    stored[_FURTHER_EVENTS_KEY] = [event._asdict() for event in details.further_events]
+    if details.follow_up_ids:
+        stored["follow_up_ids"] = list(map(str, details.follow_up_ids))
+    if details.error:
+        stored["error"] = details.error
+    if details.failed_at:
+        stored["failed_at"] = details.failed_at
+    if details.cause_id:
+        stored["cause_id"] = str(details.cause_id)
+    if details.planned_at:
+        stored |= {"schedule": details.schedule, "planned_at": details.planned_at.isoformat()}
+    if details.exchange is not None:
+        stored |= {"exchange": details.exchange, "routing_key": details.routing_key}
+    return stored
+
+
+def decode_details(stored: Mapping[str, Any]) -> Details:
+    """Read the keys that the column `outcome` has beside the outcome."""
+    cause_id = stored.get("cause_id")
+    planned_at = stored.get("planned_at")
+    return Details(
+        further_events=list(map(OutgoingMessage.from_stored, stored.get(_FURTHER_EVENTS_KEY, ()))),
+        follow_up_ids=list(map(UUID, stored.get("follow_up_ids", ()))),
+        error=stored.get("error"),
+        failed_at=stored.get("failed_at", ()),
+        cause_id=UUID(cause_id) if cause_id else None,
+        schedule=stored.get("schedule"),
+        planned_at=datetime.fromisoformat(planned_at) if planned_at else None,
+        exchange=stored.get("exchange"),
+        routing_key=stored.get("routing_key"),
+    )
+
+
+def has_all_events(stored: Mapping[str, Any]) -> bool:
+    """Tell whether the release that has written an outcome keeps further events and errors."""
+    return _FURTHER_EVENTS_KEY in stored
+
+
+def subject_of_event(message: OutgoingMessage) -> Subject | None:
+    """Return the aggregate that has saved an event; None for any other outcome."""
+    aggregate_id = message.headers.get(AGGREGATE_ID_HEADER)
+    if aggregate_id is None:
+        return None
+    return Subject(message.headers[AGGREGATE_TYPE_HEADER], aggregate_id)

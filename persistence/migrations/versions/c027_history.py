@@ -1,0 +1,56 @@
+"""Store the type and the subjects of each command, and which events have reached no queue."""
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "c027"
+down_revision = "c026"
+
+EXACT_TEXT = sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
+
+
+def upgrade() -> None:
+    op.create_table(
+        "further_subjects",
+        sa.Column("id", sa.BigInteger().with_variant(sa.Integer, "sqlite"), nullable=False),
+        sa.Column("component", sa.Text(), nullable=False),
+        sa.Column("command_id", sa.Uuid(), nullable=False),
+        sa.Column("subject_type", EXACT_TEXT, nullable=False),
+        sa.Column("subject_id", EXACT_TEXT, nullable=False),
+        sa.Column("recorded_at", sa.DateTime(timezone=True), nullable=False),
+        sa.PrimaryKeyConstraint("id", name="pk_further_subjects"),
+        sqlite_autoincrement=True,
+    )
+    op.create_index(
+        "ix_further_subjects_subject",
+        "further_subjects",
+        ["subject_id", "subject_type", "recorded_at"],
+    )
+    op.create_index("ix_further_subjects_command_id", "further_subjects", ["command_id"])
+    op.create_table(
+        "routes",
+        sa.Column("component", sa.Text(), nullable=False),
+        sa.Column("type", sa.Text(), nullable=False),
+        sa.Column("is_routed", sa.Boolean(), nullable=False),
+        sa.Column("returned", sa.BigInteger(), nullable=False),
+        sa.Column("returned_since", sa.DateTime(timezone=True)),
+        sa.Column("returned_until", sa.DateTime(timezone=True)),
+        sa.PrimaryKeyConstraint("component", "type", name="pk_routes"),
+    )
+    op.create_table(
+        "exchanges",
+        sa.Column("component", sa.Text(), nullable=False),
+        sa.Column("missing_at", sa.DateTime(timezone=True), nullable=False),
+        sa.PrimaryKeyConstraint("component", name="pk_exchanges"),
+    )
+    # These come last, because they lock the inbox until the commit. They rewrite no row.
+    op.add_column("inbox", sa.Column("type", sa.Text()))
+    op.add_column("inbox", sa.Column("subject_type", EXACT_TEXT))
+    op.add_column("inbox", sa.Column("subject_id", EXACT_TEXT))
+
+
+def downgrade() -> None:
+    for name in ("subject_id", "subject_type", "type"):
+        op.drop_column("inbox", name)
+    for name in ("exchanges", "routes", "further_subjects"):
+        op.drop_table(name)

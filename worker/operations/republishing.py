@@ -1,0 +1,251 @@
+"""Puts the events of a period into the outbox again, for subscribers that have missed them."""
+
+import shlex
+import sqlite3
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from time import monotonic, sleep
+from uuid import UUID
+
+from domain.ids import aggregate_uuid
+from persistence.aggregates.reference import AGGREGATE_VERSION_HEADER
+from persistence.config.project import cli_program_name
+from persistence.engine.database import Database
+from persistence.inbox.encoding import subject_of_event
+from persistence.inbox.history import HistoryReader, HistoryRow
+from persistence.inbox.status import read_inbox_time_span
+from persistence.outbox.reader import REPUBLISHED_HEADER, read_outbox_id_range
+from persistence.outbox.routes import (
+    ReturnedEvents,
+    Route,
+    clear_returns,
+    read_routes_with_returns,
+)
+from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
+from persistence.stored_messages import OutgoingMessage
+from worker.amqp.declarations import (
+    Declaration,
+    dead_letter_queue_name,
+    subscription_queue_declaration,
+)
+from worker.amqp.reply_codes import AMQP_RESOURCE_LOCKED
+from worker.amqp.topology import inspect_declaration
+from worker.amqp.wire import MAX_AMQP_PROPERTY_BYTES, to_storable_text
+from worker.component import Component
+from worker.operations.aggregate_lookup import possible_aggregates
+from worker.runtime.exceptions import BrokerUnavailable, InvalidInput
+from worker.runtime.units import format_count_with_noun, format_period_options, format_utc_time
+from worker.settings import Settings
+
+EVENTS_PER_PAGE = 200  # A new event waits behind at most so many old ones.
+RELAY_POLL_SECONDS = 0.02
+MAX_PAUSE_SECONDS = 1.0
+
+_CREATE_PLAN = "CREATE TABLE events (command_id, position, subject_type, subject_id, version)"
+# The events are in the order of their commits. But a batch has one time for all its commands, and
+# clocks differ. So an event moves behind all earlier versions of its aggregate.
+_SELECT_PLAN = """
+    SELECT command_id, position FROM (
+        SELECT *, rowid AS number, max(rowid) OVER (
+            PARTITION BY subject_type, subject_id ORDER BY version, rowid
+        ) AS turn
+        FROM events
+    ) ORDER BY turn, version, number
+"""
+
+# Takes the number of events that were put into the outbox, and the seconds that they have waited.
+ProgressCallback = Callable[[int, float], None]
+
+
+@dataclass(frozen=True)
+class EventSelection:
+    """The events to republish, and their destination.
+
+    Attributes:
+        since: The earliest time of their commit.
+        until: The latest such time.
+        types: Their types. If it is empty, any type matches.
+        queue: The queue that gets them; None for the event exchange.
+    """
+
+    since: datetime
+    until: datetime
+    types: Sequence[str] = ()
+    queue: str | None = None
+
+    def covers(self, route: Route) -> bool:
+        """Tell whether all subscribers get each returned event of a route again."""
+        if self.queue or (self.types and route.type not in self.types):
+            return False
+        times = filter(None, (route.returned_since, route.returned_until))
+        return all(self.since <= time <= self.until for time in times)
+
+
+class Republication(AbstractContextManager["Republication"]):
+    """One run of `republish`: call `plan`, and then `send`. Both may raise `PersistenceError`.
+
+    The plan may have millions of events, so it is a temporary database. It has no bodies, which
+    are read when their turn comes: `forget` may erase them meanwhile.
+
+    Attributes:
+        selection: The events to republish.
+        planned: The number of messages that the plan has.
+        sent: The number that were put into the outbox.
+        forgotten: The number of applied commands in the period whose outcome was erased.
+        incomplete: The number of commands of which an older release has kept only one message.
+        purged_before: If the period begins before the inbox's retention, the time from which
+            commands are stored.
+    """
+
+    def __init__(self, component: Component, reader: Database, selection: EventSelection) -> None:
+        self._component = component
+        self._scope = component.database, component.settings.component_name
+        self._reader = reader
+        self._history = HistoryReader(reader, component.settings.component_name)
+        self._plan = sqlite3.connect("")
+        self._returns: list[Route] = []
+        self.selection = selection
+        self.planned = 0
+        self.sent = 0
+        self.forgotten = 0
+        self.incomplete = 0
+        self.purged_before: datetime | None = None
+
+    def __exit__(self, *error: object) -> None:
+        self._plan.close()
+
+    def plan(self) -> None:
+        """Find the events, and count what cannot be republished."""
+        _, component_name = self._scope
+        self._returns = read_routes_with_returns(self._reader, component_name)
+        self._plan.execute(_CREATE_PLAN)
+        for row in self._history.applied_between(self.selection.since, self.selection.until):
+            self._add_to_plan(row)
+        retention = timedelta(days=self._component.settings.inbox_retention_days)
+        border = self._reader.now() - retention
+        oldest, _ = read_inbox_time_span(self._reader, component_name)
+        stored_since = min(oldest or border, border)
+        if self.selection.since < stored_since:
+            self.purged_before = stored_since
+
+    def describe_gaps(self) -> list[str]:
+        """Return a sentence for each reason why events of the period may be missing."""
+        sentences = []
+        if self.purged_before:
+            sentences.append(
+                f"The events before {format_utc_time(self.purged_before)} UTC have been purged"
+                " (INBOX_RETENTION_DAYS)."
+            )
+        if self.forgotten:
+            commands = format_count_with_noun(self.forgotten, "command")
+            sentences.append(f"Forgotten, and left out: any events of {commands}.")
+        if self.incomplete:
+            commands = format_count_with_noun(self.incomplete, "command")
+            sentences.append(
+                f"Perhaps incomplete: {commands} of which an older release has kept only the first"
+                " event, in its oldest version."
+            )
+        return sentences
+
+    def send(self, report_progress: ProgressCallback) -> None:
+        """Put the events into the outbox, each page after the relay has published the last one."""
+        cursor = self._plan.execute(_SELECT_PLAN)
+        page = cursor.fetchmany(EVENTS_PER_PAGE)
+        while page:
+            started_at = monotonic()
+            self._store(self._read_messages(page))
+            page = cursor.fetchmany(EVENTS_PER_PAGE)
+            if page:
+                self._wait_for_relay(report_progress)
+                # Commands need the database and the broker, too.
+                sleep(min(monotonic() - started_at, MAX_PAUSE_SECONDS))
+        for route in filter(self.selection.covers, self._returns):
+            clear_returns(*self._scope, route)
+
+    def _add_to_plan(self, row: HistoryRow) -> None:
+        events = row.events
+        self.forgotten += row.is_forgotten
+        self.incomplete += row.is_partial and bool(events)
+        for position, event in enumerate(events):
+            if self.selection.types and event.type not in self.selection.types:
+                continue
+            subject = subject_of_event(event)
+            assert subject is not None
+            values = row.id.bytes, position, *subject, event.headers[AGGREGATE_VERSION_HEADER]
+            self._plan.execute("INSERT INTO events VALUES (?, ?, ?, ?, ?)", values)
+            self.planned += 1
+
+    def _read_messages(self, page: Sequence[tuple[bytes, int]]) -> Iterator[OutgoingMessage]:
+        """Yield the events of a page, except those that were forgotten or purged since the plan."""
+        rows = self._history.find([UUID(bytes=each) for each in {each for each, _ in page}])
+        events_by_command = {row.id.bytes: row.events for row in rows}
+        for command_id, position in page:
+            if events := events_by_command.get(command_id):
+                yield events[position]
+
+    def _store(self, events: Iterator[OutgoingMessage]) -> None:
+        messages = [
+            each._replace(headers=each.headers | {REPUBLISHED_HEADER: True}) for each in events
+        ]
+        with self._component.unit_of_work() as unit:
+            for message in messages:
+                key = self._ordering_key(message)
+                unit.outbox.add(message, reply_to=self.selection.queue, aggregate_id=key)
+            unit.commit()
+        self.sent += len(messages)
+
+    def _ordering_key(self, event: OutgoingMessage) -> UUID:
+        subject = subject_of_event(event)
+        assert subject is not None
+        known = possible_aggregates(self._component, subject.id, subject.type)
+        return known[0].key if known else aggregate_uuid(*subject)
+
+    def _wait_for_relay(self, report_progress: ProgressCallback) -> None:
+        """Wait until the outbox has none of the messages that it has now."""
+        kind = MESSAGE_KIND_REPLY if self.selection.queue else MESSAGE_KIND_EVENT
+        _, component_name = self._scope
+        started_at = monotonic()
+        first_range = ids = read_outbox_id_range(self._reader, component_name, kind)
+        report_progress(self.sent, 0.0)
+        while first_range and ids and ids[0] <= first_range[1]:
+            sleep(RELAY_POLL_SECONDS)
+            report_progress(self.sent, monotonic() - started_at)
+            ids = read_outbox_id_range(self._reader, component_name, kind)
+
+
+def require_subscriber_queue(settings: Settings, queue: str) -> None:
+    """Check that events may be sent to a queue. The relay would drop them if it were missing.
+
+    Raises:
+        InvalidInput: The queue does not exist, or is one of this component.
+        BrokerUnavailable: The broker cannot be asked.
+    """
+    subscriptions = subscription_queue_declaration(settings.component_name).name
+    if queue in (settings.command_queue, dead_letter_queue_name(settings), subscriptions):
+        raise InvalidInput(f"{queue!r} is a queue of this component. Name that of a subscriber.")
+    is_name = queue and to_storable_text(queue, MAX_AMQP_PROPERTY_BYTES) == queue
+    if not (is_name and _may_exist(settings, queue)):
+        raise InvalidInput(f"There is no queue {queue!r}.")
+
+
+def _may_exist(settings: Settings, queue: str) -> bool:
+    with settings.open_broker("republish") as broker:
+        try:
+            return inspect_declaration(broker, Declaration("queue", queue, {})).exists is not False
+        except BrokerUnavailable as error:
+            if error.code != AMQP_RESOURCE_LOCKED:  # An exclusive queue answers with that.
+                raise
+            return True
+
+
+def republish_command(returned: ReturnedEvents) -> str:
+    """Return the command line that sends returned events again."""
+    since, until = format_period_options(returned.since, returned.until)
+    options = ["--since", since]
+    if until:
+        options += ["--until", until]
+    for event_type in returned.types:
+        options += ["--type", event_type]
+    return f"{cli_program_name()} republish {shlex.join(options)}"
