@@ -127,6 +127,7 @@ nav:
           - Processes: reference/processes.md
           - Tables: reference/tables.md
           - Security: reference/security.md
+          - History and missed events: reference/history.md
           - Retention: reference/retention.md
           - Supported systems: reference/server-versions.md
       - Monitoring:

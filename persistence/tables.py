@@ -92,7 +92,7 @@ inbox = _table_with_component_primary_key(
     sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
     # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
-    # The command's type, or empty if that is unknown. Older releaseleave these three NULL.
+    # The command's type, or empty if that is unknown. Older releases leave these three NULL.
     sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     # The subject: the kind and the id of the aggregate to whose history the row belongs.
     sa.Column("subject_type", exact_text_type()),

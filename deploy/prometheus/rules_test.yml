@@ -139,6 +139,33 @@ tests:
               console_url: https://console.example.com/groups?kind=failed
       - {eval_time: 25m, alertname: ComponentDeadLetters}
 
+  - name: Missed events alert with their period, until they are republished.
+    interval: 1m
+    input_series:
+      - {series: 'component_missed_events{component="shop",since="2026-12-24T18:00:00Z",instance="a"}', values: "41 stale"}
+      - {series: 'component_missed_events{component="shop",since="2026-12-24T18:00:00Z",until="2026-12-24T18:01:00Z",instance="a"}', values: "_ 60 stale"}
+      - {series: 'component_missed_events{component="shop",instance="a"}', values: "_ _ 0"}
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: ComponentEventsMissed
+        exp_alerts:
+          - exp_labels: {component: shop, since: "2026-12-24T18:00:00Z", severity: page}
+            exp_annotations:
+              summary: "shop: 41 events have reached no queue, from 2026-12-24T18:00:00Z on."
+              description: "Restore the subscriber's binding. Then run worker republish --since 2026-12-24T18:00:00Z"
+              runbook_url: https://docs.example.com/how-to/runbooks.html#events-missed
+              console_url: https://console.example.com/doctor
+      - eval_time: 1m
+        alertname: ComponentEventsMissed
+        exp_alerts:
+          - exp_labels: {component: shop, since: "2026-12-24T18:00:00Z", until: "2026-12-24T18:01:00Z", severity: page}
+            exp_annotations:
+              summary: "shop: 60 events have reached no queue, from 2026-12-24T18:00:00Z to 2026-12-24T18:01:00Z."
+              description: "Restore the subscriber's binding. Then run worker republish --since 2026-12-24T18:00:00Z --until 2026-12-24T18:01:00Z"
+              runbook_url: https://docs.example.com/how-to/runbooks.html#events-missed
+              console_url: https://console.example.com/doctor
+      - {eval_time: 2m, alertname: ComponentEventsMissed}
+
   - name: Retries that become more alert, those that become fewer do not.
     interval: 1m
     input_series:

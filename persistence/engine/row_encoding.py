@@ -220,7 +220,8 @@ def build_sql_copy_statement(
     if not table.info.get("binary"):
         # SQLAlchemy escapes %, but COPY does not unescape it.
         return statement.replace("%%", "%"), {}
-    types = [table.c[name].type.compile(_POSTGRESQL_DIALECT).lower() for name in column_keys]
+    declarations = [table.c[name].type.compile(_POSTGRESQL_DIALECT) for name in column_keys]
+    types = [declaration.lower().partition(" collate ")[0] for declaration in declarations]
     return f"{statement} (FORMAT binary)", {
         "types": ["text" if type_name == "json" else type_name for type_name in types]
     }

@@ -151,7 +151,8 @@ class HistoryReader:
         # index of all times. Only the index of subjects has this order.
         query = sa.select(table.c.command_id, table.c.recorded_at).where(
             table.c.subject_id == subject.id,
-            table.c.subject_type.between(subject.type, subject.type),
+            table.c.subject_type >= subject.type,
+            table.c.subject_type <= subject.type,
             without_index(table.c.component) == self._component_name,
         )
         return query.order_by(table.c.subject_type.desc(), table.c.recorded_at.desc())

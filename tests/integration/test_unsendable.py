@@ -3,6 +3,7 @@
 import json
 import signal
 from collections.abc import Sequence
+from contextlib import closing
 from itertools import groupby
 from uuid import UUID, uuid4
 
@@ -11,7 +12,7 @@ import pytest
 from persistence.engine.database import Database
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from tests.support.foreign import create, update
+from tests.support.foreign import Subscriber, create, update
 from tests.support.health import get
 from tests.support.system import System
 from tests.support.waiting import hold, wait_for
@@ -126,10 +127,13 @@ def test_forged_reply_addresses_cost_only_replies(system: System) -> None:
     assert "the broker is away" not in relay.log()
 
 
-def test_events_that_reach_nobody_are_an_error_each_minute(system: System) -> None:
+def test_events_that_have_lost_their_subscriber_are_an_error_each_minute(system: System) -> None:
     relay = system.start(
         "relay", module="tests.support.short_timeouts"
     )  # a minute is a second there
+    with closing(Subscriber(system.amqp_url, system.exchange)) as subscriber:
+        store(system, [GOOD], 1)
+        wait_for(subscriber.distinct, "the event")
     store(system, [GOOD], 1)
     relay.wait_for_log("no queue takes this event")
     (line,) = [line for line in relay.log().splitlines() if "no queue takes this event" in line]

@@ -98,7 +98,7 @@ def _describe_remaining_rows(aggregate_counts: Counter[str]) -> str:
         f"{format_count_with_noun(count, 'row')} of {table}"
         for table, count in aggregate_counts.items()
     )
-    return f"The data remains in {rows}. Only your own commands can change aggregates."
+    return f"The data remains in {rows}, which `forget` does not change."
 
 
 def _print_follow_up_counts(counts: Counter[str]) -> None:

@@ -44,6 +44,7 @@ PAGES = {
     "chosen": "/letters/chosen",
     "replays": "/operations",
     "waiting": "/waiting",
+    "planned": "/waiting?planned=1",
     "events": "/events",
     "aggregate": "/aggregate?id={thing}",
     "send": "/send?type=thing.UpdateValue",
@@ -226,6 +227,8 @@ def test_the_address_with_a_token_logs_in_and_no_request_repeats_it(
         page.on("request", lambda request: asked.append(f"{request.url} {request.all_headers()}"))
         page.goto(f"/?token={token.secret}")
         expect(page).to_have_url(f"{address}/")
+        expect(page.get_by_role("link", name="Audit")).to_be_hidden()
+        page.get_by_text("More", exact=True).click()
         expect(page.get_by_role("link", name="Audit")).to_be_in_viewport(ratio=0.9)
         page.get_by_role("link", name="Events").click()
         expect(page.locator("#events-state")).to_contain_text("Cannot connect to RabbitMQ")

@@ -124,7 +124,8 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     assert "inbox" in tables_that_say(database, NAME)
     relay(database)
     second = forget(database, NAME, "--yes", "--wait", "0")
-    assert (second.exit_code, second.stdout.splitlines()[-1]) == (0, "Forgotten.")
+    remains = "The data remains in 1 row of entities, which `forget` does not change."
+    assert (second.exit_code, second.stdout.splitlines()[-2:]) == (0, ["Forgotten.", remains])
 
     acted = {"audit", "operations"}  # who did what stays
     assert tables_that_say(database, NAME) == OF_AGGREGATES | acted
@@ -233,7 +234,11 @@ def test_the_id_of_a_removed_aggregate_is_named_and_stays(database):
     with database.engine.begin() as connection:
         connection.execute(removed.insert(), gone)
     result = forget(database, str(gone["aggregate_id"]), "--yes")
-    assert result.stdout == "removed: 1 (contains only the id: not changed)\nNothing to forget.\n"
+    assert result.stdout.splitlines() == [
+        "removed: 1 (contains only the id: not changed)",
+        "Nothing to forget.",
+        "The data remains in 1 row of removed, which `forget` does not change.",
+    ]
     assert rows(database, removed) == [gone | {"integer_id": None, "text_id": None}]
 
 

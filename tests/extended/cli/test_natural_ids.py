@@ -9,7 +9,6 @@ import sqlalchemy as sa
 from domain.ids import aggregate_uuid
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
-from persistence.inbox.reader import CommandReader
 from persistence.operations.lock_holders import find_lock_holders
 from persistence.operations.status import read_work_status
 from persistence.outbox.store import OutboxRow
@@ -90,9 +89,9 @@ def test_command_lists_the_commands_and_dead_letters_of_exactly_one_aggregate(li
         )
         for kind, id in AGGREGATES
     }
-    for (kind, id), (*valid_ids, _) in sent.items():
+    for (kind, id), command_ids in sent.items():
         report = as_json("command", str(id), "--aggregate-type", kind)
-        assert ids_of(report["commands"]) == set(valid_ids)
+        assert ids_of(report["commands"]) == set(command_ids)
         assert {(c["aggregate_type"], c["aggregate_id"]) for c in report["commands"]} == {
             (kind, id)
         }
@@ -100,7 +99,7 @@ def test_command_lists_the_commands_and_dead_letters_of_exactly_one_aggregate(li
 
     for text in ("7", "LAMP", LOOKS_LIKE_A_UUID):
         found = as_json("command", text)["commands"]
-        expected = {c for (_, id), ids in sent.items() if str(id) == text for c in ids[:3]}
+        expected = {c for (_, id), ids in sent.items() if str(id) == text for c in ids}
         assert ids_of(found) == expected
 
 
@@ -160,8 +159,9 @@ def test_dead_letters_are_selected_by_the_key_and_not_by_other_fields(library):
 def test_the_events_of_an_aggregate_are_not_those_of_another_kind(library):
     create(library, "invoice", 7)
     create(library, "parcel", 7)
-    events = CommandReader(library.database, "tests").events_of(7, 10, "parcel")
-    assert [event.type for event, _ in events] == ["parcel.Packed"]
+    (entry,) = as_json("history", "parcel", "7")["entries"]
+    assert [event["type"] for event in entry["events"]] == ["parcel.Packed"]
+    assert "Give its TYPE: invoice, parcel." in worker("history", "7").output
 
 
 def test_forget_erases_exactly_one_aggregate(library):

@@ -189,7 +189,7 @@ def test_a_bulk_action_says_how_many_commands_are_only_planned(firm, action):
 def test_the_console_selects_failed_commands_and_counts_planned_ones(firm):
     firm.register(0, 0, 0, 30, 30, 30)
     failed = firm.fail_charges(3)
-    assert THREE_PLANNED in firm.page(f"/waiting?type={CHARGE}")
+    assert "Planned: 3" in firm.page(f"/waiting?type={CHARGE}")
     assert '<input type="hidden" name="failed" value="1">' in firm.page("/waiting?failed=1")
     assert {
         item["id"] for item in firm.client.get("/waiting?failed=1").json()["commands"]
@@ -238,7 +238,7 @@ def test_forgetting_spares_another_kind_of_aggregate_with_the_same_uuid(firm):
     firm.register(30)
     firm.deliver("bill.Issue", bill_id=ID)
     counts = as_json("forget", ID, "--aggregate-type", "client", "--dry-run")["rows"]
-    assert counts == {"retries": 2, "outbox": 1, "inbox": 1}
+    assert counts == {"retries": 2, "outbox": 1, "inbox": 3}
     firm.forget(ID, "client")
     assert types_in("waiting", "list") == [EXPIRE, PRINT]
 
@@ -321,7 +321,12 @@ def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
         ("client", ID)
     ] * 2
     reminder = listed[0]["id"]
-    for url in ("/waiting", f"/command?id={reminder}", f"/command?id={ID}", f"/aggregate?id={ID}"):
+    for url in (
+        "/waiting?planned=1",
+        f"/command?id={reminder}",
+        f"/command?id={ID}",
+        f"/aggregate?id={ID}",
+    ):
         assert REMIND in firm.page(url)
     run("waiting", "now", "--all", "--yes")
     run("waiting", "cancel", reminder, "--yes")

@@ -16,7 +16,7 @@ from persistence.waiting.kinds import Reason
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from worker.console.pages import send
-from worker.console.pages.events import summarise_event_body
+from worker.operations.events import summarise_event_body
 from worker.processing.decisions import Wait
 
 HTML = {"accept": "text/html"}
@@ -63,7 +63,7 @@ def aggregate_at(client: TestClient, link: str) -> tuple[str, Any]:
 def test_a_command_links_to_its_aggregate_which_has_only_its_own_events(lending, client):
     command_ids = [create(lending, kind, aggregate_id) for kind, aggregate_id in IDS]
     for command_id, expected in zip(command_ids, IDS, strict=True):
-        (link,) = set(links(client, f"/command?id={command_id}", "/aggregate?"))
+        (link,) = set(links(client, f"/command?id={command_id}", "/aggregate?type="))
         assert aggregate_at(client, link) == expected
         assert [event["caused_by"] for event in client.get(link).json()["events"]] == [command_id]
 
@@ -72,7 +72,7 @@ def test_a_rejected_command_links_to_its_aggregate(lending, client):
     for kind, aggregate_id in IDS:
         create(lending, kind, aggregate_id)
         rejected_id = create(lending, kind, aggregate_id)
-        (link,) = links(client, f"/command?id={rejected_id}", "/aggregate?")
+        (link,) = links(client, f"/command?id={rejected_id}", "/aggregate?type=")
         assert aggregate_at(client, link) == (kind, aggregate_id)
 
 

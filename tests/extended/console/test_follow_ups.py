@@ -40,10 +40,10 @@ def test_a_deadline_is_shown_with_its_cause_and_its_due_time(lending, client):
     cause_id = lending.apply("loan.Lend", loan_id=0)
     (deadline,) = client.get("/waiting").json()["commands"]
     due_time = deadline["due_at"][:19].replace("T", " ")
-    for url in ("/waiting", f"/command?id={deadline['id']}", LOAN_PAGE):
+    for url in ("/waiting?planned=1", f"/command?id={deadline['id']}", LOAN_PAGE):
         html = page(client, url)
         assert f'href="/command?id={cause_id}"' in html
-        assert f"{due_time} UTC" in html
+        assert due_time in html
 
 
 def test_an_obsolete_deadline_is_applied_and_keeps_its_cause_and_aggregate(lending, client):

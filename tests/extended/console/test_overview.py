@@ -68,7 +68,7 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
     with console(sqlite) as client, client:
         wait_for(lambda: client.get("/").json()["now"], "a look")
         page = client.get("/", headers={"accept": "text/html"}).text
-    tile = page.partition("<h2>Consumers</h2>")[2].partition("</a>")[0]
+    tile = page.partition(">Consumers</a>")[2].partition("</li>")[0]
     assert re.sub(r"<.*?>", " ", tile).split() == ["2", "1", "active,", "1", "standby"]
 
 

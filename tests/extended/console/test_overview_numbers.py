@@ -24,8 +24,11 @@ def sampled(sqlite):
 
 
 def tiles(client) -> dict[str, tuple[str, str]]:
-    pattern = r'<h2>(.*?)</h2><p class="big">(.*?)</p><p class="sub">(.*?)</p>'
-    found = re.findall(pattern, client.get("/", headers=HTML).text)
+    """Return the tiles, and the parts of the line about servers and processes."""
+    html = client.get("/", headers=HTML).text
+    tile = r'<h2>(.*?)</h2><p class="big">(.*?)</p><p class="sub">(.*?)</p>'
+    service = r'>(\w+)(?:</a>)? <b>(.*?)</b>(?: <span class="sub">(.*?)</span>)?</li>'
+    found = re.findall(tile, html) + re.findall(service, html)
     return {title: (value, detail) for title, value, detail in found}
 
 
@@ -92,10 +95,16 @@ def test_a_plot_does_not_draw_an_unknown_number_as_zero(sampled):
     assert plotted_positions(client, "unacknowledged") == []
 
 
+def test_servers_and_processes_share_a_line_and_have_no_tile(sampled):
+    client, _ = sampled
+    titles = re.findall(r'class="tile .*?<h2>(.*?)</h2>', client.get("/", headers=HTML).text)
+    assert tiles(client).keys() - titles == {"Database", "Broker", "Consumers", "Relay"}
+
+
 def test_the_menu_begins_with_the_pages_for_an_incident(sampled):
     client, _ = sampled
     menu = client.get("/", headers=HTML).text.partition("<nav")[2].partition("</nav>")[0]
-    first_group = menu.partition("</div>")[0]
+    first_group = menu.partition("<details")[0]
     paths = re.findall('href="(.*?)"', first_group)
     assert paths == ["/", "/waiting", "/groups", "/processes", "/doctor"]
     assert menu.count("<a ") == 12

@@ -273,7 +273,13 @@ def test_every_tool_counts_each_waiting_command_in_one_state(shop):
     shop.client.app.state.console.sampler.take_sample()
 
     assert "4 due, 3 running, 2 retrying, 1 planned" in shop.page("/")
-    assert "Due: 6. Running: 3. Retrying: 4. Blocked: 2. Planned: 5." in shop.page("/waiting")
+    waiting = shop.page("/waiting")
+    for figure in (
+        "15 commands waiting",
+        "Due: 6. Running: 3. Retrying: 4. Blocked: 2.",
+        "Planned: 5",
+    ):
+        assert figure in waiting
     summary = (
         "20 (6 due, 3 running, 4 retrying, 2 blocked, 5 planned). The next one is overdue by 10"
     )
@@ -322,7 +328,7 @@ def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(sh
     shop.client.app.state.console.sampler.take_sample()
     finding = check_outbox_relay(read_work_status(shop.database, "tests"))
     assert finding.sentence == "No relay is active."
-    assert '<h2>Relay</h2><p class="big">not running</p>' in shop.page("/")
+    assert "Relay</a> <b>not running</b>" in shop.page("/")
 
 
 # Steering

@@ -1,15 +1,21 @@
 """The lists of waiting commands tell an operator which command has which problem."""
 
+import re
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
+from time import sleep
 
-from persistence.tables import inbox, retries
+import pytest
+
+from persistence.tables import dead_letters, inbox, retries
 from persistence.waiting.counts import read_longest_wait_seconds
 from persistence.waiting.groups import POISON_MESSAGE_ERROR
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
-from tests.support.component import component
+from tests.sample.things import THING
+from tests.support.component import component, rows
 from tests.support.console import console
 from tests.support.messages import CREATE, create, read
 from worker.console.templating import format_state_value
@@ -72,11 +78,58 @@ def test_problems_come_first_and_overdue_commands_say_so(sqlite):
     for command_id in deadline_ids:
         change(sqlite, command_id, reason="date", error=None, due_at=now + timedelta(days=1))
     html = page(sqlite, "/waiting")
-    assert "Due: 1. Running: 0. Retrying: 1. Blocked: 0. Planned: 2." in html
-    causes = ("no price for", "due, waits for a consumer", "waits for its due time")
+    assert "Due: 1. Running: 0. Retrying: 1. Blocked: 0." in html
+    assert "waits for its due time" not in html
+    causes = ("no price for", "due, waits for a consumer")
     assert sorted(causes, key=html.index) == list(causes)
     assert "overdue by 2" in html
     assert ">2 of " in html
+
+
+def form_fields(html: str, button: str) -> dict[str, str]:
+    """Return the hidden fields of the last form that has this button."""
+    form = html.rpartition(button)[0].rpartition("<form")[2]
+    return dict(re.findall(r'type="hidden" name="(.*?)" value="(.*?)"', form))
+
+
+def test_planned_commands_have_their_own_list_and_no_button_for_them_all(sqlite):
+    failing_id, *deadline_ids = store_failing_commands(sqlite, 3)
+    tomorrow = datetime.now(UTC) + timedelta(days=1)
+    for command_id in deadline_ids:
+        change(sqlite, command_id, reason="date", error=None, due_at=tomorrow)
+    html = page(sqlite, "/waiting?planned=1")
+    assert "2 commands planned" in html
+    assert str(deadline_ids[0]) in html
+    assert str(failing_id) not in html
+    assert 'name="all"' not in html
+    with console(sqlite) as client:
+        assert len(client.get("/waiting").json()["commands"]) == 3
+
+
+@pytest.mark.parametrize("count", [2, 3], ids=["of a cause", "of all"])
+def test_a_button_applies_to_the_commands_that_were_shown(database, count):
+    ended_id, failing_id, other_id, deadline_id = store_failing_commands(database, 4)
+    change(database, other_id, error="KeyError: another cause")
+    tomorrow = datetime.now(UTC) + timedelta(days=1)
+    change(database, deadline_id, reason="date", error=None, due_at=tomorrow)
+    fields = form_fields(page(database, "/waiting"), f"Cancel {count} commands")
+
+    sleep(0.01)  # The times of attempts have milliseconds.
+    store_failing_commands(database, 5)
+    change(database, deadline_id, due_at=database.now())
+    with console(database) as client:
+        assert client.post("/waiting/cancel", data={"id": str(ended_id)}).status_code == 200
+        answer = client.post("/waiting/cancel", data=fields)
+    assert answer.json() == {"cancelled": count - 1}
+    cancelled = {row["command_id"] for row in rows(database, dead_letters)}
+    assert cancelled == set([ended_id, failing_id, other_id][:count])
+
+
+@pytest.mark.parametrize("snapshot", [True, False])
+def test_the_form_for_a_snapshot_needs_an_aggregate_that_has_one(sqlite, snapshot):
+    with console(sqlite, aggregates=[replace(THING, snapshot=snapshot)]) as client:
+        html = client.get("/operations", headers={"accept": "text/html"}).text
+    assert ('action="/snapshots"' in html) == snapshot
 
 
 def test_a_short_type_suggests_the_full_name(sqlite):

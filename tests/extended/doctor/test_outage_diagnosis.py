@@ -117,7 +117,7 @@ def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
     assert all(word in first for word in words), first
     assert f"/command?id={bad.command_id}" in monitored.page("/processes")
     assert "Ready: 0. Unacknowledged: at least 221." in monitored.page("/")
-    assert 'class="tile bad" href="/processes"><h2>Consumers<' in monitored.page("/")
+    assert '<li class="bad"><a href="/processes">Consumers<' in monitored.page("/")
     wait_for(lambda: '"held": 221' in monitored.system.call("processes", "--json"), "its next sign")
     listed = json.loads(monitored.system.call("processes", "--json"))
     assert [(one["role"], one["command"]) for one in listed] == [

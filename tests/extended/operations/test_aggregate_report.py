@@ -87,7 +87,7 @@ def test_waiting_commands_are_shown_with_their_types_errors_and_blockers(things)
         assert f"{UPDATE} waits for a retry" in answer
         assert ERROR in answer
         assert answer.count(f"blocked by command {first['command_id'][:8]}") == 1
-        assert "waits for its due time" in answer.partition("Deadlines")[2]
+        assert "waits for its due time" in answer.rpartition("blocked by command")[2]
 
 
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)

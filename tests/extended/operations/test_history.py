@@ -141,7 +141,9 @@ def test_a_next_try_in_months_has_its_date(database):
     dated = read(CREATE, create(), headers={"deliver-at": date.isoformat()})
     Processor(component(database)).apply([dated])
     with console(database) as client:
-        assert f"in 90 days, on {date:%Y-%m-%d}" in client.get("/waiting", headers=HTML).text
+        assert (
+            f"in 90 days, on {date:%Y-%m-%d}" in client.get("/waiting?planned=1", headers=HTML).text
+        )
 
 
 def incidents(database: Database) -> None:

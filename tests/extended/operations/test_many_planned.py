@@ -89,9 +89,9 @@ def test_all_figures_have_the_same_estimate_and_say_that_it_is_one(shop):
     page = shop.client.get("/waiting").json()
     assert (page["is_estimate"], page["states"]["planned"]) == (True, deadlines + tasks)
     assert (page["states"]["due"], page["tasks"][0]["scheduled"]) == (1, tasks)
-    html = shop.page("/waiting")
-    assert f"About {deadlines + tasks + 1:,} commands waiting" in html
-    assert f"--group {groups[BOOK]['id']}" in html
+    assert "1 command waiting" in shop.page("/waiting")
+    html = shop.page("/waiting?planned=1")
+    assert f"About {deadlines + tasks:,} commands planned" in html
     assert f'name="cause" value="{groups[BOOK]["id"]}"' not in html
 
     shop.client.app.state.console.sampler.take_sample()
@@ -178,13 +178,13 @@ def test_a_period_finds_a_new_deadline_and_says_if_it_may_miss_others(shop, monk
     new_id = shop.book(3, days=500)
     assert new_id in [each["id"] for each in printed("waiting", "list", "--since", "1h")]
     assert shop.client.get("/waiting?since=1h").json()["count"] == 3
-    assert OMITTED_PLANNED_NOTICE not in shop.page("/waiting?since=1h")
+    assert OMITTED_PLANNED_NOTICE not in shop.page("/waiting?since=1h&planned=1")
 
     monkeypatch.setattr(reader, "MAX_RECENT_COMMANDS", 2)
     result = worker("waiting", "list", "--since", "1h", "--json")
     assert new_id in result.stdout
     assert OMITTED_PLANNED_NOTICE in result.stderr
-    assert OMITTED_PLANNED_NOTICE in shop.page("/waiting?since=1h")
+    assert OMITTED_PLANNED_NOTICE in shop.page("/waiting?since=1h&planned=1")
     assert shop.client.get("/waiting?since=1h").json()["count"] == 3
     assert OMITTED_PLANNED_NOTICE in worker("waiting", "groups", "--since", "1h").stderr
     assert (

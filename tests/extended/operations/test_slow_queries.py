@@ -45,7 +45,7 @@ def test_the_overview_calls_the_database_slow(postgresql, slow_status):
 
     sentences = " ".join(finding.sentence for finding in sampler.findings)
     assert "The database is slow or locked." in sentences
-    assert '<h2>Database</h2><p class="big">slow</p>' in page
+    assert "Database</a> <b>slow</b>" in page
     assert "Cannot connect to PostgreSQL" not in sentences
     assert sampler.database_down_since is None
 

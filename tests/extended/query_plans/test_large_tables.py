@@ -11,7 +11,7 @@ from sqlalchemy import NullPool, Pool, create_engine, event, text
 
 from benchmarks.copies import copy_applied, copy_planned
 from persistence.engine.database import Database
-from persistence.inbox.purge import INBOX_PURGE_RULE
+from persistence.inbox.purge import FURTHER_SUBJECT_PURGE_RULE, INBOX_PURGE_RULE
 from persistence.inbox.status import read_last_applied_at
 from persistence.relay_session import RelaySession
 from persistence.tables import retries
@@ -47,6 +47,7 @@ PAGES = (
     "/operations",
     "/waiting",
     "/waiting?skip=100",
+    "/waiting?planned=1",
     "/waiting?failed=1",
     "/waiting?since=1h",
     "/waiting?since=50d",
@@ -68,8 +69,10 @@ COMMANDS = (
     f"waiting now --group {group_of_pending_tasks(CHARGE)} --yes",
     f"waiting move {FAILED_ID} --to 1h",
     "show booking 777",
+    "republish --since 1h --dry-run",
     "dead groups",
 )
+MAX_ROWS_OF_TIMELINE = 200
 SELECT_ROWS_READ = """
     SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables)
         + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)
@@ -165,6 +168,7 @@ def purge(url):
     with Database(url) as database, closing(RelaySession(database, "tests")) as session:
         assert session.check_clock_before_purge(30) is None
         assert session.purge(INBOX_PURGE_RULE, 30) == 0
+        assert session.purge(FURTHER_SUBJECT_PURGE_RULE, 30) == 0
 
 
 def look_for_work(url):
@@ -231,3 +235,10 @@ def test_ten_times_as_many_planned_and_ended_commands_cost_no_more_rows(tables):
     assert few["/waiting"] > FEW, "the rows are counted"
     grown = [name for name in few if many[name] > MAX_GROWTH * few[name] + NOISE]
     assert {name: (few[name], many[name]) for name in grown} == {}
+
+    execute(url, "UPDATE inbox SET recorded_at = '2020-01-01 00:00:00' WHERE subject_id = '777'")
+    assert "booking.Booked" in worker("history", "777").output
+    # SQLite's count of instructions includes reading the schema.
+    baseline = rows_read(partial(run_command, "audit list")) if url.startswith("sqlite") else 0
+    limit = MAX_ROWS_OF_TIMELINE * (10 if baseline else 1)
+    assert rows_read(partial(run_command, "history 777")) - baseline < limit

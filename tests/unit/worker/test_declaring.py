@@ -23,5 +23,5 @@ def test_it_says_whether_it_has_declared_or_only_checked(monkeypatch, declares, 
         "worker.cli.declare.load_settings_and_logging", lambda: settings(declare=declares)
     )
     monkeypatch.setattr("worker.settings.Broker", lambda *arguments: nullcontext())
-    monkeypatch.setattr("worker.amqp.topology.declare", lambda *arguments: None)
+    monkeypatch.setattr("worker.amqp.topology.declare", lambda *arguments, **options: None)
     assert worker("declare").output == said

@@ -82,6 +82,9 @@ def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Dat
     confirmed.confirmed = True
 
     with RelaySession(postgresql, "tests") as session:
+        (first,) = source.read(session, 1000)  # The first event of a term also records its route.
+        source.settle(session, [(first, confirmed)], 0.0)
+        created_thing(Processor(parts))
         with round_trips(driver_of(session._connection)) as verbs:
             (row,) = source.read(session, 1000)
             source.settle(session, [(row, confirmed)], 0.0)

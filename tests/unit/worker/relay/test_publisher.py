@@ -47,6 +47,13 @@ class FakeSession:
     def __init__(self) -> None:
         self.rows: list[OutboxRow] = []
         self.asked: list[int] = []
+        self.has_route = True
+
+    def record_routed(self, event_type: str) -> None:
+        self.has_route = True
+
+    def record_returned(self, event_type: str, cause_ids: Any) -> bool:
+        return self.has_route
 
     def read_oldest(self, limit: int, kind: str) -> list[OutboxRow]:
         self.asked.append(limit)
@@ -360,6 +367,13 @@ def unwanted(events: PublisherHarness, times: int, every: float) -> list[Any]:
 def test_events_that_reach_nobody_are_an_error_that_names_the_exchange(events):
     (log,) = unwanted(events, 1, 0)
     assert (log["log_level"], log["target"]) == ("error", "tests.events")
+
+
+def test_events_that_never_had_a_subscriber_are_one_warning(events):
+    events.session.has_route = False
+    (log,) = unwanted(events, 13, every=10)
+    assert (log["log_level"], log["target"]) == ("warning", "tests.events")
+    assert events.shown("returned_total") == 13
 
 
 def test_events_that_reach_nobody_are_said_again_each_minute(events):

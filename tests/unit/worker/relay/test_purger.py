@@ -7,7 +7,11 @@ from structlog.testing import capture_logs
 
 from persistence.engine.errors import StatementRefused
 from persistence.engine.purge_rules import PurgeRule
-from persistence.inbox.purge import INBOX_PURGE_RULE, WrongClockSuspicion
+from persistence.inbox.purge import (
+    FURTHER_SUBJECT_PURGE_RULE,
+    INBOX_PURGE_RULE,
+    WrongClockSuspicion,
+)
 from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE
 from persistence.processes.reports import PROCESS_STATUS_PURGE_RULE
@@ -118,8 +122,9 @@ def test_a_doubt_that_has_gone_is_a_new_one_when_it_comes_again(later):
 
 def test_what_has_no_setting_is_kept_for_ever():
     assert retention_days_by_table(settings()) == {
-        PROCESS_STATUS_PURGE_RULE: 7
-    }  # which is none of people's data
+        FURTHER_SUBJECT_PURGE_RULE: settings().inbox_retention_days,
+        PROCESS_STATUS_PURGE_RULE: 7,  # which is none of people's data
+    }
 
 
 def test_letters_and_what_people_have_done_end_by_settings_of_their_own():
