@@ -56,17 +56,18 @@ def encode_outcome(
     outcome: OutgoingMessage, subject: Subject | None, details: Details
 ) -> dict[str, Any]:
     """Return the value for the column `outcome`."""
-    stored = {  # faster than `_asdict`
-        "type": outcome.type,
-        "body": outcome.body,
-        "message_id": outcome.message_id,
-        "correlation_id": outcome.correlation_id,
-        "timestamp": outcome.timestamp,
-        "headers": outcome.headers,
+    type_, body, message_id, correlation_id, timestamp, headers = outcome  # `_asdict` is slower.
+    stored = {
+        "type": type_,
+        "body": body,
+        "message_id": message_id,
+        "correlation_id": correlation_id,
+        "timestamp": timestamp,
+        "headers": headers,
         _FURTHER_EVENTS_KEY: (),
     }
     # Older releases do not know the subject's columns. An event has its aggregate in headers.
-    if subject and AGGREGATE_ID_HEADER not in outcome.headers:
+    if subject and AGGREGATE_ID_HEADER not in headers:
         stored |= {"aggregate_id": subject.id, "aggregate_type": subject.type}
     if details is NO_DETAILS:
         return stored

@@ -32,7 +32,6 @@ class Outbox(InsertBuffer):
     """The messages that one transaction adds to the outbox."""
 
     _table = outbox
-    _names = "component", "reply_to", "aggregate_id", *OutgoingMessage._fields
 
     @property
     def kinds(self) -> set[str]:
@@ -48,8 +47,19 @@ class Outbox(InsertBuffer):
         reply_to: str | None = None,
         aggregate_id: UUID | None = None,
     ) -> None:
-        values = self._component_name, reply_to, aggregate_id, *message
-        self._rows.append(dict(zip(self._names, values, strict=True)))
+        type_, body, message_id, correlation_id, timestamp, headers = message
+        row = {
+            "component": self._component_name,
+            "reply_to": reply_to,
+            "aggregate_id": aggregate_id,
+            "type": type_,
+            "body": body,
+            "message_id": message_id,
+            "correlation_id": correlation_id,
+            "timestamp": timestamp,
+            "headers": headers,
+        }
+        self._rows.append(row)
 
 
 class OutboxRow(NamedTuple):

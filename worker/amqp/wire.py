@@ -294,6 +294,8 @@ def parse_correlation_header_names(text: str) -> tuple[str, ...]:
 
 def select_correlation_headers(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
     """Return those of the named headers whose values are text or integers."""
+    if not headers:
+        return {}
     return {
         name: to_storable_scalar(value)
         for name in names

@@ -19,7 +19,11 @@ from domain.messages import (
 )
 from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
-from persistence.aggregates.reference import AGGREGATE_KEY_PROPERTY
+from persistence.aggregates.reference import (
+    AGGREGATE_ID_HEADER,
+    AGGREGATE_KEY_PROPERTY,
+    AGGREGATE_TYPE_HEADER,
+)
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.store import DeadLetter, DeadLetterView
 from persistence.inbox import results
@@ -215,7 +219,7 @@ class Recorder:
         subject = self.subject_of(item)
         if outcome and item.message.is_stored:
             details = _with_origin_and_failures(details, item)
-        if outcome and (details.further_events or subject_of_event(outcome) != subject):
+        if outcome and not _changes_only(subject, outcome, details):
             changed = map(subject_of_event, [outcome, *details.further_events])
             self._unit.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
         type_ = item.message.type or ""
@@ -234,8 +238,12 @@ class Recorder:
         new_version: int | None,
     ) -> EncodedEvents:
         """Encode the events that a handler has saved, one of which is its command's outcome."""
-        encoded = [self.encode_aggregate_event(saved, cause) for saved in events]
-        outcome_messages = encoded[[saved.event for saved in events].index(outcome_event)]
+        encoded = []
+        saved_events = []
+        for saved in events:  # Comprehensions are slow for one element, which is the usual case.
+            encoded.append(self.encode_aggregate_event(saved, cause))
+            saved_events.append(saved.event)
+        outcome_messages = encoded[saved_events.index(outcome_event)]
         for outgoing in outcome_messages:
             outgoing.headers[wire.NEW_AGGREGATE_VERSION_HEADER] = new_version
         # A reply has the oldest schema version, which all subscribers can read.
@@ -317,11 +325,10 @@ class Recorder:
         headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
         if command_id:
             headers[wire.CAUSATION_HEADER] = command_id
-        headers |= {
-            wire.SCHEMA_VERSION_HEADER: schema_version,
-            **own_headers,
-            **valid_trace_headers(cause.headers),
-        }
+        headers[wire.SCHEMA_VERSION_HEADER] = schema_version
+        headers |= own_headers
+        if cause.headers:
+            headers |= valid_trace_headers(cause.headers)
         tracing = self._component.tracing
         if tracing.is_enabled:
             headers |= tracing.trace_outgoing_message(
@@ -356,6 +363,13 @@ class Recorder:
 def last_error_of(letter: DeadLetter | DeadLetterView) -> str:
     """Return the reason of a dead letter in one line, as a waiting command has its error."""
     return describe_failed_attempt(mask_secrets(letter.reason), None)
+
+
+def _changes_only(subject: Subject | None, outcome: OutgoingMessage, details: Details) -> bool:
+    """Tell quickly whether a command has one event, of its own aggregate, as most have."""
+    headers = outcome.headers
+    changed = headers.get(AGGREGATE_TYPE_HEADER), headers.get(AGGREGATE_ID_HEADER)
+    return changed == subject and not details.further_events
 
 
 def _is_safe_to_parse(item: DecodedMessage) -> bool:
