@@ -13,7 +13,7 @@ from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE
 from persistence.stored_messages import OutgoingMessage
 
 # Older releases keep only the outcome. So this key is written even if there are no further events.
-_FURTHER_EVENTS_KEY = "further"
+_FURTHER_EVENTS_KEY = "events"
 
 
 class Subject(NamedTuple):

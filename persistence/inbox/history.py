@@ -96,11 +96,11 @@ class HistoryReader:
         entries = self._select(command_ids).where(has_outcome).subquery()
         return self._fetch(select_newest_first(entries).limit(limit))
 
-    def waiting_ids(self, subject: Subject, limit: int) -> list[UUID]:
-        """Return the commands and tasks that wait, among an aggregate's latest `limit` rows."""
-        query = self._select_latest(inbox, subject).add_columns(inbox.c.status).limit(limit)
-        rows = self._database.read_by_index(query)
-        return [row.command_id for row in rows if row.status == RETRYING]
+    def waiting_ids(self, subject: Subject, limit: int) -> tuple[list[UUID], bool]:
+        """Return what waits among an aggregate's latest `limit` rows, and whether it has more."""
+        query = self._select_latest(inbox, subject).add_columns(inbox.c.status)
+        rows = self._database.read_by_index(query.limit(limit + 1))
+        return [row.command_id for row in rows[:limit] if row.status == RETRYING], len(rows) > limit
 
     def last_time_without_subjects(self) -> datetime | None:
         """Return when an older release has last recorded a command that no history can find."""

@@ -76,6 +76,22 @@ def test_a_relay_waits_for_bindings_whoever_has_created_the_exchange(system, cha
     wait_for(lambda: causes(subscriber.all()) == {command.command_id}, "the event")
 
 
+def test_an_idle_relay_waits_when_another_process_creates_the_exchange(system, channel):
+    system.work()
+    publish(system, create())
+    channel.exchange_delete(system.exchange)
+    system.call("declare")
+    system.execute("UPDATE exchanges SET missing_at = now() + interval '1 s'")
+    hold(0.5, always=lambda: system.count("outbox") == 0)
+
+    command = create()
+    system.sender().send([command])
+    wait_for(lambda: system.count("inbox") == 2, "the command")
+    hold(1, always=lambda: system.count("outbox") == 1)
+    subscriber = system.subscriber()
+    wait_for(lambda: causes(subscriber.all()) == {command.command_id}, "the event")
+
+
 def test_the_doctors_advice_sends_missed_events_again(either_system):
     system = either_system
     relay = system.start("relay")

@@ -65,7 +65,7 @@ def test_the_migration_fills_subjects_and_later_rows_of_the_old_release_are_repo
     system.start("consume")
     new_entity = str(uuid4())
     apply(system, create(new_entity))
-    assert history(system, new_entity)["notes"] == []
+    assert "older release" not in str(history(system, new_entity)["notes"])
 
 
 def test_the_migration_gives_an_ended_task_the_subject_of_its_cause(system, release):
@@ -105,6 +105,22 @@ def test_no_migration_builds_an_index_in_a_way_that_stops_commands(system, old):
     builds = [statement for statement in statements if pattern.match(statement)]
     assert any("ix_inbox_subject" in statement for statement in builds)
     assert [statement for statement in builds if "CONCURRENTLY" not in statement] == []
+
+
+def test_the_migration_fills_only_the_latest_rows_of_a_large_inbox(system, old):
+    system.call("migrate", root=old)
+    system.start("consume", root=old)
+    apply(system, create())
+    new_id = (
+        "lower(hex(randomblob(16)))" if "sqlite" in system.database_url else "gen_random_uuid()"
+    )
+    for _ in range(15):
+        system.execute(
+            f"INSERT INTO inbox SELECT component, {new_id}, digest, status, attempt, outcome,"
+            " recorded_at FROM inbox"
+        )
+    system.call("migrate")
+    assert system.query("SELECT count(*), count(subject_id) FROM inbox") == [(2**15, 20_000)]
 
 
 @pytest.mark.parametrize("by_id", [False, True], ids=["text", "aggregate"])

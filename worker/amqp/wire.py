@@ -105,7 +105,7 @@ _VALID_HEADER_NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.
 # Headers that the worker or the broker interprets, and names that a log field cannot have.
 _RESERVED_HEADER_NAME_PATTERN = re.compile(
     r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
-    r"|new-version|self|exc_info|stack_info"
+    r"|new-version|republished|self|exc_info|stack_info"
 )
 
 

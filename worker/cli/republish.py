@@ -17,7 +17,12 @@ from worker.cli.shared_options import (
 from worker.operations.actions import OperatorActions
 from worker.operations.republishing import EventSelection, Republication, require_subscriber_queue
 from worker.runtime.showing import escape_line, json_text
-from worker.runtime.units import format_count_with_noun, format_utc_time, resolve_past_time
+from worker.runtime.units import (
+    format_count_with_noun,
+    format_period_options,
+    format_utc_time,
+    resolve_past_time,
+)
 
 ORDER_WARNING = (
     "They keep their ids, so a subscriber can ignore those that it has. They arrive out of order:"
@@ -96,9 +101,11 @@ def _confirm_and_send(actions: OperatorActions, republication: Republication) ->
         try:
             actions.republish(republication, report_progress)
         except KeyboardInterrupt:
+            selection = republication.selection
+            since, until = format_period_options(selection.since, selection.until)
             raise click.ClickException(
                 f"Stopped after {republication.sent:,} of {republication.planned:,} events."
-                " To send the rest, run the same command again."
+                f" To finish, send all of them again, with --since {since} --until {until}."
             ) from None
 
 

@@ -85,7 +85,7 @@ class Redactor:
         entries = [
             replace(
                 entry,
-                error=self.redact_reason(entry.error) or None,
+                error=None,  # It may be of any kind, and so begin with a sender's text.
                 reason=None,
                 events=[replace(event, body=None) for event in entry.events],
             )

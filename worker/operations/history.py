@@ -200,13 +200,13 @@ class Historian:
         entries = self._describe(rows, set())
         if not entries:
             return None
-        aggregate = self.aggregate_of(entries[0])
+        aggregate = self._aggregate_of(entries[0])
         if aggregate is None:
             rows, notes = self._with_follow_ups(rows)
             return History(None, None, _arrange(self._describe(rows, set())), notes)
         return self.of_aggregate(aggregate, including=rows)
 
-    def aggregate_of(self, entry: HistoryEntry) -> AggregateReference | None:
+    def _aggregate_of(self, entry: HistoryEntry) -> AggregateReference | None:
         """Return the aggregate of an entry, if this release knows its kind."""
         if entry.aggregate_id is None or entry.aggregate_type is None:
             return None
@@ -221,8 +221,8 @@ class Historian:
         ended = self._inbox.ended(subject, self._limit + 1)
         # Its wait list also has the commands that an older release has stored.
         wait_list = replace(self._waiting, aggregates=[aggregate]).due_next(self._limit + 1)
-        waiting_ids = {row.id for row in wait_list[: self._limit]}
-        waiting_ids.update(self._inbox.waiting_ids(subject, self._limit))
+        latest_waiting_ids, has_older_rows = self._inbox.waiting_ids(subject, self._limit)
+        waiting_ids = {*latest_waiting_ids, *(row.id for row in wait_list[: self._limit])}
         rows = [*ended[: self._limit][::-1], *self._inbox.find(list(waiting_ids)), *including]
         rows, notes = self._with_follow_ups(rows)
         rows.sort(key=lambda row: (row.command.at, _version_after(row, subject)))
@@ -231,14 +231,14 @@ class Historian:
             notes.append(f"Only the next {self._limit:,} waiting commands are shown.")
         if len(ended) > self._limit:
             notes.append(f"Only the latest {self._limit:,} finished commands are shown.")
-        elif not _has_every_version(ended, subject):
-            notes.append(self._explain_retention())
-        notes += self._explain_older_releases(ended, subject)
-        unsent_ids = {event.message_id for event in self.unsent_events(subject)}
+        if has_older_rows:
+            notes.append(f"Waiting tasks are shown only among the latest {self._limit:,} entries.")
+        notes += [*self._explain_older_releases(ended, subject), self._explain_retention()]
+        unsent_ids = {event.message_id for event in self._unsent_events(subject)}
         entries = _arrange(self._describe(rows, unsent_ids))
         return History(aggregate.type, aggregate.id, entries, notes)
 
-    def unsent_events(self, subject: Subject) -> list[OutgoingMessage]:
+    def _unsent_events(self, subject: Subject) -> list[OutgoingMessage]:
         """Return the latest events of an aggregate that are in the outbox, the newest first."""
         headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
         return find_unsent_events(*self._scope, headers, self._limit)
@@ -270,7 +270,10 @@ class Historian:
                 " release has recorded commands without their aggregates."
             )
         if any(row.is_partial for row in ended):
-            yield "An older release has kept only the first event of a command, and no error."
+            yield (
+                "An older release has kept only the first event of a command, and no error."
+                " Some of its tasks may be missing."
+            )
 
     def _describe(self, rows: Sequence[HistoryRow], unsent_ids: set[str]) -> list[HistoryEntry]:
         waiting_ids = [row.id for row in rows if row.command.state == "waiting"]
@@ -403,11 +406,6 @@ def _version_after(row: HistoryRow, subject: Subject) -> tuple[float, bool]:
         return max(versions), False
     headers = row.command.outcome.headers if row.command.outcome else {}
     return headers.get(NEW_AGGREGATE_VERSION_HEADER, float("inf")), True
-
-
-def _has_every_version(ended: Sequence[HistoryRow], subject: Subject) -> bool:
-    versions = {version for row in ended for version in _versions(row, subject)}
-    return bool(versions) and len(versions) == max(versions)
 
 
 def _parse_times(texts: Sequence[str]) -> list[datetime]:

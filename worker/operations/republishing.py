@@ -101,11 +101,12 @@ class Republication(AbstractContextManager["Republication"]):
 
     def __init__(self, component: Component, reader: Database, selection: EventSelection) -> None:
         self._component = component
-        self._scope = component.database, component.settings.component_name
+        self._component_name = component.settings.component_name
         self._reader = reader
-        self._history = HistoryReader(reader, component.settings.component_name)
+        self._history = HistoryReader(reader, self._component_name)
         self._plan = sqlite3.connect("")
         self._returns: list[Route] = []
+        self._found_types: set[str] = set()
         self.selection = selection
         self.planned = 0
         self.sent = 0
@@ -118,21 +119,21 @@ class Republication(AbstractContextManager["Republication"]):
 
     def plan(self) -> None:
         """Find the events, and count what cannot be republished."""
-        _, component_name = self._scope
-        self._returns = read_routes_with_returns(self._reader, component_name)
+        self._returns = read_routes_with_returns(self._reader, self._component_name)
         self._plan.execute(_CREATE_PLAN)
         for row in self._history.applied_between(self.selection.since, self.selection.until):
             self._add_to_plan(row)
         retention = timedelta(days=self._component.settings.inbox_retention_days)
         border = self._reader.now() - retention
-        oldest, _ = read_inbox_time_span(self._reader, component_name)
+        oldest, _ = read_inbox_time_span(self._reader, self._component_name)
         stored_since = min(oldest or border, border)
         if self.selection.since < stored_since:
             self.purged_before = stored_since
 
     def describe_gaps(self) -> list[str]:
         """Return a sentence for each reason why events of the period may be missing."""
-        sentences = []
+        missing_types = sorted(set(self.selection.types) - self._found_types)
+        sentences = [f"The period has no event of the type {name!r}." for name in missing_types]
         if self.purged_before:
             sentences.append(
                 f"The events before {format_utc_time(self.purged_before)} UTC have been purged"
@@ -162,7 +163,7 @@ class Republication(AbstractContextManager["Republication"]):
                 # Commands need the database and the broker, too.
                 sleep(min(monotonic() - started_at, MAX_PAUSE_SECONDS))
         for route in filter(self.selection.covers, self._returns):
-            clear_returns(*self._scope, route)
+            clear_returns(self._component.database, self._component_name, route)
 
     def _add_to_plan(self, row: HistoryRow) -> None:
         events = row.events
@@ -176,6 +177,7 @@ class Republication(AbstractContextManager["Republication"]):
             values = row.id.bytes, position, *subject, event.headers[AGGREGATE_VERSION_HEADER]
             self._plan.execute("INSERT INTO events VALUES (?, ?, ?, ?, ?)", values)
             self.planned += 1
+            self._found_types.add(event.type)
 
     def _read_messages(self, page: Sequence[tuple[bytes, int]]) -> Iterator[OutgoingMessage]:
         """Yield the events of a page, except those that were forgotten or purged since the plan."""
@@ -205,14 +207,13 @@ class Republication(AbstractContextManager["Republication"]):
     def _wait_for_relay(self, report_progress: ProgressCallback) -> None:
         """Wait until the outbox has none of the messages that it has now."""
         kind = MESSAGE_KIND_REPLY if self.selection.queue else MESSAGE_KIND_EVENT
-        _, component_name = self._scope
         started_at = monotonic()
-        first_range = ids = read_outbox_id_range(self._reader, component_name, kind)
+        first_range = ids = read_outbox_id_range(self._reader, self._component_name, kind)
         report_progress(self.sent, 0.0)
         while first_range and ids and ids[0] <= first_range[1]:
             sleep(RELAY_POLL_SECONDS)
             report_progress(self.sent, monotonic() - started_at)
-            ids = read_outbox_id_range(self._reader, component_name, kind)
+            ids = read_outbox_id_range(self._reader, self._component_name, kind)
 
 
 def require_subscriber_queue(settings: Settings, queue: str) -> None:

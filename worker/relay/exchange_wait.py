@@ -5,6 +5,7 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.outbox.routes import record_missing_exchange
+from persistence.relay_session import RelaySession
 from persistence.schema.inspection import is_missing_sqlite_file
 from worker.amqp.bindings import RENEW_BINDINGS_INTERVAL_SECONDS
 from worker.amqp.broker import Broker
@@ -17,6 +18,7 @@ CHECK_INTERVAL_SECONDS = 1.0
 # An exchange that was declared again has no bindings, and would drop every event.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
 RECORD_TIMEOUT_SECONDS = 2.0
+READ_RECORD_INTERVAL_SECONDS = 0.2
 
 
 def announce_missing_exchange(settings: Settings) -> None:
@@ -41,24 +43,30 @@ class ExchangeWait:
         self._may_be_missing = False
         self._is_logged = False
         self._ends_at = 0.0
+        self._read_record_at = 0.0
 
     def begin(self) -> None:
         """Begin to wait, because the exchange is missing, or may have been until a moment ago."""
         self._may_be_missing = True
 
-    def resume(self, seconds_waited: float) -> None:
-        """Wait for the rest of the time, because a process has created the exchange a while ago."""
-        seconds_left = WAIT_FOR_BINDINGS_SECONDS - abs(seconds_waited)  # A clock may step back.
-        self._ends_at = max(self._ends_at, monotonic() + seconds_left)
-
-    def seconds_left(self, broker: Broker) -> float:
+    def seconds_left(self, broker: Broker, session: RelaySession) -> float:
         """Return the seconds after which to ask again, or 0 if events may be published now."""
         if self._may_be_missing:
             if self._is_missing(broker):
                 return CHECK_INTERVAL_SECONDS
             self._may_be_missing = False
             self._ends_at = monotonic() + WAIT_FOR_BINDINGS_SECONDS
+        if monotonic() >= self._read_record_at:
+            self._read_record(session)
         return max(0.0, self._ends_at - monotonic())
+
+    def _read_record(self, session: RelaySession) -> None:
+        """Wait also if another process has created the exchange, or this one before a restart."""
+        self._read_record_at = monotonic() + READ_RECORD_INTERVAL_SECONDS
+        age = session.seconds_since_exchange_was_missing()
+        if age is not None:
+            seconds_left = WAIT_FOR_BINDINGS_SECONDS - abs(age)  # A clock may step back.
+            self._ends_at = max(self._ends_at, monotonic() + seconds_left)
 
     def _is_missing(self, broker: Broker) -> bool:
         # If the broker forbids this check, the relay publishes. A failure restarts the wait.

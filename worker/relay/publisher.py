@@ -284,7 +284,8 @@ class BatchPublisher(Generic[Item]):
     # Publishing
 
     def _publish_next_batch(self, session: RelaySession) -> None:
-        if self._exchange_wait and (seconds := self._exchange_wait.seconds_left(self._main)):
+        wait = self._exchange_wait
+        if wait and (seconds := wait.seconds_left(self._main, session)):
             self._resume_at = monotonic() + seconds
             return
         items = self._source.read(session, self._batch_size)

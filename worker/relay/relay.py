@@ -144,10 +144,6 @@ class Relay:
         )
         with broker.close_on_error():
             self._topology.declare(broker)
-            # Another process may have created the exchange, or this one before its restart.
-            seconds_waited = session.seconds_since_exchange_was_missing()
-        if seconds_waited is not None:
-            self._exchange_wait.resume(seconds_waited)
         with self._pause.polling_connection(broker.step), broker, ExitStack() as stack:
             self._health.record_connection(broker)
             if (fileno := session.fileno()) is not None:

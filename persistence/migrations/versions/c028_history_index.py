@@ -20,7 +20,7 @@ FILL_SUBJECTS = """
     ),
     latest AS MATERIALIZED (
         SELECT component, command_id, {outcome} AS outcome
-        FROM components JOIN inbox ON {is_among_latest}
+        FROM components {join_latest}
     ),
     sources AS MATERIALIZED (
         SELECT component, command_id, CASE
@@ -48,7 +48,7 @@ EXPRESSIONS_BY_DIALECT = {
     "postgresql": {
         # PostgreSQL extracts nothing from JSON that has a NUL anywhere.
         "outcome": r"CAST(replace(CAST(outcome AS text), '\u0000', '\u0001') AS json)",
-        "is_among_latest": f"inbox.ctid = ANY(ARRAY({SELECT_LATEST.format(row='ctid')}))",
+        "join_latest": f", LATERAL ({SELECT_LATEST.format(row='*')}) AS inbox",
         "subject_type": (
             "coalesce(outcome ->> 'aggregate_type', outcome -> 'headers' ->> 'aggregate-type')"
         ),
@@ -59,7 +59,7 @@ EXPRESSIONS_BY_DIALECT = {
     },
     "sqlite": {
         "outcome": "outcome",
-        "is_among_latest": f"inbox.rowid IN ({SELECT_LATEST.format(row='rowid')})",
+        "join_latest": f"JOIN inbox ON inbox.rowid IN ({SELECT_LATEST.format(row='rowid')})",
         "subject_type": (
             "coalesce(json_extract(outcome, '$.aggregate_type'),"
             " json_extract(outcome, '$.headers.aggregate-type'))"

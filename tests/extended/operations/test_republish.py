@@ -81,6 +81,8 @@ def test_the_period_and_the_type_select(apply, database, monkeypatch):
     assert count("--since", "1h", "--until", between) == 3
     assert count("--since", between) == 2
     assert count("--since", "1h", "--type", "thing.Created") == 3
+    output = succeed(*LAST_HOUR, "--type", "thing.Created", "--type", "Typo", "--dry-run").output
+    assert ("type 'Typo'" in output, "type 'thing.Created'" in output) == (True, False)
 
 
 def test_a_purged_period_is_reported(apply):

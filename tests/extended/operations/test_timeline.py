@@ -187,7 +187,8 @@ def test_a_timeline_has_follow_ups_for_others_and_their_commands_that_change_it(
         (0, "book.Recall", "applied"),
         (1, "book.Release", "due"),
     ]
-    assert read_json("history", "patron", "1234")["notes"] == []
+    (note,) = read_json("history", "patron", "1234")["notes"]
+    assert "30 days ago, or were forgotten" in note
 
 
 def test_a_limit_that_cuts_a_batch_keeps_its_latest_versions(library):
@@ -199,6 +200,7 @@ def test_a_limit_that_cuts_a_batch_keeps_its_latest_versions(library):
     versions = [event["version"] for entry in history["entries"] for event in entry["events"]]
     assert versions == [18, 19, 20]
     assert "Only the latest 3 finished commands are shown." in history["notes"]
+    assert "Waiting tasks are shown only among the latest 3 entries." in history["notes"]
 
 
 def test_rejected_and_invalid_commands_are_shown_with_their_reasons(library):
@@ -250,14 +252,14 @@ def test_a_visitor_without_the_role_bodies_sees_the_steps_but_no_content(library
     assert [secret for secret in secrets if secret in seen] == []
 
 
-def test_a_visitor_without_the_role_bodies_sees_only_the_class_of_an_error(shop):
-    task_id = shop.book(17)
-    finish(shop, PROVIDER_DOWN, Succeeded([]))
+def test_a_visitor_without_the_role_bodies_sees_no_word_of_an_error(library):
+    command_id = library.send("patron.CancelHold", {"patron_id": 1, "AdaLovelace": 1})
+    assert read_json("history", command_id)["entries"][0]["error"].startswith("AdaLovelace: ")
     login = {"authorization": f"Bearer {READER.secret}"}
-    with console(shop.database, READER, aggregates=None) as client:
-        for address in (f"/aggregate?command={task_id}", f"/command?id={task_id}"):
+    with console(library.database, READER, aggregates=None) as client:
+        for address in (f"/aggregate?command={command_id}", f"/command?id={command_id}"):
             seen = client.get(address, headers=login).text + page(client, address, **login)
-            assert ("OSError" in seen, "the provider is down" in seen) == (True, False)
+            assert ("patron.CancelHold" in seen, "AdaLovelace" in seen) == (True, False)
 
 
 def test_a_look_at_a_history_is_audited(shop):

@@ -59,11 +59,10 @@ def _look_up_and_redact(request: ConsoleRequest, search_text: str) -> dict[str, 
 
 def _redact_command_status_report(redactor: Redactor, result: dict[str, Any]) -> dict[str, Any]:
     """Redact a command search result for a user who may not see message bodies."""
-    redacted = dict(result)
+    redacted = result | {"error": None}
     if result["waiting"]:
         error = redactor.redact_reason(result["waiting"]["error"])
         redacted["waiting"] = {**result["waiting"], "error": error}
-    redacted["error"] = redactor.redact_reason(result["error"]) or None
     if result["outcome"]:
         redacted["outcome"] = redact_event(result["outcome"])
     redacted["unsent_events"] = [redact_event(event) for event in result["unsent_events"]]

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
+from datetime import timedelta
 from functools import partial
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -31,6 +32,7 @@ from worker.runtime.units import DURATION_CLICK_TYPE, DURATION_OR_TIME_CLICK_TYP
 
 COMMANDS_PER_PAGE = 100
 MAX_WAIT_CAUSES_LISTED = 200
+MAX_PAGE_AGE = timedelta(days=7)
 TIME_FIELD = click.DateTime(["%Y-%m-%dT%H:%M:%S.%f%z"])
 SORTABLE_COLUMNS = ("type", "error", "aggregate_id", "attempt", "since", "due_at")
 
@@ -167,7 +169,10 @@ def _confirmed_ids(
     if count is None:
         raise invalid_field_error("count", "Give the number of commands that were shown.")
     request.require_confirmed_count(count)
-    within = matching.within and matching.within + (matching.database.now() - shown_at)
+    age = matching.database.now() - shown_at
+    if abs(age) > MAX_PAGE_AGE:
+        raise invalid_field_error("shown_at", "This page is too old. Load it again.")
+    within = matching.within and matching.within + age
     shown = replace(matching, within=within, planned=False, shown_at=shown_at)
     return shown.ids(cause)[:count]
 

@@ -91,13 +91,13 @@ def _build_returned_events_warning(returned: ReturnedEvents) -> CheckFinding:
     )
     if returned.until:
         sentence += f" to {format_utc_time(returned.until)} UTC."
-        first_step = "Run"
+        first_step = "Check that the subscriber is bound, because a watcher also counts as a queue"
     else:
         sentence += " on. No later event has reached a queue yet."
-        first_step = "Restore the subscriber's binding, and then run"
+        first_step = "Restore the subscriber's binding"
     remedy = (
-        f"{first_step} `{republish_command(returned)}`. If nobody needs them, use the option"
-        " --dismiss alone."
+        f"{first_step}. Then run `{republish_command(returned)}`. If nobody needs them, use the"
+        " option --dismiss alone."
     )
     return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, affected_commands=returned.events)
 

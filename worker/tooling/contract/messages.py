@@ -179,6 +179,10 @@ def _event_headers_schema(
             "The number of the event within its aggregate, starting at 1.", minimum=1
         )
         required = [*headers]
+        headers["republished"] = {
+            "type": "boolean",
+            "description": "Only in an event that an operator has published again, out of order.",
+        }
     headers[NEW_AGGREGATE_VERSION_HEADER] = integer_schema(
         "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
     )
