@@ -1,4 +1,4 @@
-"""How the column `outcome` encodes what became of a command.
+"""Encodes a command's outcome and details for the column `outcome`.
 
 It is a JSON object with the fields of the outcome's message. Everything else that may hold
 personal data is a further key of that object, because every release's `forget` erases this column.
@@ -24,7 +24,7 @@ class Subject(NamedTuple):
 
 
 class Details(NamedTuple):
-    """What the history keeps of an ended command, beside its outcome.
+    """The data that the history keeps of an ended command, beside its outcome.
 
     Attributes:
         further_events: The other messages of its aggregates' events, in all published versions.

@@ -86,7 +86,7 @@ class HistoryReader:
             rows += self._fetch(self._select(command_ids[start : start + OUTCOMES_PER_QUERY]))
         return rows
 
-    def ended(self, subject: Subject, limit: int) -> list[HistoryRow]:
+    def ended_commands(self, subject: Subject, limit: int) -> list[HistoryRow]:
         """Return an aggregate's latest ended commands, the newest first, without forgotten ones."""
         has_outcome = inbox.c.outcome.is_not(sa.null())
         command_ids = [
@@ -97,7 +97,7 @@ class HistoryReader:
         return self._fetch(select_newest_first(entries).limit(limit))
 
     def waiting_ids(self, subject: Subject, limit: int) -> tuple[list[UUID], bool]:
-        """Return what waits among an aggregate's latest `limit` rows, and whether it has more."""
+        """Return the waiting ids of an aggregate's latest `limit` rows, and whether it has more."""
         query = self._select_latest(inbox, subject).add_columns(inbox.c.status)
         rows = self._database.read_by_index(query.limit(limit + 1))
         return [row.command_id for row in rows[:limit] if row.status == RETRYING], len(rows) > limit

@@ -1,4 +1,4 @@
-"""What the broker does with events: which reach a queue, and when their exchange was missing.
+"""Records which types of events reach a queue, and when the event exchange was missing.
 
 The broker returns an event that no queue takes. That is normal for a type that nobody wants. But
 if events of its type have reached a queue before, a subscriber has missed it.

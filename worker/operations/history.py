@@ -218,7 +218,7 @@ class Historian:
     ) -> History:
         """Return the timeline of an aggregate, with these rows even if they are older than it."""
         subject = Subject(aggregate.type, str(aggregate.id))
-        ended = self._inbox.ended(subject, self._limit + 1)
+        ended = self._inbox.ended_commands(subject, self._limit + 1)
         # Its wait list also has the commands that an older release has stored.
         wait_list = replace(self._waiting, aggregates=[aggregate]).due_next(self._limit + 1)
         latest_waiting_ids, has_older_rows = self._inbox.waiting_ids(subject, self._limit)

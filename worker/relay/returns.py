@@ -1,4 +1,4 @@
-"""Tells the events that a subscriber has missed from those that nobody wants, and records them."""
+"""Records the returned events that a subscriber has missed, and counts unwanted ones."""
 
 from collections import defaultdict
 from uuid import UUID
@@ -27,7 +27,7 @@ class ReturnRecorder:
         self._never_routed: set[str] = set()
 
     def record(self, session: RelaySession, confirmed: SentMessages[OutboxRow]) -> int:
-        """Record where a batch has gone. Return how many of its events nobody has ever wanted."""
+        """Record the routes of a batch. Return how many of its events never had a subscriber."""
         by_type: dict[str, SentMessages[OutboxRow]] = defaultdict(list)
         for row, status in confirmed:
             by_type[row.message.type if self._routes_by_type else ALL_TYPES].append((row, status))
