@@ -89,6 +89,8 @@ def read_ended_commands(
     commands = []
     for aggregate in aggregates:
         subject = Subject(aggregate.type, str(aggregate.id))
-        commands += [row.command for row in reader.ended(subject, MAX_ITEMS_PER_REPORT_LIST)]
+        commands += [
+            row.command for row in reader.ended_commands(subject, MAX_ITEMS_PER_REPORT_LIST)
+        ]
     commands.sort(key=lambda command: command.at or 0, reverse=True)
     return commands[:MAX_ITEMS_PER_REPORT_LIST]
