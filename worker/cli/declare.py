@@ -12,7 +12,7 @@ from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose, import_definition
 from worker.operations.actions import audit_if_database_reachable
-from worker.relay.exchange_wait import announce_missing_exchange
+from worker.runtime.new_exchange import announce_new_exchange
 from worker.settings import Settings
 
 
@@ -26,7 +26,9 @@ def declare_topology() -> None:
     queue_names = [settings.command_queue]
     obstacles: dict[Binding, BindingObstacle] = {}
     with settings.open_broker("declare") as broker:
-        on_missing_exchange = partial(announce_missing_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.database_url, settings.component_name
+        )
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
         if bindings:
             queue = subscription_queue_declaration(settings.component_name)

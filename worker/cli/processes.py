@@ -27,7 +27,6 @@ from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
-from worker.relay.exchange_wait import announce_missing_exchange
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
@@ -40,6 +39,7 @@ from worker.runtime.health import Health, require_schema
 from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
+from worker.runtime.new_exchange import announce_new_exchange
 from worker.runtime.output import exit_immediately
 from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, Presence
 from worker.runtime.stop import StopFlag, exit_if_threads_remain
@@ -116,7 +116,9 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
     with settings.open_database() as database, ignore_outage:
         require_schema(database)
     with ignore_outage, settings.open_broker("run") as broker:
-        on_missing_exchange = partial(announce_missing_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.database_url, settings.component_name
+        )
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
         if bindings:
             _declare_subscriptions(broker, settings, bindings)

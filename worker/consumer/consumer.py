@@ -34,10 +34,10 @@ from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
-from worker.relay.exchange_wait import announce_missing_exchange
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
+from worker.runtime.new_exchange import announce_new_exchange
 from worker.runtime.outage import OutageRetrier
 from worker.runtime.pause import Pause
 from worker.runtime.stop import StopFlag
@@ -72,7 +72,9 @@ class Consumer:
         self._health = health
         self._pause = pause
 
-        on_missing_exchange = partial(announce_missing_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.database_url, settings.component_name
+        )
         self._topology = TopologyDeclarer(settings, "queue", on_missing_exchange)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False

@@ -2,37 +2,17 @@
 
 from time import monotonic
 
-from persistence.engine.database import Database
-from persistence.engine.errors import PersistenceError
-from persistence.outbox.routes import record_missing_exchange
 from persistence.relay_session import RelaySession
-from persistence.schema.inspection import is_missing_sqlite_file
 from worker.amqp.bindings import RENEW_BINDINGS_INTERVAL_SECONDS
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_exchange
 from worker.amqp.topology import inspect_declaration
 from worker.runtime.logger import log
-from worker.settings import Settings
 
 CHECK_INTERVAL_SECONDS = 1.0
 # An exchange that was declared again has no bindings, and would drop every event.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
-RECORD_TIMEOUT_SECONDS = 2.0
 READ_RECORD_INTERVAL_SECONDS = 0.2
-
-
-def announce_missing_exchange(settings: Settings) -> None:
-    """Make every relay wait for bindings. A process calls this before it creates the exchange.
-
-    If the database fails, this is only logged: an event that is lost then can be republished.
-    """
-    with Database(settings.database_url, RECORD_TIMEOUT_SECONDS) as database:
-        if is_missing_sqlite_file(database):
-            return
-        try:
-            record_missing_exchange(database, settings.component_name)
-        except PersistenceError as error:
-            log.info("cannot tell the relay that its exchange is new", error=str(error))
 
 
 class ExchangeWait:

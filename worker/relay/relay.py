@@ -18,7 +18,7 @@ from persistence.relay_session import RelaySession
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
-from worker.relay.exchange_wait import ExchangeWait, announce_missing_exchange
+from worker.relay.exchange_wait import ExchangeWait
 from worker.relay.outbox_source import EventSource, ReplySource
 from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
@@ -32,6 +32,7 @@ from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
 from worker.runtime.metrics import Metrics
+from worker.runtime.new_exchange import announce_new_exchange
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import MAX_MAIN_LOOP_WAIT_SECONDS, Pause
 from worker.runtime.stop import StopFlag
@@ -134,7 +135,7 @@ class Relay:
         self._retry_database.record_recovery()
 
     def _wait_for_new_exchange(self) -> None:
-        announce_missing_exchange(self._settings)
+        announce_new_exchange(self._settings.database_url, self._settings.component_name)
         self._exchange_wait.begin()
 
     def _publish_as_leader(self, session: RelaySession) -> None:

@@ -27,7 +27,7 @@ def tiles(client) -> dict[str, tuple[str, str]]:
     """Return the tiles, and the parts of the line about servers and processes."""
     html = client.get("/", headers=HTML).text
     tile = r'<h2>(.*?)</h2><p class="big">(.*?)</p><p class="sub">(.*?)</p>'
-    service = r'>(\w+)(?:</a>)? <b>(.*?)</b>(?: <span class="sub">(.*?)</span>)?</li>'
+    service = r'>(\w+)(?:</a>)? <b>(.*?)</b>(?: <span class="sub">\((.*?)\)</span>)?</li>'
     found = re.findall(tile, html) + re.findall(service, html)
     return {title: (value, detail) for title, value, detail in found}
 

@@ -119,6 +119,8 @@ def test_a_button_applies_to_the_commands_that_were_shown(database, count):
     change(database, deadline_id, due_at=database.now())
     with console(database) as client:
         assert client.post("/waiting/cancel", data={"id": str(ended_id)}).status_code == 200
+        far_away = fields | {"shown_at": "9999-12-31T23:59:59.000000-23:00"}
+        assert client.post("/waiting/cancel", data=far_away).status_code == 422
         answer = client.post("/waiting/cancel", data=fields)
     assert answer.json() == {"cancelled": count - 1}
     cancelled = {row["command_id"] for row in rows(database, dead_letters)}
