@@ -7,6 +7,30 @@ revision = "c027"
 down_revision = "c026"
 
 EXACT_TEXT = sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
+# A worker whose privileges were granted table by table would stop at the first new table. So each
+# role that reads or writes the outbox may do the same with the new tables, and those of c026.
+GRANT_LIKE_OUTBOX = """
+    DO $$
+    DECLARE
+        new_tables text := 'further_subjects, routes, exchanges, task_pauses, task_rates';
+        role_name text;
+        is_writer boolean;
+    BEGIN
+        FOR role_name, is_writer IN
+            SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+                bool_or(privilege_type <> 'SELECT')
+            FROM pg_class, aclexplode(relacl)
+            WHERE oid = to_regclass('outbox') AND privilege_type IN ('SELECT', 'INSERT', 'DELETE')
+            GROUP BY grantee
+        LOOP
+            EXECUTE 'GRANT SELECT ON ' || new_tables || ' TO ' || role_name;
+            IF is_writer THEN
+                EXECUTE 'GRANT INSERT, UPDATE, DELETE ON ' || new_tables || ' TO ' || role_name;
+                EXECUTE 'GRANT USAGE ON SEQUENCE further_subjects_id_seq TO ' || role_name;
+            END IF;
+        END LOOP;
+    END $$
+"""
 
 
 def upgrade() -> None:
@@ -43,6 +67,8 @@ def upgrade() -> None:
         sa.Column("missing_at", sa.DateTime(timezone=True), nullable=False),
         sa.PrimaryKeyConstraint("component", name="pk_exchanges"),
     )
+    if op.get_context().dialect.name == "postgresql":
+        op.execute(GRANT_LIKE_OUTBOX)
     # These come last, because they lock the inbox until the commit. They rewrite no row.
     op.add_column("inbox", sa.Column("type", sa.Text()))
     op.add_column("inbox", sa.Column("subject_type", EXACT_TEXT))

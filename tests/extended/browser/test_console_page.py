@@ -453,7 +453,7 @@ def test_choosing_a_planned_command_shows_a_warning(page: Page, world: ReplaySce
     properties = {"type": "thing.UpdateValue", "headers": {}}
     planned = retries.update().values(reason="date", error=None, properties=properties)
     world.database.write(planned)
-    page.goto("/waiting")
+    page.goto("/waiting?planned=1")
     warning = page.get_by_text("Selected commands that are only planned")
     expect(warning).to_be_hidden()
     page.get_by_role("checkbox", name="Choose command").check()

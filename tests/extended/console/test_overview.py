@@ -69,7 +69,7 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
         wait_for(lambda: client.get("/").json()["now"], "a look")
         page = client.get("/", headers={"accept": "text/html"}).text
     tile = page.partition(">Consumers</a>")[2].partition("</li>")[0]
-    assert re.sub(r"<.*?>", " ", tile).split() == ["2", "1", "active,", "1", "standby"]
+    assert re.sub(r"<.*?>", " ", tile).split() == ["2", "(1", "active,", "1", "standby)"]
 
 
 def test_new_dead_letters_are_red_and_lead_to_their_cause(at_work, sqlite, verdict: Verdict):

@@ -112,7 +112,7 @@ def test_what_people_do_names_the_same_actions():
         for page in CONSOLE_HTTP_ROUTES
         if action(page) != NONE
     }
-    assert told == named | {(NONE, "`dead import`")}
+    assert told == named | {(NONE, "`dead import`"), (NONE, "`republish`")}
 
 
 def name(page: ConsoleRoute) -> str:

@@ -145,12 +145,25 @@ def test_an_existing_worker_keeps_working_from_the_commit_of_the_migration(
     assert_forgets_and_purges(worker)
 
 
+def test_new_tables_let_a_worker_write_and_a_reader_only_read(owner, create_user, alembic):
+    command.downgrade(alembic, "c022")
+    worker, reader = create_user(WORKER_GRANTS), create_user(READER_GRANTS)
+    migrate(owner)
+    execute(worker, "SELECT nextval('further_subjects_id_seq')")
+    for table in ("further_subjects", "routes", "exchanges", "task_pauses", "task_rates"):
+        execute(worker, f"DELETE FROM {table}")
+        execute(reader, f"SELECT * FROM {table}")
+        with pytest.raises(PersistenceError, match="permission denied"):
+            execute(reader, f"DELETE FROM {table}")
+
+
 def test_the_sql_script_of_the_migrations_makes_working_functions(owner, create_user, alembic):
     command.downgrade(alembic, "c014")
     worker = create_user(WORKER_GRANTS)
     alembic.output_buffer = script = StringIO()
     command.upgrade(alembic, "c014:c017", sql=True)
-    command.upgrade(alembic, "c021:c022", sql=True)  # The eraser needs its columns.
+    command.upgrade(alembic, "c021:c022", sql=True)  # The eraser needs their columns.
+    command.upgrade(alembic, "c025:c027", sql=True)
     with psycopg.connect(url_of(owner).replace("+psycopg", ""), autocommit=True) as connection:
         connection.execute(script.getvalue().encode())
     store_audit_retention_days(owner, 0)

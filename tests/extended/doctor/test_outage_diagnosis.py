@@ -194,7 +194,7 @@ def test_while_the_database_is_away_what_consumers_hold_counts(
         monitored.traffic.change(157)
         monitored.headline("Cannot connect to PostgreSQL.", "Unacknowledged: at least 157.")
         assert (
-            "The database cannot be read." in monitored.page("/").partition(">Consumers<")[2][:120]
+            "The database cannot be read." in monitored.page("/").partition(">Consumers ")[2][:120]
         )
         page = monitored.page("/letters")
         assert "The database has been unavailable since" in page

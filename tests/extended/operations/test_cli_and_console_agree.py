@@ -275,4 +275,4 @@ def test_the_table_names_each_of_them():
     page = (ROOT / "docs" / "reference" / "console.md").read_text()
     lines = page.partition("| Action | Command line |")[2].partition("\n\n")[0].splitlines()[2:]
     named = [line.split("|")[1].strip() for line in lines]
-    assert sorted(named) == sorted([*CASES, "import dead letters"])
+    assert sorted(named) == sorted([*CASES, "import dead letters", "publish events again"])

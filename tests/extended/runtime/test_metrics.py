@@ -134,6 +134,7 @@ def test_what_waits_is_shown(harness):
     assert harness.shown() == {
         "oldest_unsent_event_seconds": 0,
         "outbox_messages": 7,
+        "missed_events//": 0,
         "retries_waiting": 3,
         "waiting_commands/date": 5,
         "waiting_bytes/date": 600,
