@@ -88,13 +88,13 @@ inbox = _table_with_component_primary_key(
     sa.Column("status", sa.Text, nullable=False),
     # The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
-    # The outcome, kept to answer duplicates. inbox/encoding.py tells what else it holds.
+    # The outcome, kept to answer duplicates. Its further keys are in inbox/encoding.py.
     sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
     # When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
     # The command's type, or empty if that is unknown. Older releases leave these three NULL.
     sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The subject: the kind and the id of the aggregate to whose history the row belongs.
+    # The subject: the kind and the id of the aggregate that has this row in its history.
     sa.Column("subject_type", exact_text_type()),
     sa.Column("subject_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),

@@ -143,7 +143,7 @@ class History:
 
     @property
     def audit_parameters(self) -> dict[str, object]:
-        """What the audit log records of a look at this timeline."""
+        """The parameters of the audit entry for reading this timeline."""
         if self.type is None:
             return {"commands": [str(entry.id) for entry in self.entries]}
         return {"aggregate": str(self.id), "aggregate_type": self.type}
@@ -416,7 +416,7 @@ def _parse_times(texts: Sequence[str]) -> list[datetime]:
 
 
 def _arrange(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Put each follow-up under its cause, and what is planned after what has happened."""
+    """Sort the entries by their due time or end, and put each follow-up under its cause."""
     known_ids = {entry.id for entry in entries}
     by_cause: dict[UUID | None, list[HistoryEntry]] = defaultdict(list)
     for entry in sorted(entries, key=lambda entry: entry.due_at or entry.at):

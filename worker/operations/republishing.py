@@ -118,7 +118,7 @@ class Republication(AbstractContextManager["Republication"]):
         self._plan.close()
 
     def plan(self) -> None:
-        """Find the events, and count what cannot be republished."""
+        """Find the events, and count the forgotten and the incomplete commands."""
         self._returns = read_routes_with_returns(self._reader, self._component_name)
         self._plan.execute(_CREATE_PLAN)
         for row in self._history.applied_between(self.selection.since, self.selection.until):

@@ -1,4 +1,4 @@
-"""Finds the subject of a command: the aggregate in whose history it appears.
+"""Finds the subject of a command: the aggregate that shows the command in its history.
 
 That of a task or a foreign event is the aggregate that it names. No code of the project runs here.
 """
@@ -48,7 +48,7 @@ def subject_in_body(component: Component, message: ReceivedMessage) -> Subject |
 
 
 def only_named_subject(component: Component, values: Iterable[tuple[str, Any]]) -> Subject | None:
-    """Return the aggregate whose id stands in an id field. None if there is none, or several."""
+    """Return the aggregate that the id fields name; None if they name none or several."""
     kinds = _kinds_by_id_field(component)
     subjects = set()
     for name, value in values:

@@ -7,7 +7,7 @@ revision = "c027"
 down_revision = "c026"
 
 EXACT_TEXT = sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
-# A worker whose privileges were granted table by table would stop at the first new table. So each
+# Without default privileges, a worker could not use a new table, and would stop. So each
 # role that reads or writes the outbox may do the same with the new tables, and those of c026.
 GRANT_LIKE_OUTBOX = """
     DO $$
