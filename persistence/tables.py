@@ -160,8 +160,8 @@ outbox = _table_with_serial_id(
 )
 
 # The types of events that have ever reached a queue, and those of their events that have not.
-routes = _table_with_component_primary_key(
-    "routes",
+outbox_routes = _table_with_component_primary_key(
+    "outbox_routes",
     # Empty for all types, if the exchange is the component's own fanout exchange.
     sa.Column("type", sa.Text, primary_key=True),
     # Whether the latest event has reached a queue.
@@ -173,8 +173,8 @@ routes = _table_with_component_primary_key(
 )
 
 # When a process has last found the event exchange missing. A new exchange has no bindings.
-exchanges = _table_with_component_primary_key(
-    "exchanges", sa.Column("missing_at", Timestamp, nullable=False)
+outbox_exchanges = _table_with_component_primary_key(
+    "outbox_exchanges", sa.Column("missing_at", Timestamp, nullable=False)
 )
 
 # Waiting commands: stored and acknowledged, to be applied later.

@@ -13,7 +13,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
-from persistence.tables import exchanges, routes
+from persistence.tables import outbox_exchanges, outbox_routes
 
 ALL_TYPES = ""  # A fanout exchange routes all types alike, so they share one route.
 
@@ -60,31 +60,35 @@ class ReturnedEvents(NamedTuple):
     until: datetime | None
 
 
-_SELECT_ROUTES = select_filtered_by_component(routes, *(routes.c[name] for name in Route._fields))
-SELECT_ROUTE = _SELECT_ROUTES.where(routes.c.type == sa.bindparam("type"))
-SELECT_EXCHANGE_MISSING_AT = select_filtered_by_component(exchanges, exchanges.c.missing_at)
+_SELECT_ROUTES = select_filtered_by_component(
+    outbox_routes, *(outbox_routes.c[name] for name in Route._fields)
+)
+SELECT_ROUTE = _SELECT_ROUTES.where(outbox_routes.c.type == sa.bindparam("type"))
+SELECT_EXCHANGE_MISSING_AT = select_filtered_by_component(
+    outbox_exchanges, outbox_exchanges.c.missing_at
+)
 _NOTHING_RETURNED = {"returned": 0, "returned_since": None, "returned_until": None}
 
 
 def upsert_route(database: Database, component_name: str, route: Route) -> sa.Executable:
     """Build the statement that stores a whole route."""
     row = {"component": component_name, **route._asdict()}
-    return _upsert(database, routes, row, Route._fields[1:])
+    return _upsert(database, outbox_routes, row, Route._fields[1:])
 
 
 def mark_as_routed(database: Database, component_name: str, event_type: str) -> sa.Executable:
     """Build the statement that notes that an event has reached a queue. Returned ones stay."""
     row = {"component": component_name, **Route(event_type)._asdict()}
-    return _upsert(database, routes, row, ["is_routed"])
+    return _upsert(database, outbox_routes, row, ["is_routed"])
 
 
 def record_missing_exchange(database: Database, component_name: str) -> None:
     row = {"component": component_name, "missing_at": database.now()}
-    database.write(_upsert(database, exchanges, row, ["missing_at"]))
+    database.write(_upsert(database, outbox_exchanges, row, ["missing_at"]))
 
 
 def read_routes_with_returns(database: Database, component_name: str) -> list[Route]:
-    query = _SELECT_ROUTES.where(routes.c.returned > 0).order_by(routes.c.type)
+    query = _SELECT_ROUTES.where(outbox_routes.c.returned > 0).order_by(outbox_routes.c.type)
     return [Route(*row) for row in database.read(query, {"component": component_name})]
 
 
@@ -107,18 +111,18 @@ def sum_up_returns(routes_with_returns: Sequence[Route]) -> ReturnedEvents | Non
 def clear_returns(database: Database, component_name: str, route: Route) -> None:
     """Forget the returned events of a route, unless more were returned since it was read."""
     database.write(
-        routes.update()
-        .where(routes.c.component == component_name, routes.c.type == route.type)
-        .where(routes.c.returned == route.returned)
+        outbox_routes.update()
+        .where(outbox_routes.c.component == component_name, outbox_routes.c.type == route.type)
+        .where(outbox_routes.c.returned == route.returned)
         .values(_NOTHING_RETURNED)
     )
 
 
 def dismiss_returns(database: Database, component_name: str) -> None:
     """Forget all returned events, and that those types which no queue takes now had a route."""
-    is_own = routes.c.component == component_name
-    database.write(routes.delete().where(is_own, ~routes.c.is_routed))
-    database.write(routes.update().where(is_own).values(_NOTHING_RETURNED))
+    is_own = outbox_routes.c.component == component_name
+    database.write(outbox_routes.delete().where(is_own, ~outbox_routes.c.is_routed))
+    database.write(outbox_routes.update().where(is_own).values(_NOTHING_RETURNED))
 
 
 def _upsert(

@@ -67,8 +67,8 @@ def test_a_relay_waits_for_bindings_whoever_has_created_the_exchange(system, cha
         process.wait_for_log("relaying" if creator == "relay" else "consuming")
         process.signal(SIGKILL)
     # The start of a process may take longer than the wait on a busy machine.
-    assert system.count("exchanges") == 1
-    system.execute("UPDATE exchanges SET missing_at = now() + interval '1 s'")
+    assert system.count("outbox_exchanges") == 1
+    system.execute("UPDATE outbox_exchanges SET missing_at = now() + interval '1 s'")
 
     system.start("relay").wait_for_log("relaying")
     hold(1, always=lambda: system.count("outbox") == 1)  # a slow subscriber
@@ -81,7 +81,7 @@ def test_an_idle_relay_waits_when_another_process_creates_the_exchange(system, c
     publish(system, create())
     channel.exchange_delete(system.exchange)
     system.call("declare")
-    system.execute("UPDATE exchanges SET missing_at = now() + interval '1 s'")
+    system.execute("UPDATE outbox_exchanges SET missing_at = now() + interval '1 s'")
     hold(0.5, always=lambda: system.count("outbox") == 0)
 
     command = create()
@@ -138,7 +138,7 @@ def test_a_subscriber_that_has_left_for_good_is_dismissed(system):
         publish(system, create())
         assert "Dismissed 1 returned event." in system.call("republish", "--dismiss", "--yes")
         publish(system, create())
-        assert system.count("routes") == 0
+        assert system.count("outbox_routes") == 0
 
 
 def test_on_a_direct_exchange_only_types_that_had_a_queue_are_missed(system, channel):

@@ -13,7 +13,7 @@ from worker.relay.publisher import SentMessages
 
 
 class ReturnRecorder:
-    """Keeps the table `routes` up to date for one term of a relay.
+    """Keeps the table `outbox_routes` up to date for one term of a relay.
 
     It queries the database only for a change, and for events that a subscriber has missed.
 

@@ -12,7 +12,8 @@ EXACT_TEXT = sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
 GRANT_LIKE_OUTBOX = """
     DO $$
     DECLARE
-        new_tables text := 'further_subjects, routes, exchanges, task_pauses, task_rates';
+        new_tables text :=
+            'further_subjects, outbox_routes, outbox_exchanges, task_pauses, task_rates';
         role_name text;
         is_writer boolean;
     BEGIN
@@ -52,20 +53,20 @@ def upgrade() -> None:
     )
     op.create_index("ix_further_subjects_command_id", "further_subjects", ["command_id"])
     op.create_table(
-        "routes",
+        "outbox_routes",
         sa.Column("component", sa.Text(), nullable=False),
         sa.Column("type", sa.Text(), nullable=False),
         sa.Column("is_routed", sa.Boolean(), nullable=False),
         sa.Column("returned", sa.BigInteger(), nullable=False),
         sa.Column("returned_since", sa.DateTime(timezone=True)),
         sa.Column("returned_until", sa.DateTime(timezone=True)),
-        sa.PrimaryKeyConstraint("component", "type", name="pk_routes"),
+        sa.PrimaryKeyConstraint("component", "type", name="pk_outbox_routes"),
     )
     op.create_table(
-        "exchanges",
+        "outbox_exchanges",
         sa.Column("component", sa.Text(), nullable=False),
         sa.Column("missing_at", sa.DateTime(timezone=True), nullable=False),
-        sa.PrimaryKeyConstraint("component", name="pk_exchanges"),
+        sa.PrimaryKeyConstraint("component", name="pk_outbox_exchanges"),
     )
     if op.get_context().dialect.name == "postgresql":
         op.execute(GRANT_LIKE_OUTBOX)
@@ -78,5 +79,5 @@ def upgrade() -> None:
 def downgrade() -> None:
     for name in ("subject_id", "subject_type", "type"):
         op.drop_column("inbox", name)
-    for name in ("exchanges", "routes", "further_subjects"):
+    for name in ("outbox_exchanges", "outbox_routes", "further_subjects"):
         op.drop_table(name)

@@ -150,7 +150,13 @@ def test_new_tables_let_a_worker_write_and_a_reader_only_read(owner, create_user
     worker, reader = create_user(WORKER_GRANTS), create_user(READER_GRANTS)
     migrate(owner)
     execute(worker, "SELECT nextval('further_subjects_id_seq')")
-    for table in ("further_subjects", "routes", "exchanges", "task_pauses", "task_rates"):
+    for table in (
+        "further_subjects",
+        "outbox_routes",
+        "outbox_exchanges",
+        "task_pauses",
+        "task_rates",
+    ):
         execute(worker, f"DELETE FROM {table}")
         execute(reader, f"SELECT * FROM {table}")
         with pytest.raises(PersistenceError, match="permission denied"):

@@ -93,7 +93,7 @@ def test_an_orders_history_and_two_incidents_with_bindings(stage):
     restart(stage, stage.shipping, between=delete_exchange)
     place_orders(stage, 10)
     wait_until_each_is_shipped_once(stage)
-    assert query(stage.shipping, "SELECT count(*) FROM exchanges") == [(1,)]
+    assert query(stage.shipping, "SELECT count(*) FROM outbox_exchanges") == [(1,)]
     assert advice_of_doctor(stage.shipping) == []
 
     # With DECLARE=false, the shop does not renew its binding.
