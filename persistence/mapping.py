@@ -1,11 +1,12 @@
 """Maps a DTO to its table."""
 
+from collections.abc import Iterable, Iterator
 from collections.abc import Mapping as Attributes
 from dataclasses import dataclass, field, fields, is_dataclass, make_dataclass
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.orm import registry
+from sqlalchemy.orm import CompositeProperty, RelationshipProperty, registry
 
 from domain.introspection.annotations import (
     qualified_class_name,
@@ -30,20 +31,24 @@ class Mapping:
     columns such as one with an index, or to store parts in tables of their own. Fields without a
     declared column get one that is derived from their type.
 
+    A table outside `metadata` is foreign: others migrate it, so it gets no column. It needs one for
+    each field, including `version`, and may have further ones.
+
     Attributes:
         dto: The class that holds the aggregate's state.
-        table: The table. The missing columns are added to it.
+        table: The table. The missing columns are added to it, unless it is foreign.
         properties: Additional mapped attributes, such as relationships, as SQLAlchemy's
             `map_imperatively` takes them.
         parts: The mappings of the DTOs that the relationships refer to.
 
     Raises:
-        MappingError: No column type can store a field exactly.
+        MappingError: No column type can store a field exactly, or a foreign table lacks its column.
 
     Example:
         ```python
         accounts = Table("accounts", metadata, Column("owner", Text, nullable=False, index=True))
         MAPPING = Mapping(AccountDTO, accounts)
+        FOREIGN_MAPPING = Mapping(WalletDTO, Wallet.__table__)
         ```
     """
 
@@ -58,15 +63,57 @@ class Mapping:
         is_mapped_by_project = mapper is not None and mapper.local_table is self.table
         if is_mapped_by_project or not is_dataclass(self.dto):
             return
-        add_missing_columns(self.table, self.dto, self.properties)
+        # A table without any key cannot be the finished table of an application.
+        has_key = bool(self.table.primary_key) or "id" in self.table.c
+        if self.is_foreign and has_key:
+            self._require_column_for_each_field()
+        else:
+            add_missing_columns(self.table, self.dto, self.properties)
+
+    @property
+    def is_foreign(self) -> bool:
+        """Whether the table is outside `metadata`, so that others migrate it."""
+        return self.table.metadata is not metadata
+
+    def _require_column_for_each_field(self) -> None:
+        for dto_field in fields(self.dto):
+            name = dto_field.name
+            if name not in self.table.c and name not in self.properties:
+                raise MappingError(
+                    f"{qualified_class_name(self.dto)}.{name} has no column in {self.table}, which"
+                    " others migrate: add the column there, or name another one in `properties`"
+                )
 
     def apply(self) -> None:
         """Register the DTO and its parts with SQLAlchemy's ORM. A second call does nothing."""
+        self._apply(is_part=False)
+
+    def _apply(self, *, is_part: bool) -> None:
         for part in self.parts:
-            part.apply()
+            part._apply(is_part=True)
         if sa.inspect(self.dto, raiseerr=False) is None:
-            mapper = registry(metadata=self.table.metadata)
-            mapper.map_imperatively(self.dto, self.table, properties=dict(self.properties))
+            registry(metadata=self.table.metadata).map_imperatively(
+                self.dto,
+                self.table,
+                properties=dict(self.properties),
+                exclude_properties=self._unused_columns(is_part=is_part),
+            )
+
+    def _unused_columns(self, *, is_part: bool) -> list[sa.Column[Any]]:
+        """Return the columns of a foreign table that no field and no relationship needs."""
+        properties = self.properties.values()
+        has_composite = any(isinstance(each, CompositeProperty) for each in properties)
+        if not self.is_foreign or not is_dataclass(self.dto) or has_composite:
+            return []
+        is_related = is_part or any(isinstance(each, RelationshipProperty) for each in properties)
+        names = {dto_field.name for dto_field in fields(self.dto)} - self.properties.keys()
+        return [
+            column
+            for column in self.table.columns
+            if column.key not in names
+            and not column.primary_key
+            and not (is_related and column.foreign_keys)
+        ]
 
     def check_column_names(self, *, is_postgresql: bool) -> None:
         """Look for columns, also of the parts, whose names PostgreSQL cannot have.
@@ -114,6 +161,13 @@ class Mapping:
         ]
         columns = [(name, resolve_field_annotation(self.dto, name)) for name in names]
         return make_dataclass(f"{self.dto.__name__.removesuffix('DTO')}View", columns, frozen=True)
+
+
+def with_parts(mappings: Iterable[Mapping]) -> Iterator[Mapping]:
+    """Yield each mapping, followed by those of its parts."""
+    for mapping in mappings:
+        yield mapping
+        yield from with_parts(mapping.parts)
 
 
 def register_aggregate_mapping(name: str, mapping: Mapping) -> None:

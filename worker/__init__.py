@@ -6,7 +6,7 @@ Only this package imports pika.
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from worker import _old_paths
+from worker import _old_paths, package_clashes
 
 __all__ = [
     "Aggregate",
@@ -81,6 +81,8 @@ else:
         """Import a public name on its first use, so that importing the package stays cheap."""
         if name not in _MODULE_BY_LAZY_EXPORT:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        if name != "main":  # It imports our packages even if others come first on the path.
+            package_clashes.require_own_packages()
         return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
     def __dir__() -> list[str]:

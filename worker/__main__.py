@@ -1,19 +1,13 @@
 """The entry point of `python -m worker`. It sets up signal handling before the slow imports."""
 
 import os
-import re
 import signal
 import sys
-from importlib import import_module
-from pathlib import Path
 from types import FrameType
 
+from worker.package_clashes import import_packages_or_report_conflict
+
 LONG_RUNNING_CLI_COMMANDS = ("run", "consume", "relay", "tasks", "dev")
-TOP_LEVEL_PACKAGES = ("domain", "schemas", "persistence", "worker")
-INSTALL_FOLDER = Path(__file__).parents[1]
-# These two match lines of a RECORD file, which lists the files of an installed distribution.
-_PIP_RECORD_OUR_PACKAGES_PATTERN = re.compile(rf"\n({'|'.join(TOP_LEVEL_PACKAGES)})/".encode())
-_PIP_RECORD_LINE_OF_THIS_FILE = b"\nworker/__main__.py,"
 
 
 def main() -> None:
@@ -60,42 +54,6 @@ def _exit_on_signal(signal_number: int, frame: FrameType | None) -> None:
     """
     is_service = len(sys.argv) > 1 and sys.argv[1] in LONG_RUNNING_CLI_COMMANDS
     os._exit(0 if is_service else 128 + signal_number)
-
-
-def import_packages_or_report_conflict() -> str | None:
-    """Import the four top-level packages, even if others with their names come first on the path.
-
-    Returns:
-        An error message if a foreign package takes the place of one of them, otherwise None.
-    """
-    sys.path.insert(0, str(INSTALL_FOLDER))
-    try:
-        paths = {name: Path(import_module(name).__path__[0]) for name in TOP_LEVEL_PACKAGES}
-    finally:
-        sys.path.remove(str(INSTALL_FOLDER))
-    for name, path in paths.items():
-        if path != INSTALL_FOLDER / name:
-            return (
-                f"The package {name} was imported from {path}, but the component needs the one in"
-                f" {INSTALL_FOLDER}. Remove {path.parent} from Python's path."
-            )
-    return _find_overlapping_distribution()
-
-
-def _find_overlapping_distribution() -> str | None:
-    """Return an error message if another distribution has installed files into our packages."""
-    # pip lets one distribution overwrite the files of another. Reading the RECORD files takes one
-    # or two milliseconds; `importlib.metadata` would take thirty.
-    for record in INSTALL_FOLDER.glob("*.dist-info/RECORD"):
-        lines = b"\n" + record.read_bytes()
-        overlap = _PIP_RECORD_OUR_PACKAGES_PATTERN.search(lines)
-        if overlap and _PIP_RECORD_LINE_OF_THIS_FILE not in lines:
-            distribution = record.parent.name.partition("-")[0]
-            return (
-                f"The distribution {distribution} has a package {overlap[1].decode()}, as"
-                " ddd-component does. Install them into separate virtual environments."
-            )
-    return None
 
 
 if __name__ == "__main__":

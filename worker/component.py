@@ -233,8 +233,7 @@ class Component:
         Returns:
             A new pool on each call. Keep it, or use it in a `with` block, which closes it.
         """
-        settings = self.settings
-        return Database(settings.read_database_url, settings.database_deadline, read_only=True)
+        return self.settings.open_read_database()
 
     @overload
     def queries(self, name: type[ViewT], database: Database) -> QueryHandler[ViewT]: ...

@@ -6,6 +6,8 @@ from uuid import UUID
 
 import schemas.builtin
 from domain.messages import Command
+from persistence.aggregates.mapping_checks import check_dto_table_mapping
+from persistence.schema.foreign_tables import check_foreign_mappings
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
@@ -115,13 +117,19 @@ def check_aggregate_classes(settings: Settings) -> None:
     Raises:
         DefinitionError: A class of the project has a mistake.
         CatalogueError: Messages, schemas and handlers do not fit each other.
-        MappingError: The database cannot have a column for a field.
+        MappingError: A DTO does not fit its table.
+        UnsuitableDatabase: The kind of database cannot hold a table that others migrate.
     """
     definition = import_definition()
     build_message_catalogue(definition)
     with settings.open_database() as database:  # no connection is opened
-        for entry in definition.aggregates:
-            entry.mapping.check_column_names(is_postgresql=database.is_postgresql)
+        is_postgresql = database.is_postgresql
+    for mapping in definition.mappings:
+        mapping.apply()
+        dto: type = mapping.dto
+        check_dto_table_mapping(dto)
+        mapping.check_column_names(is_postgresql=is_postgresql)
+    check_foreign_mappings(definition.mappings, is_postgresql=is_postgresql)
 
 
 def import_definition() -> ComponentDefinition:

@@ -55,6 +55,7 @@ class Settings(BrokerSettings):
             work in parallel.
         database_url: The URL of the database that commands change.
         read_database_url: The URL of the database for queries, which may be a replica.
+        database_schema: The PostgreSQL schema of the component's tables, or None for the default.
         component_name: The name from which the default names of queue and exchange are built.
         prefetch_count: The largest number of unacknowledged commands that a consumer holds.
         batch_size: The largest number of commands in one transaction.
@@ -77,6 +78,7 @@ class Settings(BrokerSettings):
 
     database_url: str = field(repr=False)
     read_database_url: str = field(repr=False)
+    database_schema: str | None = None
     component_name: str
     prefetch_count: int
     batch_size: int
@@ -145,12 +147,22 @@ class Settings(BrokerSettings):
         """Create a connection pool for `database_url`. It connects when it is first used.
 
         Args:
-            **options: Further arguments of `Database`, such as `read_only=True`.
+            **options: Further arguments of `Database`, such as `read_only=True` or `deadline`.
 
         Returns:
             The database. Use it in a `with` block, which closes its connections.
         """
-        return Database(self.database_url, self.database_deadline, **options)
+        options.setdefault("deadline", self.database_deadline)
+        return Database(self.database_url, schema=self.database_schema, **options)
+
+    def open_read_database(self) -> Database:
+        """Create a read-only connection pool for `read_database_url`.
+
+        Returns:
+            The database. Use it in a `with` block, which closes its connections.
+        """
+        url = self.read_database_url
+        return Database(url, self.database_deadline, read_only=True, schema=self.database_schema)
 
     def open_broker(self, role: str, **options: Any) -> Broker:
         """Create a client for the broker at `amqp_url`.
@@ -210,6 +222,7 @@ def read_settings() -> Settings:
         read_database_url=environment.read_database_url(
             "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
         ),
+        database_schema=environment.read_database_schema(),
         amqp_url=environment.read_url_from_env_or_file(
             "AMQP_URL",
             "amqp://guest:guest@127.0.0.1:5672/%2F",

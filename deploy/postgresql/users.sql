@@ -1,10 +1,28 @@
--- Creates the database `component` and its three users: the owner, the worker and a reader.
+-- Creates the component's three users: the owner, the worker and a reader.
 -- Docker Compose runs this at its first start. On your own server, run it as a superuser or as a
 -- user with CREATEROLE and CREATEDB; see docs/reference/security.md.
+--
+-- It creates the database `component` for them. With DATABASE_SCHEMA, it creates that schema, and
+-- can instead join the database that DATABASE_NAME names, or that psql has connected to (unless
+-- that is `postgres`). There, it changes no rights of other users.
 \set ON_ERROR_STOP on
 \getenv owner DATABASE_OWNER_PASSWORD
 \getenv worker DATABASE_PASSWORD
 \getenv reader DATABASE_READER_PASSWORD
+\set schema ''
+\set database ''
+\getenv schema DATABASE_SCHEMA
+\getenv database DATABASE_NAME
+
+SELECT :'schema' NOT IN ('', 'public') AS has_own_schema,
+    coalesce(nullif(:'schema', ''), 'public') AS schema \gset
+SELECT CASE
+    WHEN :'database' <> '' THEN :'database'
+    WHEN :'has_own_schema' AND current_database() <> 'postgres' THEN current_database()
+    ELSE 'component'
+END AS database \gset
+SELECT :'has_own_schema' AND EXISTS (SELECT FROM pg_database WHERE datname = :'database')
+    AS is_guest \gset
 
 CREATE ROLE component_owner LOGIN PASSWORD :'owner';
 CREATE ROLE component_worker LOGIN PASSWORD :'worker';
@@ -12,35 +30,46 @@ CREATE ROLE component_reader LOGIN PASSWORD :'reader';
 
 -- A user who is no superuser must be a member of a role to act for it. The last line undoes this.
 GRANT component_owner TO CURRENT_USER;
-CREATE DATABASE component OWNER component_owner ENCODING 'UTF8' TEMPLATE template0;
-\connect component
 
--- Since PostgreSQL 15, the schema normally belongs to the owner of the database. If it belongs
--- to an administrator, only that user can hand it over.
-SELECT pg_has_role('component_owner', nspowner, 'USAGE') AS owner_has_schema
-FROM pg_namespace WHERE nspname = 'public' \gset
-\if :owner_has_schema
+\if :is_guest
+    \connect :"database"
+    GRANT CONNECT ON DATABASE :"database" TO component_owner, component_worker, component_reader;
+\else
+    CREATE DATABASE :"database" OWNER component_owner ENCODING 'UTF8' TEMPLATE template0;
+    \connect :"database"
+
+    -- Since PostgreSQL 15, the schema normally belongs to the owner of the database. If it belongs
+    -- to an administrator, only that user can hand it over.
+    SELECT pg_has_role('component_owner', nspowner, 'USAGE') AS owner_has_schema
+    FROM pg_namespace WHERE nspname = 'public' \gset
+    \if :owner_has_schema
+        SET ROLE component_owner;
+    \endif
+    ALTER SCHEMA public OWNER TO component_owner;
+
     SET ROLE component_owner;
+    REVOKE ALL ON DATABASE :"database" FROM PUBLIC; -- including the right to create temporary tables
+    GRANT CONNECT ON DATABASE :"database" TO component_worker, component_reader;
+    REVOKE ALL ON SCHEMA public FROM PUBLIC;
 \endif
-ALTER SCHEMA public OWNER TO component_owner;
 
+\if :has_own_schema
+    CREATE SCHEMA :"schema" AUTHORIZATION component_owner;
+\endif
 SET ROLE component_owner;
-REVOKE ALL ON DATABASE component FROM PUBLIC; -- including the right to create temporary tables
-GRANT CONNECT ON DATABASE component TO component_worker, component_reader;
-REVOKE ALL ON SCHEMA public FROM PUBLIC;
-GRANT USAGE ON SCHEMA public TO component_worker, component_reader;
+GRANT USAGE ON SCHEMA :"schema" TO component_worker, component_reader;
 
 -- These apply to the tables that `migrate` creates as the owner.
-ALTER DEFAULT PRIVILEGES IN SCHEMA public
+ALTER DEFAULT PRIVILEGES IN SCHEMA :"schema"
     GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO component_worker;
-ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT USAGE ON SEQUENCES TO component_worker;
-ALTER DEFAULT PRIVILEGES IN SCHEMA public GRANT SELECT ON TABLES TO component_reader;
+ALTER DEFAULT PRIVILEGES IN SCHEMA :"schema" GRANT USAGE ON SEQUENCES TO component_worker;
+ALTER DEFAULT PRIVILEGES IN SCHEMA :"schema" GRANT SELECT ON TABLES TO component_reader;
 
 -- The worker must not change the schema revision, so its table is created here, before `migrate`.
-CREATE TABLE alembic_version (
+CREATE TABLE :"schema".alembic_version (
     version_num varchar(32) CONSTRAINT alembic_version_pkc PRIMARY KEY
 );
-REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM component_worker;
+REVOKE INSERT, UPDATE, DELETE ON :"schema".alembic_version FROM component_worker;
 
 RESET ROLE;
 REVOKE component_owner FROM CURRENT_USER;

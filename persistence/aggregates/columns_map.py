@@ -167,6 +167,9 @@ def is_mapped_to_plain_columns_only(dto_class: type[Any]) -> bool:
     has_deferred_columns = any(attribute.deferred for attribute in mapper.column_attrs)
     if not has_one_column_per_attribute or has_deferred_columns:
         return False
+    # The ORM also fills the columns that are not mapped, if SQLAlchemy computes their values.
+    if any(each.default or each.onupdate for each in mapper.local_table.columns):
+        return False
     return all(_is_plain_column(column) for column in columns)
 
 

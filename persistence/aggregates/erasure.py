@@ -1,6 +1,7 @@
 """Finds personal data in the tables of aggregates. `worker forget` counts it, but erases none."""
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 import sqlalchemy as sa
@@ -10,6 +11,9 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import PersonalData
+from persistence.mapping import Mapping
+from persistence.schema.foreign_tables import foreign_mappings
+from persistence.schema.inspection import has_table
 from persistence.tables import WORKER_TABLES, removed
 
 
@@ -25,15 +29,12 @@ class _AggregateData(PersonalData):
         return sa.true()
 
 
-def aggregate_personal_data(database: Database) -> list[PersonalData]:
+def aggregate_personal_data(database: Database, mappings: Iterable[Mapping]) -> list[PersonalData]:
     """Return the data of the project's existing tables, and of the removed aggregates."""
+    own = [table for table in metadata.sorted_tables if table not in WORKER_TABLES]
+    foreign = dict.fromkeys(mapping.table for mapping in foreign_mappings(mappings))
     with translate_driver_errors(), database.engine.connect() as connection:
-        existing_names = sa.inspect(connection).get_table_names()
-    tables = [
-        table
-        for table in metadata.sorted_tables
-        if table not in WORKER_TABLES and table.name in existing_names
-    ]
+        tables = [table for table in (*own, *foreign) if has_table(connection, table)]
     return [*map(_AggregateData, tables), PersonalData(removed)]
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
+from decimal import Decimal
 from functools import cache
 from typing import Any
 from uuid import UUID
@@ -18,10 +19,14 @@ from domain.introspection.annotations import (
     resolve_field_annotation,
 )
 from persistence.aggregates.id_columns import id_type_of_dto
-from persistence.columns import FiniteFloat
+from persistence.columns import FiniteFloat, metadata
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import unwrap_type_decorators
-from persistence.engine.value_checks import enable_column_value_check, get_value_check_of_column
+from persistence.engine.value_checks import (
+    enable_column_value_check,
+    get_value_check_of_column,
+    is_plain_numeric,
+)
 
 _EXACT_COLLATIONS = (None, "C", "POSIX", "BINARY")
 _EXACT_DECIMAL_ADVICE = "use Decimal and a column ExactDecimal(digits, places)"
@@ -82,6 +87,8 @@ def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Col
     stored_as = unwrap_type_decorators(column.type.dialect_impl(sqlite()))
     may_round = isinstance(stored_as, sa.Numeric | sa.Float)
     field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
+    if field is not None and may_round and _is_exact_foreign_column(dto_class, name, column):
+        return
     if field is None:  # such as a column of a composite
         is_float = isinstance(column.type, FiniteFloat)
     elif may_round:
@@ -98,6 +105,19 @@ def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Col
     if may_round and not is_float:
         kept = f"{place} is kept as {column.type!r}"
         raise MappingError(f"{kept}, which a database may round: {_EXACT_DECIMAL_ADVICE}")
+
+
+def _is_exact_foreign_column(dto_class: type[Any], name: str, column: sa.Column[Any]) -> bool:
+    """Tell whether a table that others migrate has a plain type that keeps a field's numbers.
+
+    Our own types are not required there. The start compares such a column with the database.
+    """
+    if column.table.metadata is metadata:
+        return False
+    field_type = parse_annotation(resolve_field_annotation(dto_class, name)).type
+    if not getattr(column.type, "asdecimal", False):
+        return field_type is float and type(column.type) in (sa.Float, sa.FLOAT)
+    return field_type is Decimal and is_plain_numeric(column.type)
 
 
 def _check_columns_have_fields(mapper: Mapper[Any], *, is_part: bool) -> None:

@@ -19,6 +19,15 @@ _HASH_COMMENT_PATTERN = re.compile(r"(?:^|\s)#")
 _KUBERNETES_SERVICE_URL_PATTERN = re.compile(r"(?:tcp|udp|sctp)://")
 _INVALID_ENV_VAR_MESSAGE = 'Environment variable "{}" invalid: {}'
 _SUPPORTED_DATABASE_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
+# A URL may be shared with an application that has another driver.
+_OUR_DRIVER_BY_OTHER_DRIVER = {
+    "postgresql+asyncpg": "postgresql+psycopg",
+    "postgresql+pg8000": "postgresql+psycopg",
+    "postgresql+psycopg2": "postgresql+psycopg",
+    "postgresql+psycopg_async": "postgresql+psycopg",
+    "sqlite+aiosqlite": "sqlite",
+}
+_SCHEMA_NAME_PATTERN = re.compile(r"(?!pg_|information_schema\Z)[A-Za-z0-9_-]{1,63}")
 _SQLITE_URL_PARAMETERS = {
     "timeout",
     "isolation_level",
@@ -137,6 +146,30 @@ def read_database_url(name: str, default: str, warn: Callable[[str], None]) -> s
     return read_url_from_env_or_file(name, default, check_database_url, warn)
 
 
+def read_database_schema() -> str | None:
+    """Return the validated value of `DATABASE_SCHEMA`, or None if it is not set."""
+    name = read_env_var("DATABASE_SCHEMA")
+    with naming_env_var_in_errors("DATABASE_SCHEMA"):
+        if name and not _SCHEMA_NAME_PATTERN.fullmatch(name):
+            raise ValueError(
+                "Must be 1 to 63 letters, digits, dashes or underscores, and no name that"
+                " PostgreSQL reserves, such as those that begin with pg_."
+            )
+        # With no URL at all, as in a project's tests, SQLite is only the default.
+        if name and (read_env_var("DATABASE_URL") or "").startswith("sqlite"):
+            raise ValueError(
+                "SQLite has no schemas. Unset it, or let DATABASE_URL name PostgreSQL."
+            )
+    return name
+
+
+def parse_database_url(url: str) -> sa.URL:
+    """Parse a database URL, and replace its driver by ours."""
+    parsed = sa.make_url(url)
+    driver = _OUR_DRIVER_BY_OTHER_DRIVER.get(parsed.drivername, parsed.drivername)
+    return parsed.set(drivername=driver)
+
+
 def reject_unescaped_at_sign(url: str) -> None:
     """Raise `ValueError` if the password in a URL contains an unescaped `@`.
 
@@ -155,7 +188,7 @@ def check_database_url(url: str) -> None:
     if not url.startswith("sqlite"):
         reject_unescaped_at_sign(url)
     try:
-        parsed = sa.make_url(url)
+        parsed = parse_database_url(url)
     except (sa.exc.ArgumentError, ValueError):
         parsed = None
     if parsed is None or parsed.drivername not in _SUPPORTED_DATABASE_DRIVERS:
@@ -172,8 +205,10 @@ def check_database_url(url: str) -> None:
             )
     # SQLite's driver would ignore an unknown parameter, and libpq would never connect.
     if unknown := parsed.query.keys() - known_parameters:
+        name = min(unknown)
+        hint = " Here, its name is sslmode." if name == "ssl" else ""  # asyncpg's name
         raise ValueError(
-            f"Its parameter {min(unknown)!r} is another program's, and means nothing here."
+            f"Its parameter {name!r} is another program's, and means nothing here.{hint}"
         )
     try:
         parsed.get_dialect()().create_connect_args(parsed)

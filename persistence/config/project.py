@@ -38,11 +38,19 @@ def migrations_folder() -> Path | None:
 
 
 def project_root_folder() -> Path:
+    """Return the folder with pyproject.toml: the source folder or, as with `src/`, its parent."""
+    source = source_folder()
+    is_in_parent = (source.parent / "pyproject.toml").is_file() and project_package_name()
+    return source.parent if is_in_parent and not (source / "pyproject.toml").is_file() else source
+
+
+def source_folder() -> Path:
     """Return the folder that contains the project's package, or the packages of the clone."""
     module = import_aggregates_module() if project_package_name() else None
     if module is None:
         return Path(__file__).parents[2]
-    return Path(module.__file__ or "").parents[module.__name__.count(".")]
+    depth = module.__name__.count(".") + hasattr(module, "__path__")
+    return Path(module.__file__ or "").parents[depth]
 
 
 def cli_program_name() -> str:

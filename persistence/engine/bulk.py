@@ -66,7 +66,8 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowVal
         and len(rows) >= MIN_ROWS_FOR_COPY
         and row_encoding.has_no_bind_expressions(table)
     ):
-        copy, options = row_encoding.build_sql_copy_statement(table, column_keys)
+        schema = transaction.connection.dialect.identifier_preparer.schema_for_object(table)
+        copy, options = row_encoding.build_sql_copy_statement(table, column_keys, schema)
         values = row_encoding.rows_to_driver_tuples(table, rows)
         result = transaction.connection.exec_driver_sql(copy, values, options)
     elif can_send_in_bulk and row_encoding.can_send_rows_as_json(table):

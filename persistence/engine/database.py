@@ -3,7 +3,7 @@
 import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from datetime import UTC, datetime, timedelta
 from math import inf
 from pathlib import Path
@@ -13,8 +13,8 @@ from typing import Any
 import psycopg
 import sqlalchemy as sa
 
-from persistence.config.environment import reload_url_if_from_file
-from persistence.engine import errors, sessions
+from persistence.config.environment import parse_database_url, reload_url_if_from_file
+from persistence.engine import errors, own_schema, sessions
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
 
@@ -48,6 +48,7 @@ class Database(AbstractContextManager["Database"]):
             caller that needs one more waits for up to 30 seconds.
         lock_timeout: The seconds to wait for a lock on PostgreSQL, instead of a third of the
             deadline.
+        schema: The PostgreSQL schema of the tables in `metadata`. SQLite ignores it.
 
     Attributes:
         engine: The SQLAlchemy engine.
@@ -63,10 +64,12 @@ class Database(AbstractContextManager["Database"]):
         refuses_writes: bool = False,
         connections: int | None = None,
         lock_timeout: float | None = None,
+        schema: str | None = None,
     ) -> None:
         self.configured_url = url
-        self.url: sa.URL = sa.make_url(url)
+        self.url: sa.URL = parse_database_url(url)
         self.is_postgresql = self.url.get_backend_name() == "postgresql"
+        self.schema = schema if self.is_postgresql else None
         self._deadline = deadline
         self._folder = _working_folder()  # The project's code may call `os.chdir` later.
         self._lock_timeout = lock_timeout
@@ -89,6 +92,8 @@ class Database(AbstractContextManager["Database"]):
             **pool,
         )
         enable_quoting_of_reserved_words(self.engine.dialect)
+        if self.schema:
+            own_schema.qualify_own_tables(self.engine, self.schema)
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
@@ -237,13 +242,19 @@ class Database(AbstractContextManager["Database"]):
         if not self.is_postgresql:
             return sessions.open_sqlite(_resolve_paths(self.url, self._folder), self._deadline)
         try:
-            url = sa.make_url(reload_url_if_from_file(self.configured_url))
+            url = parse_database_url(reload_url_if_from_file(self.configured_url))
         except ValueError as error:
             raise sessions.UrlUnavailable(str(error)) from error
         if url.get_backend_name() != self.url.get_backend_name():
             raise sessions.UrlUnavailable(_DATABASE_KIND_CHANGED_MESSAGE)
         url = _resolve_paths(url, self._folder)
-        return sessions.open_postgresql(url, self._deadline, self._lock_timeout)
+        session = sessions.open_postgresql(url, self._deadline, self._lock_timeout)
+        with ExitStack() as close_on_error:
+            close_on_error.callback(session.close)
+            if self.schema:
+                own_schema.enter_schema(session, self.schema)
+            close_on_error.pop_all()
+        return session
 
     def _begin_sqlite_transaction(self, connection: sa.Connection) -> None:
         # Take the write lock at the start: SQLite does not wait for it when a reader starts to

@@ -29,6 +29,20 @@ class PersistenceError(Exception):
     server_message: str | None = None
 
 
+class ErrorWithRemedy(PersistenceError):
+    """A database error that tells an operator what to do.
+
+    Attributes:
+        problem: A sentence that describes the problem.
+        remedy: A sentence that tells the operator how to solve it.
+    """
+
+    def __init__(self, problem: str, remedy: str = "") -> None:
+        super().__init__(f"{problem} {remedy}".strip())
+        self.problem = problem
+        self.remedy = remedy
+
+
 class DatabaseUnavailable(PersistenceError):
     """The database is unreachable, full, read-only or shutting down. Wait and try again."""
 
@@ -46,6 +60,14 @@ class AmbiguousDatabaseError(DatabaseUnavailable):
 
     Examples are a missing privilege, table or function.
     """
+
+
+class SchemaUnavailable(ErrorWithRemedy, DatabaseUnavailable):
+    """The schema in `DATABASE_SCHEMA` cannot be used. Only at the start is that no outage."""
+
+
+class SchemaMissing(SchemaUnavailable):
+    """The schema in `DATABASE_SCHEMA` does not exist."""
 
 
 class TransactionConflict(PersistenceError):
@@ -90,18 +112,8 @@ class MappingError(Exception):
     """The mapping of a DTO to its table is invalid. Raised at startup."""
 
 
-class UnsuitableDatabase(PersistenceError):
-    """The database cannot be used until an operator changes something. Waiting does not help.
-
-    Attributes:
-        problem: A sentence that describes the problem.
-        remedy: A sentence that tells the operator how to solve it.
-    """
-
-    def __init__(self, problem: str, remedy: str = "") -> None:
-        super().__init__(f"{problem} {remedy}".strip())
-        self.problem = problem
-        self.remedy = remedy
+class UnsuitableDatabase(ErrorWithRemedy):
+    """The database cannot be used until an operator changes something. Waiting does not help."""
 
 
 class SchemaOutdated(UnsuitableDatabase):

@@ -211,12 +211,13 @@ def omits_column_with_python_default(table: sa.Table, column_keys: tuple[str, ..
 
 @cache
 def build_sql_copy_statement(
-    table: sa.Table, column_keys: tuple[str, ...]
+    table: sa.Table, column_keys: tuple[str, ...], schema: str | None
 ) -> tuple[str, dict[str, Any]]:
     """Build the COPY statement for these columns, and its execution options."""
     preparer = _POSTGRESQL_DIALECT.identifier_preparer
     columns = ", ".join(preparer.quote(table.c[name].name) for name in column_keys)
-    statement = f"COPY {preparer.format_table(table)} ({columns}) FROM STDIN"
+    name = preparer.format_table(sa.table(table.name, schema=schema))
+    statement = f"COPY {name} ({columns}) FROM STDIN"
     if not table.info.get("binary"):
         # SQLAlchemy escapes %, but COPY does not unescape it.
         return statement.replace("%%", "%"), {}

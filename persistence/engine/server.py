@@ -21,10 +21,21 @@ from persistence.engine.errors import translate_driver_errors
 # Seconds from which a transaction is reported, because it holds back VACUUM.
 LONG_TRANSACTION_SECONDS = 300.0
 
-# The name of each visible sequence, and the fraction of its range that is `used`.
-SELECT_SEQUENCE_USAGE = sa.text("""
-    SELECT sequencename, CAST(last_value AS float8) / max_value AS used FROM pg_sequences
-    WHERE schemaname = ANY (current_schemas(false)) AND last_value IS NOT NULL ORDER BY used DESC
+# Both read the component's schema, or all visible ones if it has none. They put that schema before
+# each name, because an operator's session does not search it.
+_SELECT_SEQUENCE_USAGE = sa.text("""
+    SELECT concat_ws('.', quote_ident(own), sequencename),
+        CAST(last_value AS float8) / max_value AS used
+    FROM pg_sequences, CAST(:schema AS name) AS own
+    WHERE coalesce(schemaname = own, schemaname = ANY (current_schemas(false)))
+        AND last_value IS NOT NULL
+    ORDER BY used DESC
+""")
+_SELECT_TABLE_SIZES = sa.text("""
+    SELECT relname, concat_ws('.', quote_ident(own), relname) AS "table", n_live_tup AS live,
+        n_dead_tup AS dead, pg_total_relation_size(relid) AS size
+    FROM pg_stat_user_tables, CAST(:schema AS name) AS own
+    WHERE coalesce(schemaname = own, schemaname = ANY (current_schemas(false))) ORDER BY relname
 """)
 
 STANDBY_NAME_WILDCARD = "*"
@@ -100,6 +111,11 @@ def long_transactions(database: Database) -> Sequence[Any]:
     return database.read(query, {"seconds": LONG_TRANSACTION_SECONDS})
 
 
+def read_sequence_usage(database: Database) -> Sequence[Any]:
+    """Return the name of each sequence, and the fraction of its range that is used."""
+    return database.read(_SELECT_SEQUENCE_USAGE, {"schema": database.schema})
+
+
 def find_lagging_sequences(database: Database) -> list[Any]:
     """Find sequences that would repeat an id. Return each name, last value and highest used id."""
     lagging: list[Any] = []
@@ -120,12 +136,8 @@ def find_lagging_sequences(database: Database) -> list[Any]:
 
 def estimate_table_sizes(database: Database) -> list[Any]:
     """Estimate the `live` and `dead` rows of each `table`, and its `size` in bytes with indexes."""
-    query = sa.text("""
-        SELECT relname AS "table", n_live_tup AS live, n_dead_tup AS dead,
-            pg_total_relation_size(relid) AS size FROM pg_stat_user_tables
-        WHERE schemaname = ANY (current_schemas(false)) ORDER BY relname
-    """)
-    return [row for row in database.read(query) if row.table in metadata.tables]
+    rows = database.read(_SELECT_TABLE_SIZES, {"schema": database.schema})
+    return [row for row in rows if row.relname in metadata.tables]
 
 
 @dataclass(frozen=True)

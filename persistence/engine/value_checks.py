@@ -8,9 +8,9 @@ returns the value to store, or raises `TypeError` or `ValueError` if it would co
 import logging
 from collections.abc import Callable, Sequence
 from datetime import date, datetime
-from decimal import Decimal
+from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperation
 from functools import cache, partial
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NoReturn
 from uuid import UUID
 
 import sqlalchemy as sa
@@ -79,6 +79,11 @@ def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str,
     return checks
 
 
+def is_plain_numeric(column_type: sa.types.TypeEngine[Any]) -> bool:
+    """Tell whether a type is SQLAlchemy's own for decimals, which is exact only on PostgreSQL."""
+    return isinstance(column_type, sa.Numeric) and not isinstance(column_type, sa.Float)
+
+
 def _check_function_for(  # noqa: PLR0911 - one return for each column type
     column: sa.Column[Any], dialect: sa.Dialect
 ) -> Callable[[Any], Any] | None:
@@ -95,6 +100,10 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
         return _check_integer
     if isinstance(column_type, sa.Float):
         return to_finite_float
+    if isinstance(column_type, sa.Numeric):
+        if is_postgresql:
+            return partial(_check_decimal, column_type.precision, column_type.scale or 0)
+        return _refuse_decimal_on_sqlite
     if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
         if is_postgresql and column_type.length:
             return partial(
@@ -125,6 +134,26 @@ def _check_integer(value: object) -> int:
     if not -_INTEGER_LIMIT <= value < _INTEGER_LIMIT:
         raise ValueError("the integer has more than 64 bits")
     return int(value)
+
+
+def _check_decimal(digits: int | None, places: int, value: object) -> Decimal:
+    """Refuse a number that PostgreSQL would round. Without `digits`, it stores any."""
+    if not isinstance(value, Decimal | int) or isinstance(value, bool):
+        raise _wrong_type_error("Decimal", value)
+    number = Decimal(value)
+    if not number.is_finite():
+        raise ValueError("the number is not finite")
+    if digits is None:
+        return number
+    no_rounding = Context(digits, traps=[Inexact, InvalidOperation])
+    try:
+        return number.quantize(Decimal(f"1E{-places}"), context=no_rounding)
+    except DecimalException:
+        raise ValueError(f"the number does not fit Numeric({digits}, {places})") from None
+
+
+def _refuse_decimal_on_sqlite(value: object) -> NoReturn:
+    raise ValueError("SQLite rounds the values of a Numeric column")
 
 
 def _check_text(value: object) -> str:

@@ -15,10 +15,11 @@ from alembic.runtime.migration import MigrationContext
 from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import CommandError
 
-from persistence.config.environment import InvalidVariable, read_database_url
+from persistence.config.environment import InvalidVariable, read_database_schema, read_database_url
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, UnsuitableDatabase
+from persistence.engine.errors import ErrorWithRemedy, MigrationMissing, UnsuitableDatabase
+from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.comparing import alembic_comparison_options
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.rendering import flatten_alembic_operations
@@ -66,12 +67,15 @@ history = replace(histories()[-1], folders=tuple(context.script._version_locatio
 context.script.revision_map = history.script.revision_map
 script = StringIO()  # The output of `--sql` is printed only if all migrations succeed.
 try:
+    url = read_database_url("DATABASE_URL", "sqlite:///component.db", warn)
     with (
-        Database(
-            read_database_url("DATABASE_URL", "sqlite:///component.db", warn), None
-        ) as database,
+        Database(url, None, schema=read_database_schema()) as database,
         database.engine.connect() as connection,
     ):
+        hide_other_schemas(connection)
+        connection.commit()
+        if database.schema and context.is_offline_mode():
+            print(f'SET search_path = "{database.schema}";\n', file=script)
         context.configure(
             connection=connection,
             version_table=history.version_table,
@@ -83,7 +87,7 @@ try:
         )
         with context.begin_transaction():
             context.run_migrations()
-except (InvalidVariable, UnsuitableDatabase) as error:
+except (InvalidVariable, ErrorWithRemedy) as error:
     raise CommandError(str(error)) from error
 except Exception as error:  # A migration can raise anything.
     if not context.is_offline_mode():

@@ -23,6 +23,7 @@ from persistence.inbox.purge import (
     is_inbox_row_of,
 )
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
+from persistence.mapping import Mapping
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA
 from persistence.outbox.reader import OUTBOX_PERSONAL_DATA, is_unsent_message_of
@@ -82,9 +83,9 @@ class PersonalDataEraser:
                 counts[table.name] += len(rows)
         return counts
 
-    def count_in_aggregate_tables(self) -> Counter[str]:
+    def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
-        return self.count(aggregate_personal_data(self._read_database))
+        return self.count(aggregate_personal_data(self._read_database, mappings))
 
     def waiting_command_ids(self) -> list[UUID]:
         """Return the ids of the waiting commands that mention the person."""
@@ -147,7 +148,7 @@ class AggregateDataEraser(PersonalDataEraser):
         self._waiting = RowsOfAggregate(read_database, component_name, aggregate, is_task_naming)
         self._letters = SelectedDeadLetters(read_database, component_name, letters)
 
-    def count_in_aggregate_tables(self) -> Counter[str]:
+    def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
         return count_rows_of_aggregate(
             self._read_database, self._component_name, self._aggregate, self._table

@@ -9,7 +9,7 @@ from persistence.dead_letters.reader import select_dead_letters_of_types
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.outbox.reader import select_unsent_of_types
-from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.inspection import has_table, is_missing_database
 from persistence.waiting.reader import select_waiting_of_types
 
 
@@ -23,7 +23,7 @@ def describe_remaining_aggregate_data(
         tables: The aggregate's tables.
         types: The message types of its commands and events.
     """
-    if is_missing_sqlite_file(database):
+    if is_missing_database(database):
         return []
     searches: dict[str, sa.Select[Any]] = {
         **{f"rows in {table.name}": sa.select(table) for table in tables},
@@ -33,9 +33,9 @@ def describe_remaining_aggregate_data(
     }
     found = []
     with translate_driver_errors(), database.engine.connect() as connection:
-        existing_tables = sa.inspect(connection).get_table_names()
         for description, query in searches.items():
             (table,) = query.get_final_froms()
-            if table.description in existing_tables and connection.scalar(query.exists().select()):
+            assert isinstance(table, sa.Table)
+            if has_table(connection, table) and connection.scalar(query.exists().select()):
                 found.append(description)
     return found

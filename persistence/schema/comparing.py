@@ -16,6 +16,7 @@ from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
+from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.column_types import (
     ColumnType,
     column_type_on_sqlite,
@@ -26,10 +27,9 @@ from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.parts import PartsComparison
 from persistence.schema.rendering import flatten_alembic_operations, render_item
+from persistence.schema.sample_table import SAMPLE_TABLE_NAME
 from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.schema.table_check import check_tables_and_columns_exist
-
-_EXAMPLE_ENTITY_TABLE_NAME = "entities"  # The component's migrations make it in every project.
 
 
 @dataclass(frozen=True)
@@ -67,6 +67,7 @@ def compare_with_migrations(database: Database) -> SchemaComparison:
             raise
         _require_migrated_database(database, error)
     with translate_driver_errors(), database.engine.connect() as connection:
+        hide_other_schemas(connection)
         return _compare_tables_with_database(connection)
 
 
@@ -94,7 +95,7 @@ def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison
     _sort_alembic_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
     if project.migrations_folder():
-        unused.discard(_EXAMPLE_ENTITY_TABLE_NAME)
+        unused.discard(SAMPLE_TABLE_NAME)  # Earlier releases have made it in every project.
     columns = {table: set(read_column_types(connection, table)) for table in sorted(unused)}
     return SchemaComparison(draft.upgrade_ops_list[0], columns, PartsComparison(connection))
 

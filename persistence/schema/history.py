@@ -18,7 +18,7 @@ from pkgutil import walk_packages
 
 import sqlalchemy as sa
 from alembic.runtime.migration import MigrationContext
-from alembic.script import ScriptDirectory
+from alembic.script import Script, ScriptDirectory
 from alembic.script.revision import Revision, RevisionMap, tuple_rev_as_scalar
 from alembic.util import to_tuple
 
@@ -26,12 +26,20 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.schema.inspection import is_missing_sqlite_file, missing_tables_and_columns
+from persistence.engine.own_schema import schema_of
+from persistence.schema.inspection import is_missing_database, missing_tables_and_columns
 from persistence.tables import WORKER_TABLES, inbox, senders
 
 MIGRATIONS_FOLDER = Path(__file__).parents[1] / "migrations"
 MAX_REVISION_ID_CHARACTERS = 32  # the size of the column in Alembic's version table
 
+SEPARATE_SCHEMA_ADVICE = (
+    "Set DATABASE_SCHEMA to a PostgreSQL schema for the component alone, or give it another"
+    " database. See docs/how-to/adopt.md."
+)
+
+# Each release has had these columns. Another program may have an inbox too.
+_FIRST_INBOX_COLUMNS = {"inbox", "inbox.component", "inbox.command_id", "inbox.digest"}
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
 _REMOVED_REVISION_ID_PATTERN = re.compile(r"000[3-8]|c01[12]")
 
@@ -90,6 +98,11 @@ class MigrationHistory:
         return {migration.revision for migration in self.script.walk_revisions()}
 
     @property
+    def oldest_first(self) -> list[Script]:
+        """All migrations, in an order in which they can be applied."""
+        return list(reversed(list(self.script.walk_revisions())))
+
+    @property
     def project_revisions(self) -> set[str]:
         """The revision ids of the migrations that the component does not ship."""
         return {name for name in self.names if not is_builtin_migration(name)}
@@ -134,7 +147,11 @@ class MigrationHistory:
 
     def context(self, connection: sa.Connection) -> MigrationContext:
         """Return Alembic's migration context for this history's version table."""
-        return MigrationContext.configure(connection, opts={"version_table": self.version_table})
+        options = {
+            "version_table": self.version_table,
+            "version_table_schema": schema_of(connection),
+        }
+        return MigrationContext.configure(connection, opts=options)
 
 
 def histories() -> list[MigrationHistory]:
@@ -143,6 +160,11 @@ def histories() -> list[MigrationHistory]:
     if folder is None:
         return [MigrationHistory()]
     return [MigrationHistory(), MigrationHistory((folder,), project.project_package_name())]
+
+
+def all_migrations() -> list[Script]:
+    """Return the migrations of all histories, in an order in which they can be applied."""
+    return [migration for history in histories() for migration in history.oldest_first]
 
 
 def import_all_table_modules() -> None:
@@ -158,17 +180,30 @@ def import_all_table_modules() -> None:
     )
     if find_spec(package) is None:
         return
-    for module in walk_packages(import_module(package).__path__, f"{package}."):
+    folders = getattr(import_module(package), "__path__", [])  # A single file has none.
+    for module in walk_packages(folders, f"{package}."):
         if ".migrations" not in module.name:
             import_module(module.name)
 
 
 def applied_revisions(database: Database) -> set[str]:
     """Return the ids of the newest migrations that have been applied, of all histories."""
-    if is_missing_sqlite_file(database):
+    if is_missing_database(database):
         return set()
     with translate_driver_errors(), database.engine.connect() as connection:
         return {head for history in histories() for head in history.applied_heads(connection)}
+
+
+def upgrade_source(migration: Script) -> str:
+    """Return the source code of a migration's function `upgrade`."""
+    _, _, after_signature = Path(migration.path).read_text().partition("def upgrade(")
+    source, _, _ = after_signature.partition("\ndef ")
+    return source
+
+
+def has_own_inbox(connection: sa.Connection) -> bool:
+    """Tell whether the component's first migration has been applied."""
+    return _FIRST_INBOX_COLUMNS.isdisjoint(missing_tables_and_columns(connection, [inbox]))
 
 
 def is_on_component_migration_branch(revision: str) -> bool:
@@ -206,15 +241,14 @@ class MigrationState:
         unknown_revisions = self.current - history.names
         self.is_newer = bool(unknown_revisions)
         # Another program may number its migrations as we do.
-        if self.current and inbox.name in missing_tables_and_columns(connection, [inbox]):
-            raise self._foreign_database_error(f"and has no table {inbox.name}")
+        if self.current and not has_own_inbox(connection):
+            raise self._foreign_database_error(f"and has no table {inbox.name} of ours")
         self._require_no_interrupted_upgrade()
 
         absent = missing_tables_and_columns(connection, history.tables) if unknown_revisions else []
         applied = self._applied_revisions(unknown_revisions, has_all_columns=not absent)
-        oldest_first = reversed(list(history.script.walk_revisions()))
         self.missing = [
-            migration for migration in oldest_first if migration.revision not in applied
+            migration for migration in history.oldest_first if migration.revision not in applied
         ]
         absent_tables = [name for name in absent if "." not in name]
         if absent_tables and not self.missing:
@@ -245,7 +279,7 @@ class MigrationState:
         version_table = self.history.version_table
         return UnsuitableDatabase(
             f"{position}, {evidence}: another program keeps its versions in {version_table}.",
-            "Give each program a database or a PostgreSQL schema of its own.",
+            SEPARATE_SCHEMA_ADVICE,
         )
 
     def _require_no_interrupted_upgrade(self) -> None:

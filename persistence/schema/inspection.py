@@ -6,6 +6,7 @@ from pathlib import Path
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
+from persistence.engine.errors import SchemaMissing, translate_driver_errors
 
 # Neither query needs a privilege on the table, and both resolve its name as a statement would.
 _COLUMN_NAME_QUERIES = {
@@ -20,6 +21,22 @@ _COLUMN_NAME_QUERIES = {
 def is_missing_sqlite_file(database: Database) -> bool:
     """Tell whether this is a SQLite database without a file. Connecting would create the file."""
     return not database.is_postgresql and not Path(database.url.database or "").exists()
+
+
+def is_missing_database(database: Database) -> bool:
+    """Tell whether SQLite's file, or the schema in `DATABASE_SCHEMA`, does not exist yet."""
+    if database.schema is None:
+        return is_missing_sqlite_file(database)
+    try:
+        with translate_driver_errors():
+            database.open_session().close()
+    except SchemaMissing:
+        return True
+    return False
+
+
+def has_table(connection: sa.Connection, table: sa.Table) -> bool:
+    return bool(_read_table_column_names(connection, table))
 
 
 def missing_tables_and_columns(connection: sa.Connection, tables: Iterable[sa.Table]) -> list[str]:

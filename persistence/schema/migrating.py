@@ -24,17 +24,21 @@ from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import (
     PersistenceError,
     SchemaOutdated,
+    SchemaUnavailable,
     UnsuitableDatabase,
     translate_driver_errors,
 )
 from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.history import (
     MigrationState,
     applied_revisions,
+    has_own_inbox,
     histories,
     import_all_table_modules,
 )
 from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.ownership import create_schema_if_missing, require_free_table_names
 from persistence.schema.privileges import reset_privileges
 from persistence.schema.table_check import check_tables_and_columns_exist
 
@@ -74,7 +78,7 @@ def check_migrations_applied(database: Database) -> bool:
         # SQLite can neither find nor create its file. Waiting, as in an outage, would not help.
         raise PersistenceError(f"there is no file {path}, and none can be made")
     with _translate_migration_errors(), database.autocommit_connection() as connection:
-        states = [MigrationState(history, connection) for history in histories()]
+        states = _read_states(connection)
     if any(state.missing for state in states):
         heads = {head for state in states for head in state.current}
         position = ", ".join(sorted(heads)) or "nothing"
@@ -110,10 +114,11 @@ def apply_migrations(
 ) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
+        create_schema_if_missing(database)
         # The lock below needs real sessions, which a pooler may not give.
         check_database_is_supported(database)
     database.dispose()  # Open connections have cached the old tables.
-    without_deadline = Database(database.configured_url, deadline=None)
+    without_deadline = Database(database.configured_url, deadline=None, schema=database.schema)
     with (
         _translate_migration_errors(),
         without_deadline,
@@ -123,12 +128,16 @@ def apply_migrations(
         finished = Event()
         try:
             migration_lock.acquire(wait=True)
+            hide_other_schemas(connection)
+            if not has_own_inbox(connection):  # The database may be another program's.
+                require_free_table_names(connection, _read_states(connection))
             if not database.is_postgresql:
                 # Readers and the writer then do not wait for each other. The file keeps this mode.
                 connection.exec_driver_sql("PRAGMA journal_mode = WAL")
             database.leave_autocommit(connection)
             _move_revisions_to_project_table(connection)
-            states = [MigrationState(history, connection) for history in histories()]
+            states = _read_states(connection)
+            require_free_table_names(connection, states)
             if database.is_postgresql:
                 pid = connection.scalar(text("SELECT pg_backend_pid()"))
                 arguments = (Database(database.configured_url), pid, finished, report_blocker)
@@ -147,12 +156,18 @@ def apply_migrations(
     return not any(state.is_newer for state in states)
 
 
+def _read_states(connection: Connection) -> list[MigrationState]:
+    return [MigrationState(history, connection) for history in histories()]
+
+
 @contextmanager
 def _translate_migration_errors() -> Iterator[None]:
     """Re-raise the block's Alembic and database driver errors as this package's exceptions."""
     try:
         with translate_driver_errors():
             yield
+    except SchemaUnavailable as error:
+        raise UnsuitableDatabase(error.problem, error.remedy) from error
     except CommandError as error:
         raise UnsuitableDatabase(f"The migrations cannot be applied: {error}.") from error
 

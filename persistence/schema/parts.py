@@ -16,6 +16,7 @@ from alembic.script import Script
 
 from persistence.columns import ValueObject
 from persistence.engine.errors import UnsuitableDatabase
+from persistence.engine.own_schema import schema_of
 from persistence.schema.history import MigrationHistory, histories
 from persistence.schema.inspection import missing_tables_and_columns
 
@@ -132,7 +133,7 @@ def recorded_parts(history: MigrationHistory) -> PartsByColumn:
     change the same value object, as they can change the same table.
     """
     edits: dict[str, _RecordEdit] = {}
-    for migration in reversed(list(history.script.walk_revisions())):
+    for migration in history.oldest_first:
         if record := _read_record(migration):
             ancestors = history.ancestors_of([migration.revision])
             before = _apply_edits(edit for name, edit in edits.items() if name in ancestors)
@@ -174,7 +175,7 @@ def _existing_columns(connection: sa.Connection, columns: set[str]) -> set[str]:
     existing = set()
     for column in columns:
         table, name = split_column_name(column)
-        description = sa.Table(table, sa.MetaData(), sa.Column(name))
+        description = sa.Table(table, sa.MetaData(schema_of(connection)), sa.Column(name))
         if not missing_tables_and_columns(connection, [description]):
             existing.add(column)
     return existing

@@ -11,6 +11,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
+from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.history import histories
 
 # TRIGGER is among them because a trigger on the audit would run inside the owner's functions.
@@ -83,6 +84,7 @@ def find_wrong_privileges(database: Database) -> ExcessAndMissingGrants:
         PersistenceError: If the database cannot be read.
     """
     with translate_driver_errors(), database.engine.connect() as connection:
+        hide_other_schemas(connection)
         return _compare_grants_with_intended(connection)
 
 

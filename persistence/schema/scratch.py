@@ -15,6 +15,7 @@ from typing import Any
 import sqlalchemy as sa
 from sqlalchemy.dialects.sqlite.base import SQLiteTypeCompiler
 
+from persistence.engine.own_schema import schema_of
 from persistence.schema.column_types import ColumnType
 from persistence.schema.history import MigrationState, histories
 from persistence.schema.migrating import apply_migration
@@ -61,7 +62,7 @@ def migrated_scratch_database() -> Iterator[sa.Connection]:
 def read_column_types(connection: sa.Connection, table: str) -> dict[str, ColumnType]:
     """Return the types of a table's columns by name; nothing if there is no such table."""
     try:
-        columns = sa.inspect(connection).get_columns(table)
+        columns = sa.inspect(connection).get_columns(table, schema_of(connection))
     except sa.exc.NoSuchTableError:
         return {}
     return {column["name"]: column["type"] for column in columns}

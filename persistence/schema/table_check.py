@@ -1,6 +1,7 @@
 """Checks that the migrations create every table, column and part that the program uses."""
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 import sqlalchemy as sa
@@ -11,7 +12,7 @@ from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
-from persistence.schema.history import histories
+from persistence.schema.history import all_migrations, upgrade_source
 from persistence.schema.inspection import missing_tables_and_columns
 from persistence.schema.parts import PartsComparison
 
@@ -37,7 +38,7 @@ def check_tables_and_columns_exist(database: Database) -> None:
         if not missing:
             check_parts_are_migrated(connection)
             return
-    creators = _map_columns_to_creating_migration()
+    creators = created_tables_and_columns(all_migrations())
     for name in missing:
         if name in creators:
             edited = creators[name]
@@ -87,22 +88,18 @@ def _edited_migration_error(migration: Script, lacking: list[str]) -> Unsuitable
     )
 
 
-def _map_columns_to_creating_migration() -> dict[str, Script]:
+def created_tables_and_columns(migrations: Iterable[Script]) -> dict[str, Script]:
     """Map each table (`orders`) and column (`orders.paid`) to the migration that creates it."""
     creators: dict[str, Script] = {}
-    for history in histories():
-        oldest_first = reversed(list(history.script.walk_revisions()))
-        for migration in oldest_first:
-            _track_created_and_dropped_columns(creators, migration)
+    for migration in migrations:
+        _track_created_and_dropped_columns(creators, migration)
     return creators
 
 
 def _track_created_and_dropped_columns(creators: dict[str, Script], migration: Script) -> None:
     """Record which tables and columns a migration's source creates; forget those it drops."""
-    _, _, after_signature = Path(migration.path).read_text().partition("def upgrade(")
-    upgrade_source, _, _ = after_signature.partition("\ndef ")
     table = ""
-    for call, name, column in _ALEMBIC_DDL_CALL_PATTERN.findall(upgrade_source):
+    for call, name, column in _ALEMBIC_DDL_CALL_PATTERN.findall(upgrade_source(migration)):
         if call == "Column":
             creators[f"{table}.{name}"] = migration
         elif call == "drop_column":

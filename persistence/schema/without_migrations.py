@@ -1,7 +1,7 @@
-"""Makes the SQLite database of tests that must pass before their migrations are written."""
+"""Makes the tables of tests that no migration makes: not yet, or because they are foreign."""
 
 import logging
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -12,9 +12,13 @@ import sqlalchemy as sa
 from persistence.columns import metadata
 from persistence.config.project import aggregates_module_name_from_env
 from persistence.engine.database import Database
-from persistence.mapping import Mapping, aggregate_mappings
+from persistence.engine.value_checks import is_plain_numeric
+from persistence.mapping import Mapping, aggregate_mappings, with_parts
+from persistence.schema.foreign_tables import foreign_mappings, used_columns
+from persistence.schema.history import all_migrations, is_builtin_migration
 from persistence.schema.inspection import missing_tables_and_columns
 from persistence.schema.migrating import apply_migrations
+from persistence.schema.table_check import created_tables_and_columns
 
 log = logging.getLogger(__name__)
 
@@ -40,6 +44,68 @@ def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> No
                 existing.add(table.name)
 
 
+def create_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> None:
+    """Create what the owners of foreign tables would: all tables of their `MetaData`."""
+    tables = _tables_of_other_programs(mappings)
+    with database.engine.begin() as connection:
+        for schema in {table.schema for table in tables if table.schema}:
+            connection.execute(sa.schema.CreateSchema(schema, if_not_exists=True))
+        for owner in {table.metadata for table in tables}:
+            owner.create_all(connection, [table for table in tables if table.metadata is owner])
+
+
+def why_sqlite_is_unfit(mappings: Sequence[Mapping]) -> str | None:
+    """Return why SQLite cannot hold the tables of `create_foreign_tables`, or None if it can."""
+    columns = {each.table: tuple(used_columns(each)) for each in foreign_mappings(mappings)}
+    for table in _tables_of_other_programs(mappings):
+        is_aggregate = any(mapping.table is table for mapping in mappings)
+        if reason := _why_sqlite_cannot_hold(table, columns.get(table, ()), is_aggregate):
+            return f"SQLite cannot hold the table {table.fullname}: {reason}."
+    return None
+
+
+def _tables_of_other_programs(mappings: Iterable[Mapping]) -> list[sa.Table]:
+    owners = {mapping.table.metadata for mapping in foreign_mappings(mappings)}
+    if not owners:
+        return []
+    # A project may also create a table outside `metadata` by a migration of its own.
+    migrated = _created_by_migrations(aggregates_module_name_from_env()) - metadata.tables.keys()
+    tables = (table for owner in owners for table in owner.tables.values())
+    return [table for table in tables if table.fullname not in migrated]
+
+
+@cache
+def _created_by_migrations(project: str | None) -> frozenset[str]:
+    """Return the names of the tables that a project's migrations create."""
+    own = (each for each in all_migrations() if not is_builtin_migration(each.revision))
+    return frozenset(created_tables_and_columns(own))
+
+
+@cache
+def _why_sqlite_cannot_hold(
+    table: sa.Table, mapped: tuple[sa.Column[Any], ...], is_aggregate: bool
+) -> str | None:
+    if table.schema or table.name in metadata.tables:
+        return "it needs a schema"
+    if any(is_plain_numeric(column.type) for column in table.columns):
+        return "it would round a Numeric column"
+    if any(isinstance(column.type, sa.DateTime) and column.type.timezone for column in mapped):
+        return "it would drop a time zone"
+    engine = sa.create_engine("sqlite://", poolclass=sa.NullPool)
+    try:
+        with engine.connect() as connection:
+            table.create(connection)
+            # This finds a default that calls a function of PostgreSQL.
+            name = engine.dialect.identifier_preparer.format_table(table)
+            connection.exec_driver_sql(f"EXPLAIN INSERT INTO {name} DEFAULT VALUES")
+    except sa.exc.SQLAlchemyError as error:
+        return str(error).partition("\n")[0]
+    key = table.autoincrement_column
+    if key is not None and not is_aggregate and key.type.compile(engine.dialect) != "INTEGER":
+        return f"it does not number a key of the type {key.type}"
+    return None
+
+
 def turn_off_fsync(database: Database) -> None:
     """Let the commits of a test's SQLite database return without waiting for the disk."""
 
@@ -50,9 +116,7 @@ def turn_off_fsync(database: Database) -> None:
 
 
 def _tables_of(mappings: Iterable[Mapping]) -> Iterator[sa.Table]:
-    for mapping in mappings:
-        yield mapping.table
-        yield from _tables_of(mapping.parts)
+    return (mapping.table for mapping in with_parts(mappings))
 
 
 @cache

@@ -162,7 +162,8 @@ def advise_on_mismatch(
             " docs/how-to/replace-a-queue.md."
         )
     advice = (
-        "It may be another program's queue. Set COMMAND_QUEUE to an unused name. See"
+        "If it is another program's queue, set COMMAND_QUEUE to an unused name, and take its"
+        " messages over as in docs/how-to/adopt.md. If it is the component's own, see"
         " docs/how-to/replace-a-queue.md."
     )
     if _SINGLE_ACTIVE_CONSUMER_ARGUMENT in comparison.difference:

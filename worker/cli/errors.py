@@ -14,6 +14,7 @@ from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.config.masking import mask_secrets
 from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
+from worker.package_clashes import explain_failed_import
 from worker.runtime.exceptions import BrokerUnavailable, UserError
 from worker.runtime.logger import configure_logs, log
 from worker.runtime.output import exit_immediately
@@ -23,7 +24,7 @@ from worker.runtime.showing import escape_multiline
 _MESSAGE_TEMPLATE_BY_ERROR_CLASS: dict[type[Exception], str] = {
     SyntaxError: "There is a syntax error in {0.filename}, line {0.lineno}: {0.msg}.",
     UserError: "{}",
-    errors.UnsuitableDatabase: "{}",
+    errors.ErrorWithRemedy: "{}",
     BrokerUnavailable: (
         "The broker cannot be used: {}. Check that AMQP_URL is correct and RabbitMQ is running."
     ),
@@ -64,7 +65,7 @@ def message_for_user_fixable_error(error: Exception) -> str | None:
     for error_class, template in _MESSAGE_TEMPLATE_BY_ERROR_CLASS.items():
         if isinstance(error, error_class):
             return template.format(error)
-    return None
+    return explain_failed_import(error)
 
 
 def exit_with_error(error: Exception) -> None:

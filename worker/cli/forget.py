@@ -53,7 +53,9 @@ def erase_personal_data(
                 traces = actions.find_aggregate_data(aggregate_type, text)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             erasable_counts = traces.count()
-            aggregate_counts = traces.count_in_aggregate_tables()
+            aggregate_counts = traces.count_in_aggregate_tables(
+                actions.component.definition.mappings
+            )
             follow_up_counts = Counter[str]()
             begun_task_count = 0
             if erasable_counts["retries"]:

@@ -4,7 +4,6 @@ from functools import partial
 
 import click
 
-from persistence.engine.errors import MigrationMissing
 from persistence.operations.audit import add_audit_entry, store_audit_retention_days
 from persistence.schema import migrating
 from persistence.schema.history import applied_revisions
@@ -13,7 +12,7 @@ from persistence.schema.number_check import check_columns_keep_numbers_exact
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.cli.verifying import warn_about_invalid_stored_aggregates
-from worker.composition import check_aggregate_classes, compose
+from worker.composition import check_aggregate_classes
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 
@@ -27,12 +26,8 @@ def migrate_database() -> None:
         old_revisions = sorted(applied_revisions(database))
         if IS_STARTED_BY_DEV:
             require_additive_migrations(database)
-        try:
-            # False if a newer release has already migrated the database further.
-            is_known_schema = migrating.migrate(database, warn_about_lock_wait)
-        except MigrationMissing:
-            compose(settings)  # raises a more precise error if a column belongs to no class
-            raise
+        # False if a newer release has already migrated the database further.
+        is_known_schema = migrating.migrate(database, warn_about_lock_wait)
         if is_known_schema:
             store_audit_retention_days(database, settings.audit_retention_days)
         new_revisions = sorted(applied_revisions(database))

@@ -10,7 +10,6 @@ from typing import Any
 
 import click
 
-from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
 from persistence.schema.number_check import (
@@ -110,18 +109,16 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
 
     An unreachable database or broker is not an error: the child processes wait for it.
     """
-    bindings = compose(settings).definition.bindings
+    definition = compose(settings).definition
     configure_tracing(settings.component_name).finish()
     ignore_outage = suppress(DatabaseUnavailable, BrokerUnavailable)
     with settings.open_database() as database, ignore_outage:
-        require_schema(database)
+        require_schema(database, definition.mappings)
     with ignore_outage, settings.open_broker("run") as broker:
-        on_missing_exchange = partial(
-            announce_new_exchange, settings.database_url, settings.component_name
-        )
+        on_missing_exchange = partial(announce_new_exchange, settings)
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
-        if bindings:
-            _declare_subscriptions(broker, settings, bindings)
+        if definition.bindings:
+            _declare_subscriptions(broker, settings, definition.bindings)
 
 
 def _declare_subscriptions(broker: Broker, settings: Settings, bindings: Sequence[Binding]) -> None:
@@ -192,12 +189,12 @@ def _run_with_metrics_and_watchdog(
 
     readiness_timeout = min(READINESS_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
     with (
-        Database(settings.database_url, readiness_timeout) as health_database,
-        Database(
-            settings.database_url, BACKLOG_QUERY_TIMEOUT_SECONDS, read_only=True
+        settings.open_database(deadline=readiness_timeout) as health_database,
+        settings.open_database(
+            deadline=BACKLOG_QUERY_TIMEOUT_SECONDS, read_only=True
         ) as backlog_database,
-        Database(
-            settings.database_url, STATUS_WRITE_TIMEOUT_SECONDS, connections=1
+        settings.open_database(
+            deadline=STATUS_WRITE_TIMEOUT_SECONDS, connections=1
         ) as presence_database,
         component.database,
     ):

@@ -6,7 +6,6 @@ from datetime import UTC, datetime, timedelta
 from threading import Event, Thread
 from time import monotonic
 
-from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from worker.component import Component
 from worker.console.probes import BrokerProbe, DatabaseProbe
@@ -44,7 +43,7 @@ class MetricsSampler(Thread):
         """Create the sampler. Only with `component` does it check tasks and name all locked ids."""
         super().__init__(name="samples", daemon=True)
         self._settings = settings
-        self._database = Database(settings.database_url, QUERY_TIMEOUT_SECONDS, read_only=True)
+        self._database = settings.open_database(deadline=QUERY_TIMEOUT_SECONDS, read_only=True)
         self._database_probe = DatabaseProbe(self._database, settings, component)
         self._broker_probe = BrokerProbe(settings, component)
         self._hour = SampleHistory(SAMPLE_INTERVAL_SECONDS)

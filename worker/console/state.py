@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 from persistence.config.project import project_package_name
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.reader import DeadLetterReader
-from persistence.engine.database import Database
 from persistence.operations.replays import OperationStore
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Aggregate
@@ -63,8 +62,8 @@ class ConsoleState:
         self.component = self.create_component()
         self.authenticator = Authenticator(console)
         query_timeout = min(PAGE_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
-        self.read_database = Database(
-            settings.database_url, query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
+        self.read_database = settings.open_database(
+            deadline=query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
         )
         self.dead_letters = DeadLetterReader(self.read_database, self.component_name)
         self.dead_letter_groups = DeadLetterGroups(self.read_database, self.component_name)

@@ -72,9 +72,7 @@ class Consumer:
         self._health = health
         self._pause = pause
 
-        on_missing_exchange = partial(
-            announce_new_exchange, settings.database_url, settings.component_name
-        )
+        on_missing_exchange = partial(announce_new_exchange, settings)
         self._topology = TopologyDeclarer(settings, "queue", on_missing_exchange)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False
@@ -105,7 +103,7 @@ class Consumer:
             UnsuitableDatabase: At the start, if the component cannot work with this database.
         """
         with suppress(StopRequested):  # raised by a wait that a stop has ended
-            self._database_outage.wait_until_usable()
+            self._database_outage.wait_until_usable(self._component.definition.mappings)
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
                 self._consume_on_one_connection(broker)

@@ -1,10 +1,12 @@
 """Waits out a database outage: retries with a backoff until the failed operation works again."""
 
 from collections import deque
+from collections.abc import Sequence
 from contextlib import suppress
 
 from persistence.engine import errors
 from persistence.engine.database import Database
+from persistence.mapping import Mapping
 from persistence.processes.states import ProcessState
 from persistence.write_probe import check_database_writable
 from worker.consumer.lock import LOCK_POLL_SECONDS, ConsumerLock
@@ -50,9 +52,9 @@ class DatabaseOutage(OutageRetrier):
             maxlen=MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN
         )
 
-    def wait_until_usable(self) -> None:
+    def wait_until_usable(self, mappings: Sequence[Mapping] = ()) -> None:
         """Wait until the database has the schema and is writable, or raise `UnsuitableDatabase`."""
-        self(self._require_usable)
+        self(lambda: self._require_usable(mappings))
 
     def wait_until_active(self) -> None:
         """Wait until this process holds the active consumer's lock and the database is writable."""
@@ -87,8 +89,8 @@ class DatabaseOutage(OutageRetrier):
         self._health.clear_problem()
         super().record_recovery()
 
-    def _require_usable(self) -> None:
-        require_schema(self._database)
+    def _require_usable(self, mappings: Sequence[Mapping]) -> None:
+        require_schema(self._database, mappings)
         check_database_writable(self._database)
 
     def _become_active(self) -> None:

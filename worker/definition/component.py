@@ -10,6 +10,7 @@ from domain.introspection import DefinitionError
 from domain.introspection.annotations import qualified_class_name
 from domain.introspection.functions import called_function
 from domain.messages import Task
+from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
@@ -45,6 +46,11 @@ class ComponentDefinition:
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
+
+    @property
+    def mappings(self) -> list[Mapping]:
+        """The mapping of each aggregate to its table."""
+        return [entry.mapping for entry in self.aggregates]
 
     @property
     def bindings(self) -> list[Binding]:

@@ -375,7 +375,7 @@ def audit_if_database_reachable(
     settings: Settings, action: str, parameters: dict[str, Any], actor: str
 ) -> None:
     """Try to write an audit log entry. If the database fails or is slow, only log the failure."""
-    with Database(settings.database_url, BEST_EFFORT_AUDIT_TIMEOUT_SECONDS) as database:
+    with settings.open_database(deadline=BEST_EFFORT_AUDIT_TIMEOUT_SECONDS) as database:
         if is_missing_sqlite_file(database):
             return
         given = {name: value for name, value in parameters.items() if value not in (None, ())}

@@ -81,7 +81,9 @@ class Relay:
             SchemaOutdated: The schema is outdated when the relay starts.
         """
         with suppress(StopRequested):  # a stop was requested during a wait
-            self._retry_database(lambda: require_schema(self._component.database))
+            component = self._component
+            mappings = component.definition.mappings
+            self._retry_database(lambda: require_schema(component.database, mappings))
             while not self._stop:
                 self._pause(self._stand_by_then_lead())
         log.info("stopped")
@@ -135,7 +137,7 @@ class Relay:
         self._retry_database.record_recovery()
 
     def _wait_for_new_exchange(self) -> None:
-        announce_new_exchange(self._settings.database_url, self._settings.component_name)
+        announce_new_exchange(self._settings)
         self._exchange_wait.begin()
 
     def _publish_as_leader(self, session: RelaySession) -> None:

@@ -9,7 +9,6 @@ from domain.ids import AggregateId
 from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
 from persistence.aggregates.load_errors import AggregateLoadFailure, as_load_error
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
-from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
@@ -135,9 +134,8 @@ class SnapshotSource:
     def __init__(self, component: Component) -> None:
         settings = component.settings
         self._component = component
-        self._database = Database(
-            settings.database_url,
-            SNAPSHOT_QUERY_TIMEOUT_SECONDS,
+        self._database = settings.open_database(
+            deadline=SNAPSHOT_QUERY_TIMEOUT_SECONDS,
             connections=1,
             lock_timeout=SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS,
         )

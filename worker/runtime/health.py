@@ -1,5 +1,6 @@
 """Checks whether a process may start, is live and is ready, and gives the reasons if it is not."""
 
+from collections.abc import Iterable
 from contextlib import suppress
 from threading import Lock
 from time import monotonic
@@ -8,12 +9,20 @@ from typing import NamedTuple, Protocol
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
-from persistence.engine.errors import PersistenceError, SchemaOutdated, TransactionConflict
+from persistence.engine.errors import (
+    PersistenceError,
+    SchemaOutdated,
+    SchemaUnavailable,
+    TransactionConflict,
+    UnsuitableDatabase,
+)
+from persistence.mapping import Mapping
 from persistence.processes.states import (
     NOT_READY_REASONS,
     ProcessState,
     stuck_in_command,
 )
+from persistence.schema.foreign_tables import check_foreign_tables
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.number_check import check_columns_keep_numbers_exact
 from persistence.schema.table_check import check_tables_and_columns_exist
@@ -242,14 +251,18 @@ class Health:
             self._database_check_lock.release()
 
 
-def require_schema(database: Database) -> None:
+def require_schema(database: Database, mappings: Iterable[Mapping] = ()) -> None:
     """Raise an error if the database's configuration or schema does not fit this release.
 
     Call this only at startup, because it needs a second database session.
     """
-    check_database_is_supported(database)
+    try:
+        check_database_is_supported(database)
+    except SchemaUnavailable as error:
+        raise UnsuitableDatabase(error.problem, error.remedy) from error
     if check_migrations_applied(database):
         check_tables_and_columns_exist(database)
     else:
         log.warning("the database schema is newer than this program")
     check_columns_keep_numbers_exact(database)
+    check_foreign_tables(database, mappings)

@@ -10,7 +10,6 @@ from math import inf
 from time import monotonic
 
 from persistence.engine import errors
-from persistence.engine.database import Database
 from persistence.processes.states import ProcessState
 from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
@@ -58,12 +57,8 @@ class TaskProcess:
         self._retry_database = OutageRetrier(
             OutageTracker("the database"), _OUTAGE_ERRORS, self._pause
         )
-        self._query_database = Database(
-            settings.database_url,
-            settings.database_deadline,
-            read_only=True,
-            refuses_writes=True,
-            connections=QUERY_CONNECTIONS,
+        self._query_database = settings.open_database(
+            read_only=True, refuses_writes=True, connections=QUERY_CONNECTIONS
         )
         # Before any thread queries: SQLAlchemy's listeners must not change while they are in use.
         install_number_column_check(self._query_database)
@@ -102,7 +97,7 @@ class TaskProcess:
             raise TaskThreadsStuck(stuck_pool.name)
 
     def _require_usable_database(self) -> None:
-        require_schema(self._component.database)
+        require_schema(self._component.database, self._component.definition.mappings)
         check_database_writable(self._component.database)
 
     def _create_pool(self, handler: TaskHandlerClass) -> TaskPool:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from worker.__main__ import import_packages_or_report_conflict
+from worker.package_clashes import import_packages_or_report_conflict
 
 __all__ = [
     "MemoryRepository",

@@ -2,12 +2,14 @@
 
 import shutil
 import weakref
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import Any
+
+import pytest
 
 from domain import Repository, Views
 from persistence.engine.database import Database
@@ -16,10 +18,11 @@ from persistence.schema.without_migrations import (
     create_missing_tables,
     create_sqlite_file,
     turn_off_fsync,
+    why_sqlite_is_unfit,
 )
 from persistence.unit_of_work import UnitOfWork
+from worker.composition import import_definition
 from worker.definition.aggregate import Aggregate
-from worker.runtime.project import load_aggregates_module
 from worker.settings import Settings, read_settings
 
 TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
@@ -31,12 +34,20 @@ def read_test_settings(database: Database | None = None) -> Settings:
     if database is None:
         return settings
     url = _url_of(database)
-    return replace(settings, database_url=url, read_database_url=url)
+    return replace(
+        settings, database_url=url, read_database_url=url, database_schema=database.schema
+    )
 
 
 def open_reader(database: Database) -> Database:
     """Open a test's database once more, as the queries of a task do. The caller closes it."""
-    return Database(_url_of(database), read_only=True, refuses_writes=True)
+    return Database(_url_of(database), read_only=True, refuses_writes=True, schema=database.schema)
+
+
+def skip_unless_sqlite_fits(mappings: Sequence[Mapping]) -> None:
+    """Skip the running test if the aggregates have foreign tables that need PostgreSQL."""
+    if reason := why_sqlite_is_unfit(mappings):
+        pytest.skip(reason)
 
 
 def _url_of(database: Database) -> str:
@@ -118,13 +129,15 @@ class MemoryBackend(Backend):
         new = [each.mapping for each in aggregates if each.mapping not in self._prepared_mappings]
         if not new:
             return
+        skip_unless_sqlite_fits(new)
         create_missing_tables(self.database, new)
         self._prepared_mappings += new
 
     def _create_file(self) -> None:
         if not self._path.exists():
-            load_aggregates_module()
+            aggregates = import_definition().aggregates
             create_sqlite_file(self._path)
+            self.prepare(aggregates)
 
 
 def _delete(folder: str, *databases: Database) -> None:

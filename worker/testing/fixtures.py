@@ -12,12 +12,18 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
-from persistence.schema.without_migrations import turn_off_fsync
-from worker.composition import import_aggregate_definitions
+from persistence.schema.without_migrations import create_foreign_tables, turn_off_fsync
+from worker.composition import import_aggregate_definitions, import_definition
 from worker.definition.aggregate import Aggregate
-from worker.runtime.project import aggregates_module_name, load_aggregates_module
+from worker.runtime.project import aggregates_module_name
 from worker.settings import read_settings
-from worker.testing.backends import Backend, MemoryBackend, SQLBackend, open_reader
+from worker.testing.backends import (
+    Backend,
+    MemoryBackend,
+    SQLBackend,
+    open_reader,
+    skip_unless_sqlite_fits,
+)
 from worker.testing.facade import Facade
 from worker.testing.scenarios import World
 from worker.testing.wire import Wire
@@ -84,9 +90,11 @@ def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
 @pytest.fixture(scope="session")
 def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The path of a migrated SQLite file, which is copied for each test."""
-    load_aggregates_module()  # A migration may need the classes.
+    mappings = import_definition().mappings
+    skip_unless_sqlite_fits(mappings)
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
+        create_foreign_tables(database, mappings)
         migrate(database)
     return path
 
@@ -103,8 +111,10 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
 @pytest.fixture(scope="session")
 def postgresql_template() -> Iterator[str]:
     """The name of a migrated PostgreSQL database, which is copied for each test."""
-    load_aggregates_module()  # A migration may need the classes.
+    mappings = import_definition().mappings
     with _temporary_postgresql_database("template0") as database:
+        with Database(database.configured_url) as without_schema:
+            create_foreign_tables(without_schema, mappings)
         migrate(database)
         database.dispose()  # PostgreSQL cannot copy a database that has open connections.
         yield str(database.url.database)
@@ -121,15 +131,16 @@ def postgresql(postgresql_template: str) -> Iterator[Database]:
 def _temporary_postgresql_database(template: str) -> Iterator[Database]:
     """Create a database as a copy of the template, and drop it when the block ends."""
     name = f"test_{uuid4().hex}"
+    settings = read_settings()
     # No timeout, because copying waits for the disk on a busy server.
-    with Database(read_settings().database_url, deadline=None) as server:
+    with Database(settings.database_url, deadline=None) as server:
         if not server.is_postgresql:
             pytest.skip("DATABASE_URL names no PostgreSQL on which to create a database.")
         with server.autocommit_connection() as connection:
             connection.exec_driver_sql(f'CREATE DATABASE "{name}" TEMPLATE "{template}"')
             try:
                 url = server.url.set(database=name).render_as_string(hide_password=False)
-                with Database(url) as database:
+                with Database(url, schema=settings.database_schema) as database:
                     yield database
             finally:
                 connection.exec_driver_sql(f'DROP DATABASE "{name}" WITH (FORCE)')

@@ -140,7 +140,7 @@ def test_the_users_are_created_if_the_schema_belongs_to_the_administrator(
     installation: Installation, tmp_path: Path
 ) -> None:
     """This is the case on PostgreSQL 14."""
-    connect = "\\connect component\n"
+    connect = 'TEMPLATE template0;\n    \\connect :"database"\n'
     before, after = USERS_SQL.read_text().split(connect)
     script = f"{before}{connect}ALTER SCHEMA public OWNER TO postgres;\n{after}"
     (tmp_path / "users.sql").write_text(script)

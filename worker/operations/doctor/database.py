@@ -37,7 +37,7 @@ def explain_database_error(
     database: Database, error: errors.PersistenceError, queue: QueueStatus | None
 ) -> CheckFinding:
     """Return the `doctor` check result for an unreachable, slow or misconfigured database."""
-    if isinstance(error, errors.UnsuitableDatabase):
+    if isinstance(error, errors.ErrorWithRemedy):
         remedy = error.remedy or "Set DATABASE_URL to a writable file in a writable directory."
         problem = error.problem.rstrip(":.")
         return DATABASE_CHECK_SUBJECT.wrong(

@@ -9,6 +9,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, PersistenceError
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import STATUS_OVERDUE_SECONDS
+from persistence.schema.foreign_tables import check_foreign_tables
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
@@ -85,8 +86,7 @@ def examine(settings: Settings) -> DoctorReport:
         )
         report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
     if settings.read_database_url != settings.database_url:
-        deadline = settings.database_deadline
-        with Database(settings.read_database_url, deadline, read_only=True) as replica:
+        with settings.open_read_database() as replica:
             report.add_findings(DATABASE_CHECK_SUBJECT, examine_read_database(replica))
     report.add_findings(PROCESSES_CHECK_SUBJECT, check_readiness_endpoints(settings))
     return report
@@ -104,9 +104,11 @@ def run_database_checks(
     settings: Settings, reader: Database, report: DoctorReport
 ) -> FindingIterator:
     """Check the database server, and the processes and backlog that its tables record."""
+    component = _compose_if_possible(settings)
     try:
         yield from check_database_version_and_settings(reader)
         yield check_schema_version(reader)
+        check_foreign_tables(reader, component.definition.mappings if component else ())
         yield from check_parts_are_recorded(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
@@ -114,7 +116,6 @@ def run_database_checks(
         return
     with settings.open_database() as writer:
         yield check_database_write_access(writer)
-    component = _compose_if_possible(settings)
     aggregate_finder = partial(find_aggregate, component) if component else None
     try:
         work = read_work_status(reader, settings.component_name, aggregate_finder)

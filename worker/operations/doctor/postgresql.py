@@ -35,7 +35,7 @@ def check_postgres_maintenance_needs(database: Database) -> FindingIterator:
 
 def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
     problems = []
-    for sequence, used_fraction in database.read(server.SELECT_SEQUENCE_USAGE):
+    for sequence, used_fraction in server.read_sequence_usage(database):
         sentence = (
             f"A sequence is running out. {sequence} has used {used_fraction:.0%} of its range."
         )

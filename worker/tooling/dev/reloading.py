@@ -13,7 +13,6 @@ from rich.text import Text
 from watchfiles import PythonFilter, watch
 
 from persistence.config.project import project_package_name
-from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.history import applied_revisions
 from worker.settings import read_settings
@@ -210,7 +209,7 @@ def _stop_gracefully(process: ServerProcess, stop_signal: signal.Signals) -> Non
 
 def _applied_migration_revisions() -> set[str]:
     """Return the database's current migration revisions, or an empty set if it is unreachable."""
-    with suppress(PersistenceError), Database(read_settings().database_url) as database:
+    with suppress(PersistenceError), read_settings().open_database() as database:
         return applied_revisions(database)
     return set()
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import make_dataclass
 from importlib import import_module
+from pathlib import Path
 from uuid import UUID
 
 from domain._old_paths import HOOK
@@ -33,6 +34,13 @@ def generate_aggregate_files(name: NameSpellings, id_type: type = UUID) -> dict[
         raise InvalidInput(
             f"The name {name.package} cannot be used, because {conflict}. Choose another name,"
             f" such as my-{name.package.replace('_', '-')}. Nothing was changed."
+        )
+
+    domain_folder = Path(sample.adapt_sample_path_to_aggregate("domain/entity.py", name)).parent
+    if list_project_files_at(f"{domain_folder}.py"):
+        raise InvalidInput(
+            f"{domain_folder}.py would hide the folder {domain_folder}, in which a new aggregate is"
+            f" created. Move it to {domain_folder}/__init__.py. Nothing was changed."
         )
 
     texts = sample.render_aggregate_templates(name, id_type)

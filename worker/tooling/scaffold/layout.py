@@ -32,15 +32,24 @@ def project_root_folder() -> Path:
         return folder
     package = project.project_package_name()
     if package:
-        remedy = f"Install {package} from its folder with `pip install -e`"
+        remedy = f"Write one, or install {package} from its own folder with `pip install -e`"
     else:
         remedy = "Use your project's command, such as `shop`, or create a project by `worker init`"
     raise InvalidInput(f"There is no pyproject.toml in {folder}. {remedy}.")
 
 
+def source_path(path: str) -> str:
+    """Return the path of a package or module from the project's root, as in `src/shop`."""
+    return str((project.source_folder() / path).relative_to(project.project_root_folder()))
+
+
 def aggregates_module_path() -> str:
     """Return the path of the file that defines `AGGREGATES`, relative to the project's root."""
-    return f"{aggregates_module_name().replace('.', '/')}.py"
+    path = source_path(aggregates_module_name().replace(".", "/"))
+    package_file = f"{path}/__init__.py"
+    return (
+        package_file if (project.project_root_folder() / package_file).is_file() else f"{path}.py"
+    )
 
 
 def list_project_files_at(path: str) -> list[str]:

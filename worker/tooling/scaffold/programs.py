@@ -10,6 +10,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from worker.runtime.exceptions import InvalidInput
+from worker.tooling.scaffold.layout import source_path
 
 _RUFF_COMMANDS = (("check", "--fix-only", "--select", "I,F401"), ("format",))
 
@@ -38,7 +39,8 @@ def format_with_ruff(root: Path, texts: Mapping[str, str]) -> dict[str, str]:
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             (folder / path).write_text(text)
         # A JSON list of strings is valid TOML, and escapes any quotes in the paths.
-        source_folders = json.dumps([str(root), str(folder)], ensure_ascii=False)
+        sources = [base / source_path(".") for base in (root, folder)]
+        source_folders = json.dumps([*map(str, (root, folder, *sources))], ensure_ascii=False)
         options = ["--quiet", "--no-cache"]
         options += ["--config", str(root / "pyproject.toml"), "--config", f"src = {source_folders}"]
         for command in _RUFF_COMMANDS:

@@ -21,6 +21,7 @@ from worker.tooling.scaffold.layout import (
     find_files_importing_aggregate,
     list_project_files_at,
     read_python_source_file,
+    source_path,
 )
 from worker.tooling.scaffold.names import NameSpellings
 from worker.tooling.scaffold.programs import files_restorable_from_git, format_with_ruff
@@ -64,6 +65,11 @@ def plan_aggregate_removal(name: NameSpellings, database: Database) -> Aggregate
         for file in list_project_files_at(path)
     ]
     aggregate = _find_registered_aggregate(name)
+    if aggregate.mapping.is_foreign:
+        _raise_removal_refused(
+            f"Others migrate the table of {name.package}, so it needs no migration. Delete its"
+            " entry in AGGREGATES and its files yourself."
+        )
     tables = writing.tables_of(aggregate.mapping, map(root.joinpath, files))
     handled_files = {aggregates_module_path(), *files}
     other_importers = [
@@ -123,8 +129,9 @@ def _check_aggregate_has_no_dependents(
     """Refuse to remove an aggregate that production code, a table or another aggregate needs."""
     # Imports in tests and examples do not prevent the removal. The user is told to update them.
     package = project.project_package_name()
-    production_folders = {package} if package else {*AGGREGATE_LAYER_PACKAGES, "worker"}
-    dependents = [path for path in importing_files if path.partition("/")[0] in production_folders]
+    packages = [package] if package else [*AGGREGATE_LAYER_PACKAGES, "worker"]
+    production_folders = tuple(f"{source_path(each)}/" for each in packages)
+    dependents = [path for path in importing_files if path.startswith(production_folders)]
     dependents += writing.tables_referring_to(tables)
     for entry in load_aggregates_module().AGGREGATES:
         if aggregate.name in entry.others.values():

@@ -13,6 +13,7 @@ from worker.tooling.scaffold.layout import (
     AGGREGATE_LAYER_PACKAGES,
     INSTALL_FOLDER,
     read_python_source_file,
+    source_path,
 )
 
 SAMPLE_AGGREGATE_NAME = "entity"
@@ -80,14 +81,13 @@ def check_generated_id(world: World) -> None:
 
 def adapt_sample_path_to_aggregate(sample_path: str, name: names.NameSpellings) -> str:
     """Convert the path of a sample file to the path of that file for another aggregate."""
-    path = sample_path
+    path = names.replace_sample_aggregate_name(sample_path, name)
     package = project.project_package_name()
-    if package:
-        if path.partition("/")[0] in AGGREGATE_LAYER_PACKAGES:
-            path = f"{package}/{path}"
-        else:
-            path = path.replace("tests/features/", "tests/")
-    return names.replace_sample_aggregate_name(path, name)
+    if package is None:
+        return path
+    if path.partition("/")[0] in AGGREGATE_LAYER_PACKAGES:
+        return source_path(f"{package}/{path}")
+    return path.replace("tests/features/", "tests/")
 
 
 def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:

@@ -1,0 +1,118 @@
+"""Compares the tables that hold aggregates, but that others migrate, with the database."""
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence.aggregates.mapping_checks import mapped_columns
+from persistence.columns import metadata
+from persistence.engine.database import Database
+from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
+from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.value_checks import is_plain_numeric
+from persistence.mapping import Mapping, with_parts
+from persistence.schema.column_types import ColumnType, number_format
+
+# PostgreSQL converts between some of these without an error, as from a timestamp to a date.
+_KINDS_OF_TYPES = (
+    sa.Boolean,
+    sa.Date,
+    sa.DateTime,
+    sa.Float,
+    sa.Integer,
+    sa.JSON,
+    sa.LargeBinary,
+    sa.Numeric,
+    sa.String,
+    sa.Time,
+    sa.Uuid,
+)
+
+
+def foreign_mappings(mappings: Iterable[Mapping]) -> list[Mapping]:
+    """Return those of the mappings and of their parts whose tables others migrate."""
+    return [mapping for mapping in with_parts(mappings) if mapping.is_foreign]
+
+
+def check_foreign_mappings(mappings: Iterable[Mapping], *, is_postgresql: bool) -> None:
+    """Raise `UnsuitableDatabase` if a foreign table cannot be used, whatever the database has."""
+    for mapping in foreign_mappings(mappings):
+        table = mapping.table
+        if table.schema is None and table.name in metadata.tables:
+            raise UnsuitableDatabase(
+                f"The table {table.name} of {mapping.dto.__qualname__} has the name of one of the"
+                " component's own tables.",
+                'Set DATABASE_SCHEMA, and give the table its schema, as in schema="public".',
+            )
+        for column in used_columns(mapping):
+            if not is_postgresql and is_plain_numeric(column.type):
+                raise UnsuitableDatabase(
+                    f"The column {table.fullname}.{column.name} is {column.type!r}, which SQLite"
+                    " would round.",
+                    "Let DATABASE_URL name PostgreSQL.",
+                )
+
+
+def check_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> None:
+    """Check that the database has each mapped column of a foreign table, with a fitting type.
+
+    Raises:
+        UnsuitableDatabase: It has not. The message names the columns.
+    """
+    mappings = list(mappings)
+    check_foreign_mappings(mappings, is_postgresql=database.is_postgresql)
+    differences: list[str] = []
+    for mapping in foreign_mappings(mappings):
+        with translate_driver_errors(), database.autocommit_connection() as connection:
+            differences += _find_differences(connection, mapping)
+    if differences:
+        raise UnsuitableDatabase(
+            f"A table that others migrate differs from its model: {'; '.join(differences)}.",
+            "Apply the migrations of the application that owns it, or correct its model.",
+        )
+
+
+def used_columns(mapping: Mapping) -> list[sa.Column[Any]]:
+    """Return the columns of a mapping's table that its DTO is stored in."""
+    mapping.apply()
+    return [column for _, column in mapped_columns(sa.inspect(mapping.dto))]
+
+
+def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[str]:
+    table = mapping.table
+    dialect = connection.dialect
+    try:
+        reflected = sa.inspect(connection).get_columns(table.name, table.schema)
+    except sa.exc.NoSuchTableError:
+        yield f"{table.fullname} is missing, or is in a schema that the user does not see"
+        return
+    stored_types = {column["name"]: column["type"] for column in reflected}
+    for column in used_columns(mapping):
+        if column.table is not table:  # It is inherited.
+            continue
+        place = f"{table.fullname}.{column.name}"
+        stored = stored_types.get(column.name)
+        wanted = unwrap_type_decorators(column.type.dialect_impl(dialect))
+        if stored is None:
+            yield f"{place} is missing"
+        elif dialect.name == "postgresql" and _may_change_values(stored, wanted):
+            yield f"{place} is {stored.compile(dialect)}, not {column.type.compile(dialect)}"
+
+
+def _may_change_values(stored: ColumnType, wanted: ColumnType) -> bool:
+    stored_kind, wanted_kind = _kind_of(stored), _kind_of(wanted)
+    if stored_kind is None or wanted_kind is None:
+        return False
+    if stored_kind is not wanted_kind:
+        return True
+    if isinstance(stored, sa.DateTime) and isinstance(wanted, sa.DateTime):
+        return stored.timezone != wanted.timezone
+    if stored_kind is sa.Numeric and (stored_format := number_format(stored)):
+        wanted_format = number_format(wanted)
+        return wanted_format is None or not stored_format.includes(wanted_format)
+    return isinstance(stored, sa.REAL)
+
+
+def _kind_of(column_type: ColumnType) -> type[Any] | None:
+    return next((kind for kind in _KINDS_OF_TYPES if isinstance(column_type, kind)), None)
