@@ -75,6 +75,7 @@ nav:
           - Write a web API: how-to/web-api.md
           - Send commands from another system: how-to/send-from-other-libraries.md
           - Test a subscriber: how-to/test-a-client.md
+          - Adopt it in an existing service: how-to/adopt.md
           - Replace the delayed-message plugin: how-to/replace-delayed-messages.md
       - Develop:
           - Add an example to your project: how-to/combine-examples.md

@@ -1,8 +1,8 @@
 """Opens connections to PostgreSQL and SQLite, with the settings that the guarantees need.
 
 Every wait has a timeout, and no default of a role or a server can weaken durability or isolation.
-Two settings are left to the administrator: the search path, and read-only mode, which must show up
-as an outage.
+Two settings are left to the administrator: the search path (but see own_schema.py), and read-only
+mode, which must show up as an outage.
 """
 
 import json

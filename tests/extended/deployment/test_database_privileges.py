@@ -15,6 +15,7 @@ from psycopg.errors import InsufficientPrivilege
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from tests.support import pages
+from tests.support.application import APPLICATION_TABLES, PUBLIC_STRUCTURE
 from tests.support.project import ROOT, environment
 from tools.postgresql import PostgreSQLCluster, postgresql_programs
 from tools.servers import install_programs, server_folder
@@ -54,8 +55,8 @@ class Installation:
         (self._folder / "users.sql").write_text(re.sub(r"\$\{\w+\}", "secret", script))
         self.shell("psql --username=postgres -v ON_ERROR_STOP=1 --file=users.sql")
 
-    def migrate(self, user: str = OWNER) -> None:
-        migrate(Database(self._url(user)))
+    def migrate(self, user: str = OWNER, schema: str | None = None) -> None:
+        migrate(Database(self._url(user), schema=schema))
 
     def execute(self, user: str, statement: str, database: str = "component") -> list[Any]:
         address = self._url(user, database).replace("+psycopg", "")
@@ -147,6 +148,42 @@ def test_the_users_are_created_if_the_schema_belongs_to_the_administrator(
     installation.shell("psql --username=postgres --file=users.sql")
     installation.migrate()
     assert_documented_privileges(installation)
+
+
+@pytest.mark.parametrize("connected_to", ["component", "postgres"])
+def test_the_users_join_the_database_of_an_application(
+    installation: Installation, connected_to: str
+) -> None:
+    create = "CREATE ROLE administrator LOGIN CREATEROLE CREATEDB"
+    installation.execute("postgres", create, "postgres")
+    installation.execute("administrator", "CREATE DATABASE component", "postgres")
+    installation.execute("administrator", APPLICATION_TABLES)
+    before = installation.execute("postgres", PUBLIC_STRUCTURE)
+
+    psql = f"psql --username=administrator --dbname={connected_to} --file={USERS_SQL}"
+    installation.shell(f"DATABASE_SCHEMA=Guest-1 {psql}")
+    installation.migrate(schema="Guest-1")
+
+    assert installation.execute("postgres", PUBLIC_STRUCTURE) == before
+    enter = 'SET search_path = "Guest-1"'
+    installation.execute(WORKER, f"{enter}; DELETE FROM inbox; {MASK_AN_ENTRY}")
+    installation.execute(READER, f"{enter}; SELECT * FROM audit")
+    for user, statement in [
+        (WORKER, f"{enter}; DELETE FROM audit"),
+        (WORKER, f"{enter}; DELETE FROM alembic_version"),
+        (WORKER, f"{enter}; CREATE TABLE more (id int)"),
+        (READER, f"{enter}; DELETE FROM inbox"),
+        (WORKER, "SELECT * FROM public.audit"),
+        (OWNER, "SELECT * FROM public.audit"),
+    ]:
+        with pytest.raises(InsufficientPrivilege):
+            installation.execute(user, statement)
+
+
+def test_the_users_get_a_schema_in_a_new_database(installation: Installation) -> None:
+    installation.shell(f"DATABASE_SCHEMA=guest psql --username=postgres --file={USERS_SQL}")
+    installation.migrate(schema="guest")
+    assert installation.execute(WORKER, "SELECT count(*) FROM guest.inbox") == [(0,)]
 
 
 def test_the_worker_of_a_project_cannot_create_temporary_tables(installation: Installation) -> None:

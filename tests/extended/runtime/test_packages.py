@@ -50,7 +50,7 @@ def test_our_packages_are_found_behind_others_of_their_names(installed):
 def test_a_package_of_our_name_that_was_imported_before_is_named(installed):
     code, told = start(installed, before="import domain")
     assert code == 1
-    assert "Error: The package domain was imported from /" in told
+    assert "shop/domain has the name domain, which ddd-component needs" in told
     assert told.count("\n") == 1
 
 
@@ -59,6 +59,36 @@ def test_a_distribution_that_has_files_in_our_packages_is_named(installed):
     code, told = start(installed)
     assert code == 1
     assert told.startswith("Error: The distribution office has a package domain, as ddd-component")
+
+
+def run_beside_own_schemas(folder: Path, path: str, *arguments: str) -> str:
+    (folder / path).parent.mkdir(exist_ok=True)
+    (folder / path).write_text("WalletIn = dict\n")
+    (folder / "wallet.py").write_text("from schemas import WalletIn\n")
+    variables = environment(AGGREGATES="wallet")
+    command = [PYTHON, *arguments]
+    result = subprocess.run(
+        command, cwd=folder, env=variables, capture_output=True, text=True, check=False
+    )
+    assert result.returncode == 1
+    return result.stderr.splitlines()[-1]
+
+
+@pytest.mark.parametrize("path", ["schemas.py", "schemas/__init__.py"])
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ("-c", "from worker import Client"),
+        ("-c", "import schemas; from worker import Client"),
+        ("-c", "import schemas, worker; worker.main()"),
+        ("-m", "worker", "migrate"),
+    ],
+)
+def test_an_applications_module_of_our_name_is_named_with_the_ways_out(tmp_path, path, arguments):
+    error = run_beside_own_schemas(tmp_path, path, *arguments)
+    assert f"{tmp_path / path.removesuffix('/__init__.py')} has the name schemas" in error
+    assert "Rename it" in error
+    assert "over AMQP" in error
 
 
 def test_what_runs_the_component_needs_no_extra():

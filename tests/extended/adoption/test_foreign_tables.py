@@ -1,0 +1,149 @@
+"""An aggregate can be stored in a table that others migrate."""
+
+from collections.abc import Iterator
+from dataclasses import make_dataclass
+from decimal import Decimal
+from uuid import uuid4
+
+import pytest
+import sqlalchemy as sa
+
+from persistence import Mapping
+from persistence.engine.database import Database
+from persistence.engine.errors import MappingError, UnsuitableDatabase
+from persistence.schema.migrating import migrate
+from persistence.schema.without_migrations import create_foreign_tables, why_sqlite_is_unfit
+from tests.sample.wallets import CARDS, WALLETS, WalletRow
+from tests.support import interpreter
+from tests.support.foreign import SentCommand
+from tests.support.waiting import wait_for
+from worker.runtime.health import require_schema
+from worker.testing import Wire
+
+SAMPLE = "tests.sample.wallets"
+MAPPINGS = [WALLETS, CARDS]
+
+
+@pytest.fixture
+def bank(postgresql_database: str) -> Iterator[Database]:
+    with Database(postgresql_database) as application:
+        create_foreign_tables(application, MAPPINGS)
+        application.write(sa.text("INSERT INTO wallets VALUES (7, 5, 1, NULL, 3, 'Ann', 'app')"))
+        application.write(sa.text("INSERT INTO bank.cards VALUES (1, 7, 0, 1, 'red')"))
+    with Database(postgresql_database, schema="guest") as database:
+        migrate(database)
+        yield database
+
+
+def rows(database: Database, query: str) -> list[tuple]:
+    return list(map(tuple, database.read(sa.text(query))))
+
+
+def mapping_with(*columns: sa.Column, name: str = "purses", **fields: type) -> Mapping:
+    key = sa.Column("id", sa.BigInteger, primary_key=True)
+    table = sa.Table(name, sa.MetaData(), key, sa.Column("version", sa.Integer), *columns)
+    return Mapping(make_dataclass("PurseDTO", {"id": int, "version": int, **fields}.items()), table)
+
+
+def test_commands_change_their_columns_and_leave_the_others_to_their_defaults(bank):
+    require_schema(bank, MAPPINGS)
+    wire = Wire(bank, SAMPLE)
+    (event,) = wire.send("wallet.Deposit", wallet_id=7, amount="0.25")
+    wire.send("wallet.Deposit", wallet_id=8, amount="1")
+    wire.send("card.Charge", card_id=1, amount="2.5")
+
+    assert event.headers["aggregate-version"] == 4
+    assert rows(bank, "SELECT balance, revision, owner, writer FROM wallets ORDER BY 1 DESC") == [
+        (Decimal("5.25"), 4, "Ann", "updated"),
+        (Decimal("1.00"), 1, None, "inserted"),
+    ]
+    assert rows(bank, "SELECT version, colour FROM bank.cards") == [(2, "red")]
+    assert rows(bank, "SELECT * FROM entries") == [(1, 0, Decimal("2.50"), None)]
+
+
+def test_a_number_that_does_not_fit_fails_only_its_own_attempt(bank, make_system):
+    system = make_system(
+        bank.configured_url,
+        AGGREGATES=SAMPLE,
+        DATABASE_URL=bank.configured_url,
+        DATABASE_SCHEMA="guest",
+        MAX_ATTEMPTS="1",
+    )
+    system.sender().send(
+        SentCommand(type, {"command_id": str(uuid4()), "amount": amount, **key})
+        for amount in ("0.005", "1000000000000", "1.5000")
+        for type, key in (("wallet.Deposit", {"wallet_id": 7}), ("card.Charge", {"card_id": 1}))
+    )
+    system.start("consume")
+
+    wait_for(lambda: system.count("guest.inbox") == 6, "all commands")
+    assert system.count("guest.dead_letters", "reason LIKE '%does not fit Numeric(14, 2)%'") == 4
+    assert rows(bank, "SELECT balance, amount FROM wallets, entries") == [(6.5, 1.5)]
+
+
+@pytest.mark.parametrize(
+    ("change", "difference"),
+    [
+        ("wallets DROP revision", "wallets.revision is missing"),
+        ("wallets RENAME TO purses", "wallets is missing"),
+        ("wallets ALTER balance TYPE numeric(14, 1)", "is NUMERIC(14, 1), not NUMERIC(14, 2)"),
+        ("wallets ALTER balance TYPE float8", "wallets.balance is DOUBLE PRECISION"),
+        ("wallets ALTER rating TYPE real", "wallets.rating is REAL"),
+        ("wallets ALTER closed_at TYPE date", "wallets.closed_at is DATE"),
+        ("wallets ALTER closed_at TYPE timestamp", "closed_at is TIMESTAMP WITHOUT TIME ZONE"),
+        ("entries ALTER amount TYPE integer", "entries.amount is INTEGER"),
+        ("bank.cards DROP version", "bank.cards.version is missing"),
+    ],
+)
+def test_the_start_refuses_a_table_that_differs(bank, change, difference):
+    bank.write(sa.text(f"ALTER TABLE {change}"))
+    with pytest.raises(UnsuitableDatabase) as refusal:
+        require_schema(bank, MAPPINGS)
+    assert difference in str(refusal.value)
+
+
+def test_the_start_accepts_wider_columns_and_ignores_unmapped_ones(bank):
+    bank.write(sa.text("ALTER TABLE wallets ALTER balance TYPE numeric, DROP owner, ADD more text"))
+    require_schema(bank, MAPPINGS)
+    assert len(Wire(bank, SAMPLE).send("wallet.Deposit", wallet_id=7, amount="1")) == 1
+
+
+@pytest.mark.parametrize("command", ["run", "consume", "relay", "tasks"])
+def test_each_process_compares_the_tables(bank, command):
+    bank.write(sa.text("ALTER TABLE wallets DROP revision"))
+    settings = {"DATABASE_URL": bank.configured_url, "DATABASE_SCHEMA": "guest"}
+    error = interpreter.worker_error(
+        command, AGGREGATES=SAMPLE, AMQP_URL="amqp://127.0.0.1:1", LOG_LEVEL="error", **settings
+    )
+    assert "wallets.revision is missing" in error
+
+
+def test_a_table_with_one_of_our_names_needs_its_schema(bank):
+    with pytest.raises(UnsuitableDatabase, match="give the table its schema"):
+        require_schema(bank, [mapping_with(name="operations")])
+
+
+def test_a_field_without_a_column_is_refused_and_the_table_is_not_extended():
+    before = WalletRow.__table__.c.keys()
+    with pytest.raises(MappingError, match=r"PurseDTO\.version has no column in wallets"):
+        Mapping(make_dataclass("PurseDTO", [("version", int)]), WalletRow.__table__)
+    assert WalletRow.__table__.c.keys() == before
+
+
+@pytest.mark.parametrize(
+    ("column", "reason"),
+    [
+        (sa.Column("more", sa.Numeric(14, 2)), "would round"),
+        (sa.Column("more", sa.ARRAY(sa.Text)), "ARRAY"),
+        (sa.Column("more", sa.DateTime, server_default=sa.text("now()")), "now"),
+    ],
+)
+def test_tests_skip_sqlite_where_it_cannot_hold_a_table(column, reason):
+    assert reason in why_sqlite_is_unfit([mapping_with(column)])
+
+
+def test_tests_use_sqlite_where_it_can_hold_all_tables():
+    mapping = mapping_with(sa.Column("more", sa.DateTime, server_default=sa.func.now()))
+    assert why_sqlite_is_unfit([mapping]) is None
+    sa.Table("audit", mapping.table.metadata, sa.Column("id", sa.Integer))
+    assert "audit: it needs a schema" in why_sqlite_is_unfit([mapping])
