@@ -17,6 +17,7 @@ from persistence.columns import (
 )
 from persistence.engine.errors import MappingError
 from persistence.engine.identifiers import check_column_name_for_postgresql
+from persistence.engine.own_schema import foreign_metadata
 from persistence.table_derivation import add_missing_columns
 
 # This is not kept in `Table.info`, which Alembic would write into migrations.
@@ -31,8 +32,8 @@ class Mapping:
     columns such as one with an index, or to store parts in tables of their own. Fields without a
     declared column get one that is derived from their type.
 
-    A table outside `metadata` is foreign: others migrate it, so it gets no column. It needs one for
-    each field, including `version`, and may have further ones.
+    A table outside `metadata` is foreign: others migrate it, so it gets no column, unless it
+    lacks even a key. It needs one for each field, including `version`, and may have further ones.
 
     Attributes:
         dto: The class that holds the aggregate's state.
@@ -59,6 +60,8 @@ class Mapping:
 
     def __post_init__(self) -> None:
         """Add a column to the table for each field that has none."""
+        if self.is_foreign:
+            foreign_metadata.add(self.table.metadata)
         mapper = sa.inspect(self.dto, raiseerr=False)
         is_mapped_by_project = mapper is not None and mapper.local_table is self.table
         if is_mapped_by_project or not is_dataclass(self.dto):
@@ -86,33 +89,30 @@ class Mapping:
 
     def apply(self) -> None:
         """Register the DTO and its parts with SQLAlchemy's ORM. A second call does nothing."""
-        self._apply(is_part=False)
+        for mapping in with_parts([self]):
+            if sa.inspect(mapping.dto, raiseerr=False) is None:
+                registry(metadata=mapping.table.metadata).map_imperatively(
+                    mapping.dto,
+                    mapping.table,
+                    properties=dict(mapping.properties),
+                    exclude_properties=self._unused_columns(mapping),
+                )
 
-    def _apply(self, *, is_part: bool) -> None:
-        for part in self.parts:
-            part._apply(is_part=True)
-        if sa.inspect(self.dto, raiseerr=False) is None:
-            registry(metadata=self.table.metadata).map_imperatively(
-                self.dto,
-                self.table,
-                properties=dict(self.properties),
-                exclude_properties=self._unused_columns(is_part=is_part),
-            )
-
-    def _unused_columns(self, *, is_part: bool) -> list[sa.Column[Any]]:
-        """Return the columns of a foreign table that no field and no relationship needs."""
-        properties = self.properties.values()
+    def _unused_columns(self, mapping: "Mapping") -> list[sa.Column[Any]]:
+        """Return the columns of this or a part's foreign table that the aggregate does not need."""
+        properties = mapping.properties.values()
         has_composite = any(isinstance(each, CompositeProperty) for each in properties)
-        if not self.is_foreign or not is_dataclass(self.dto) or has_composite:
+        if not mapping.is_foreign or not is_dataclass(mapping.dto) or has_composite:
             return []
-        is_related = is_part or any(isinstance(each, RelationshipProperty) for each in properties)
-        names = {dto_field.name for dto_field in fields(self.dto)} - self.properties.keys()
+        names = {dto_field.name for dto_field in fields(mapping.dto)} - mapping.properties.keys()
+        has_relationship = any(isinstance(each, RelationshipProperty) for each in properties)
+        needs_foreign_keys = has_relationship or mapping is not self
         return [
             column
-            for column in self.table.columns
+            for column in mapping.table.columns
             if column.key not in names
             and not column.primary_key
-            and not (is_related and column.foreign_keys)
+            and not (needs_foreign_keys and column.foreign_keys)
         ]
 
     def check_column_names(self, *, is_postgresql: bool) -> None:
@@ -164,10 +164,15 @@ class Mapping:
 
 
 def with_parts(mappings: Iterable[Mapping]) -> Iterator[Mapping]:
-    """Yield each mapping, followed by those of its parts."""
+    """Yield each mapping, after those of its parts."""
     for mapping in mappings:
-        yield mapping
         yield from with_parts(mapping.parts)
+        yield mapping
+
+
+def foreign_mappings(mappings: Iterable[Mapping]) -> list[Mapping]:
+    """Return each of these mappings and of their parts that has a foreign table."""
+    return [mapping for mapping in with_parts(mappings) if mapping.is_foreign]
 
 
 def register_aggregate_mapping(name: str, mapping: Mapping) -> None:

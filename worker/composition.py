@@ -123,13 +123,12 @@ def check_aggregate_classes(settings: Settings) -> None:
     definition = import_definition()
     build_message_catalogue(definition)
     with settings.open_database() as database:  # no connection is opened
-        is_postgresql = database.is_postgresql
-    for mapping in definition.mappings:
-        mapping.apply()
-        dto: type = mapping.dto
-        check_dto_table_mapping(dto)
-        mapping.check_column_names(is_postgresql=is_postgresql)
-    check_foreign_mappings(definition.mappings, is_postgresql=is_postgresql)
+        for mapping in definition.mappings:
+            mapping.apply()
+            dto: type = mapping.dto
+            check_dto_table_mapping(dto)
+            mapping.check_column_names(is_postgresql=database.is_postgresql)
+        check_foreign_mappings(database, definition.mappings)
 
 
 def import_definition() -> ComponentDefinition:

@@ -9,11 +9,8 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.errors import translate_driver_errors
 from persistence.engine.personal_data import PersonalData
-from persistence.mapping import Mapping
-from persistence.schema.foreign_tables import foreign_mappings
-from persistence.schema.inspection import has_table
+from persistence.mapping import Mapping, foreign_mappings
 from persistence.tables import WORKER_TABLES, removed
 
 
@@ -29,12 +26,15 @@ class _AggregateData(PersonalData):
         return sa.true()
 
 
-def aggregate_personal_data(database: Database, mappings: Iterable[Mapping]) -> list[PersonalData]:
-    """Return the data of the project's existing tables, and of the removed aggregates."""
+def aggregate_tables(mappings: Iterable[Mapping]) -> list[sa.Table]:
+    """Return the project's own tables, and the foreign tables of these mappings."""
     own = [table for table in metadata.sorted_tables if table not in WORKER_TABLES]
-    foreign = dict.fromkeys(mapping.table for mapping in foreign_mappings(mappings))
-    with translate_driver_errors(), database.engine.connect() as connection:
-        tables = [table for table in (*own, *foreign) if has_table(connection, table)]
+    foreign = [mapping.table for mapping in foreign_mappings(mappings)]
+    return list(dict.fromkeys(own + foreign))
+
+
+def aggregate_personal_data(tables: Iterable[sa.Table]) -> list[PersonalData]:
+    """Return the data of these tables of aggregates, and of the removed aggregates."""
     return [*map(_AggregateData, tables), PersonalData(removed)]
 
 

@@ -49,6 +49,7 @@ def check_dto_table_mapping(dto_class: type[Any]) -> None:
         if name not in root.attrs:
             raise MappingError(f"{dto_name} has no column {name!r}, which every aggregate has")
     _check_id_column(dto_class, root.column_attrs["id"].columns[0].type)
+    _check_foreign_id_is_unique(dto_class, root.base_mapper.column_attrs["id"].columns[0])
     for mapper in walk_mappers(root, set()):
         _check_columns_have_fields(mapper, is_part=mapper is not root)
         for name, column in mapped_columns(mapper):
@@ -66,6 +67,20 @@ def _check_id_column(dto_class: type[Any], column_type: Any) -> None:
         raise MappingError(f"{kept}, and no int finds it: use BigInteger")
     if id_type is str and not _compares_text_exactly(column_type):
         raise MappingError(f"{kept}, which does not compare text exactly: use Text")
+
+
+def _check_foreign_id_is_unique(dto_class: type[Any], column: Any) -> None:
+    """Raise `MappingError` if several rows of a table that others migrate can have one id."""
+    table = column.table
+    if table.metadata is metadata:
+        return
+    keys = [table.primary_key, *(index for index in table.indexes if index.unique)]
+    keys += [each for each in table.constraints if isinstance(each, sa.UniqueConstraint)]
+    if all(key.columns.keys() != [column.key] for key in keys):
+        raise MappingError(
+            f"{qualified_class_name(dto_class)}.id is kept in {column}, which is not unique by"
+            " itself: name a unique column in `properties`"
+        )
 
 
 def _compares_text_exactly(column_type: Any) -> bool:
@@ -87,7 +102,8 @@ def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Col
     stored_as = unwrap_type_decorators(column.type.dialect_impl(sqlite()))
     may_round = isinstance(stored_as, sa.Numeric | sa.Float)
     field = getattr(dto_class, "__dataclass_fields__", {}).get(name)
-    if field is not None and may_round and _is_exact_foreign_column(dto_class, name, column):
+    if field is not None and may_round and column.table.metadata is not metadata:
+        _check_foreign_number_column(dto_class, name, column)
         return
     if field is None:  # such as a column of a composite
         is_float = isinstance(column.type, FiniteFloat)
@@ -107,17 +123,27 @@ def _check_column_does_not_round(dto_class: type[Any], name: str, column: sa.Col
         raise MappingError(f"{kept}, which a database may round: {_EXACT_DECIMAL_ADVICE}")
 
 
-def _is_exact_foreign_column(dto_class: type[Any], name: str, column: sa.Column[Any]) -> bool:
-    """Tell whether a table that others migrate has a plain type that keeps a field's numbers.
+def _check_foreign_number_column(dto_class: type[Any], name: str, column: sa.Column[Any]) -> None:
+    """Raise `MappingError` if a column that others migrate would round the numbers of its field.
 
-    Our own types are not required there. The start compares such a column with the database.
+    It needs none of our types. The start compares it with the database.
     """
-    if column.table.metadata is metadata:
-        return False
     field_type = parse_annotation(resolve_field_annotation(dto_class, name)).type
-    if not getattr(column.type, "asdecimal", False):
-        return field_type is float and type(column.type) in (sa.Float, sa.FLOAT)
-    return field_type is Decimal and is_plain_numeric(column.type)
+    declared: Any = unwrap_type_decorators(column.type)
+    gives_decimals = getattr(declared, "asdecimal", False)
+    if is_plain_numeric(column.type):
+        is_decorated = declared is not column.type
+        is_exact = gives_decimals and (field_type is Decimal or is_decorated)
+        is_exact = is_exact and field_type is not float
+    else:
+        has_double_precision = type(declared) in (sa.Float, sa.FLOAT) and not declared.precision
+        is_double = isinstance(declared, sa.Double) or has_double_precision
+        is_exact = field_type is float and is_double and not gives_decimals
+    if not is_exact:
+        raise MappingError(
+            f"{qualified_class_name(dto_class)}.{name} is kept as {column.type!r}, which may round"
+            " it: a Numeric column needs a Decimal, and a float needs double precision"
+        )
 
 
 def _check_columns_have_fields(mapper: Mapper[Any], *, is_part: bool) -> None:

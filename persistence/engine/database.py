@@ -14,9 +14,10 @@ import psycopg
 import sqlalchemy as sa
 
 from persistence.config.environment import parse_database_url, reload_url_if_from_file
-from persistence.engine import errors, own_schema, sessions
+from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
+from persistence.engine.own_schema import OwnSchema
 
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
 _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
@@ -92,8 +93,7 @@ class Database(AbstractContextManager["Database"]):
             **pool,
         )
         enable_quoting_of_reserved_words(self.engine.dialect)
-        if self.schema:
-            own_schema.qualify_own_tables(self.engine, self.schema)
+        self._own_schema = OwnSchema(self.engine, self.schema) if self.schema else None
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
@@ -251,8 +251,8 @@ class Database(AbstractContextManager["Database"]):
         session = sessions.open_postgresql(url, self._deadline, self._lock_timeout)
         with ExitStack() as close_on_error:
             close_on_error.callback(session.close)
-            if self.schema:
-                own_schema.enter_schema(session, self.schema)
+            if self._own_schema:
+                self._own_schema.enter(session)
             close_on_error.pop_all()
         return session
 

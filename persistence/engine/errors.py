@@ -30,7 +30,7 @@ class PersistenceError(Exception):
 
 
 class ErrorWithRemedy(PersistenceError):
-    """A database error that tells an operator what to do.
+    """A database error with advice for an operator.
 
     Attributes:
         problem: A sentence that describes the problem.
@@ -142,9 +142,10 @@ _SQL_ERROR_PREFIXES_BY_CLASS: dict[type[PersistenceError], str] = {
     StaleSession: "26 42P05 SQLITE_SCHEMA",  # a prepared statement is missing or duplicated
     ConcurrentWrite: "23505 SQLITE_CONSTRAINT_PRIMARYKEY SQLITE_CONSTRAINT_UNIQUE",
     # 25P02: a handler ignored a database error and continued. 42809: a view accepts INSERT, but not
-    # the COPY of a large batch. XX001, XX002: a single row or page is corrupt.
+    # the COPY of a large batch. 428C9: only the database fills the column. XX001, XX002: a single
+    # row or page is corrupt.
     StatementRefused: (
-        "25P02 42809 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG"
+        "25P02 42809 428C9 XX001 XX002 SQLITE_CONSTRAINT SQLITE_MISMATCH SQLITE_RANGE SQLITE_TOOBIG"
     ),
 }
 _ERROR_CLASS_BY_CODE_PREFIX = {

@@ -6,6 +6,7 @@ a project's own SQL, and our functions.
 """
 
 from typing import Any
+from weakref import WeakSet
 
 import sqlalchemy as sa
 
@@ -22,46 +23,61 @@ _PUT_FIRST_IN_SEARCH_PATH = """
     ), false)
 """
 _SCHEMA_EXISTS = "SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = %s)"
+_SELECT_NEXT_SCHEMA = "SELECT (current_schemas(false))[2]"
+
+# Each `MetaData` of an application that has the table of an aggregate.
+foreign_metadata: WeakSet[sa.MetaData] = WeakSet()
 
 
-def qualify_own_tables(engine: sa.Engine, schema: str) -> None:
-    """Make an engine write the schema before the name of each table of `metadata`."""
+class OwnSchema:
+    """Makes an engine's statements and sessions use the component's schema."""
 
-    # `schema_translate_map` would also move the tables that others migrate.
-    def schema_for_object(obj: Any) -> Any:
-        is_own = isinstance(obj, sa.Table) and obj.metadata is metadata
-        return obj.schema or (schema if is_own else None)
+    def __init__(self, engine: sa.Engine, name: str) -> None:
+        self._name = name
+        self._application_schema = "public"
+        # `schema_translate_map` would move the tables of every `MetaData`.
+        engine.dialect.identifier_preparer.schema_for_object = self._schema_for_object
+        engine.update_execution_options(**{_EXECUTION_OPTION: name})
 
-    engine.dialect.identifier_preparer.schema_for_object = schema_for_object
-    engine.update_execution_options(**{_EXECUTION_OPTION: schema})
+    def enter(self, session: PostgresConnection) -> None:
+        """Put the schema first in a new session's search path.
+
+        Raises:
+            SchemaMissing: It does not exist.
+            SchemaUnavailable: The user may not use it.
+        """
+        session.query_scalar(_PUT_FIRST_IN_SEARCH_PATH, self._name)
+        if session.query_scalar("SELECT current_schema()") != self._name:
+            raise self._explain_refusal(session)
+        self._application_schema = session.query_scalar(_SELECT_NEXT_SCHEMA) or "public"
+
+    def _explain_refusal(self, session: PostgresConnection) -> SchemaUnavailable:
+        problem = f"DATABASE_SCHEMA names the schema {self._name}"
+        if not session.query_scalar(_SCHEMA_EXISTS, self._name):
+            return SchemaMissing(
+                f"{problem}, which does not exist.",
+                f"Correct the name, or run `{cli_program_name()} migrate`.",
+            )
+        user = session.query_scalar("SELECT current_user")
+        return SchemaUnavailable(
+            f"{problem}, which the user {user} may not use.",
+            f'Let its owner run: GRANT USAGE ON SCHEMA "{self._name}" TO "{user}".',
+        )
+
+    def _schema_for_object(self, obj: Any) -> Any:
+        """Return the schema to write before the name of a table, or of any other object."""
+        if obj.schema or not isinstance(obj, sa.Table):
+            return obj.schema
+        if obj.metadata is metadata:
+            return self._name
+        is_hidden_by_ours = obj.metadata in foreign_metadata and obj.name in metadata.tables
+        return self._application_schema if is_hidden_by_ours else None
 
 
 def schema_of(connection: sa.Connection) -> str | None:
     """Return the component's schema in a connection's database, or None if it has none."""
     schema: str | None = connection.get_execution_options().get(_EXECUTION_OPTION)
     return schema
-
-
-def enter_schema(session: PostgresConnection, schema: str) -> None:
-    """Put a schema first in a new session's search path.
-
-    Raises:
-        SchemaMissing: It does not exist.
-        SchemaUnavailable: The user may not use it.
-    """
-    session.query_scalar(_PUT_FIRST_IN_SEARCH_PATH, schema)
-    if session.query_scalar("SELECT current_schema()") == schema:
-        return
-    if not session.query_scalar(_SCHEMA_EXISTS, schema):
-        raise SchemaMissing(
-            f"DATABASE_SCHEMA names the schema {schema}, which does not exist.",
-            f"Correct the name, or run `{cli_program_name()} migrate`.",
-        )
-    user = session.query_scalar("SELECT current_user")
-    raise SchemaUnavailable(
-        f"DATABASE_SCHEMA names the schema {schema}, which the user {user} may not use.",
-        f'Let its owner run: GRANT USAGE ON SCHEMA "{schema}" TO "{user}".',
-    )
 
 
 def hide_other_schemas(connection: sa.Connection) -> None:

@@ -18,6 +18,7 @@ import sqlalchemy as sa
 from persistence.columns import FiniteFloat, Timestamp
 from persistence.columns.scalars import to_finite_float
 from persistence.engine.errors import StatementRefused
+from persistence.engine.row_encoding import unwrap_type_decorators
 
 _COLUMN_INFO_KEY_FOR_DTO_FIELD = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
@@ -80,8 +81,9 @@ def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str,
 
 
 def is_plain_numeric(column_type: sa.types.TypeEngine[Any]) -> bool:
-    """Tell whether a type is SQLAlchemy's own for decimals, which is exact only on PostgreSQL."""
-    return isinstance(column_type, sa.Numeric) and not isinstance(column_type, sa.Float)
+    """Tell whether a type is, or decorates, a `Numeric`, which is exact only on PostgreSQL."""
+    stored = unwrap_type_decorators(column_type.dialect_impl(_SQL_DIALECTS_BY_BACKEND["sqlite"]))
+    return isinstance(stored, sa.Numeric) and not isinstance(stored, sa.Float)
 
 
 def _check_function_for(  # noqa: PLR0911 - one return for each column type
@@ -94,16 +96,14 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
         return partial(_check_timestamp, column)
     if isinstance(column_type, FiniteFloat):
         return to_finite_float
+    if is_plain_numeric(column.type):
+        return _numeric_check(column_type, dialect) if is_postgresql else _refuse_decimal_on_sqlite
     if not type(column_type).__module__.startswith("sqlalchemy."):
         return None  # a project's own type decides which values it takes
     if isinstance(column_type, sa.Integer):
         return _check_integer
     if isinstance(column_type, sa.Float):
         return to_finite_float
-    if isinstance(column_type, sa.Numeric):
-        if is_postgresql:
-            return partial(_check_decimal, column_type.precision, column_type.scale or 0)
-        return _refuse_decimal_on_sqlite
     if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
         if is_postgresql and column_type.length:
             return partial(
@@ -136,7 +136,23 @@ def _check_integer(value: object) -> int:
     return int(value)
 
 
-def _check_decimal(digits: int | None, places: int, value: object) -> Decimal:
+def _numeric_check(
+    column_type: sa.types.TypeEngine[Any], dialect: sa.Dialect
+) -> Callable[[Any], Any]:
+    """Return the check of a `Numeric` column. It sees a value as a `TypeDecorator` sends it."""
+    numeric: Any = unwrap_type_decorators(column_type)
+    to_driver = column_type.bind_processor(dialect)
+
+    def check(value: Any) -> Any:
+        number = to_driver(value) if to_driver else value
+        if number is not None:
+            _check_decimal(numeric.precision, numeric.scale or 0, number)
+        return value
+
+    return check
+
+
+def _check_decimal(digits: int | None, places: int, value: object) -> None:
     """Refuse a number that PostgreSQL would round. Without `digits`, it stores any."""
     if not isinstance(value, Decimal | int) or isinstance(value, bool):
         raise _wrong_type_error("Decimal", value)
@@ -144,10 +160,10 @@ def _check_decimal(digits: int | None, places: int, value: object) -> Decimal:
     if not number.is_finite():
         raise ValueError("the number is not finite")
     if digits is None:
-        return number
+        return
     no_rounding = Context(digits, traps=[Inexact, InvalidOperation])
     try:
-        return number.quantize(Decimal(f"1E{-places}"), context=no_rounding)
+        number.quantize(Decimal(f"1E{-places}"), context=no_rounding)
     except DecimalException:
         raise ValueError(f"the number does not fit Numeric({digits}, {places})") from None
 
@@ -206,5 +222,5 @@ def _check_naive_datetime(value: object) -> datetime:
     if not isinstance(value, datetime):
         raise _wrong_type_error("datetime", value)
     if value.utcoffset():
-        raise ValueError("a DateTime column would drop the offset from UTC: use Timestamp")
+        raise ValueError("a DateTime column would drop the offset: use UTC, or a Timestamp column")
     return value

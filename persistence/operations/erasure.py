@@ -7,7 +7,11 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.aggregates.erasure import aggregate_personal_data, count_rows_of_aggregate
+from persistence.aggregates.erasure import (
+    aggregate_personal_data,
+    aggregate_tables,
+    count_rows_of_aggregate,
+)
 from persistence.aggregates.reference import AggregateReference
 from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
 from persistence.dead_letters.purge import DEAD_LETTER_PERSONAL_DATA
@@ -28,6 +32,7 @@ from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA
 from persistence.outbox.reader import OUTBOX_PERSONAL_DATA, is_unsent_message_of
 from persistence.processes.reports import PROCESS_PERSONAL_DATA
+from persistence.schema.inspection import has_table
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.erasure import (
     WAITING_PERSONAL_DATA,
@@ -85,7 +90,9 @@ class PersonalDataEraser:
 
     def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
-        return self.count(aggregate_personal_data(self._read_database, mappings))
+        with translate_driver_errors(), self._read_database.engine.connect() as connection:
+            tables = [each for each in aggregate_tables(mappings) if has_table(connection, each)]
+        return self.count(aggregate_personal_data(tables))
 
     def waiting_command_ids(self) -> list[UUID]:
         """Return the ids of the waiting commands that mention the person."""

@@ -9,7 +9,7 @@ from persistence.dead_letters.reader import select_dead_letters_of_types
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.outbox.reader import select_unsent_of_types
-from persistence.schema.inspection import has_table, is_missing_database
+from persistence.schema.inspection import has_table, is_file_or_schema_missing
 from persistence.waiting.reader import select_waiting_of_types
 
 
@@ -23,7 +23,7 @@ def describe_remaining_aggregate_data(
         tables: The aggregate's tables.
         types: The message types of its commands and events.
     """
-    if is_missing_database(database):
+    if is_file_or_schema_missing(database):
         return []
     searches: dict[str, sa.Select[Any]] = {
         **{f"rows in {table.name}": sa.select(table) for table in tables},

@@ -3,6 +3,7 @@
 import warnings
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from itertools import groupby
 from typing import Any
 
@@ -14,9 +15,10 @@ from alembic.runtime.migration import MigrationContext
 from persistence.columns import metadata
 from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.config import project
+from persistence.config.environment import read_database_schema
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
-from persistence.engine.own_schema import hide_other_schemas
+from persistence.engine.own_schema import foreign_metadata, hide_other_schemas
 from persistence.schema.column_types import (
     ColumnType,
     column_type_on_sqlite,
@@ -139,8 +141,16 @@ def alembic_comparison_options() -> dict[str, Any]:
         "render_item": render_item,
         "compare_type": _compare_sqlite_decimal_places,
         "include_name": lambda name, kind, _: kind != "table" or name in names,
-        "include_object": lambda _, name, kind, *__: kind != "table" or name in names,
+        "include_object": partial(_is_compared, names),
     }
+
+
+def _is_compared(tables: set[str], item: Any, name: str | None, kind: str, *_: object) -> bool:
+    if kind == "foreign_key_constraint" and read_database_schema():
+        # A migration must qualify a foreign table, and SQLite then leaves the key out.
+        referred = item.referred_table
+        return referred.schema is None and referred.metadata not in foreign_metadata
+    return kind != "table" or name in tables
 
 
 def _has_declared_column_type_changed(

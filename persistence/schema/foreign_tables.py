@@ -11,8 +11,9 @@ from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.engine.value_checks import is_plain_numeric
-from persistence.mapping import Mapping, with_parts
+from persistence.mapping import Mapping, foreign_mappings
 from persistence.schema.column_types import ColumnType, number_format
+from persistence.schema.history import SEPARATE_SCHEMA_ADVICE
 
 # PostgreSQL converts between some of these without an error, as from a timestamp to a date.
 _KINDS_OF_TYPES = (
@@ -30,23 +31,18 @@ _KINDS_OF_TYPES = (
 )
 
 
-def foreign_mappings(mappings: Iterable[Mapping]) -> list[Mapping]:
-    """Return those of the mappings and of their parts whose tables others migrate."""
-    return [mapping for mapping in with_parts(mappings) if mapping.is_foreign]
-
-
-def check_foreign_mappings(mappings: Iterable[Mapping], *, is_postgresql: bool) -> None:
-    """Raise `UnsuitableDatabase` if a foreign table cannot be used, whatever the database has."""
+def check_foreign_mappings(database: Database, mappings: Iterable[Mapping]) -> None:
+    """Raise `UnsuitableDatabase` if a foreign table cannot be used. This does not connect."""
     for mapping in foreign_mappings(mappings):
         table = mapping.table
-        if table.schema is None and table.name in metadata.tables:
+        if not (table.schema or database.schema) and table.name in metadata.tables:
             raise UnsuitableDatabase(
                 f"The table {table.name} of {mapping.dto.__qualname__} has the name of one of the"
                 " component's own tables.",
-                'Set DATABASE_SCHEMA, and give the table its schema, as in schema="public".',
+                SEPARATE_SCHEMA_ADVICE,
             )
         for column in used_columns(mapping):
-            if not is_postgresql and is_plain_numeric(column.type):
+            if not database.is_postgresql and is_plain_numeric(column.type):
                 raise UnsuitableDatabase(
                     f"The column {table.fullname}.{column.name} is {column.type!r}, which SQLite"
                     " would round.",
@@ -61,15 +57,16 @@ def check_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> Non
         UnsuitableDatabase: It has not. The message names the columns.
     """
     mappings = list(mappings)
-    check_foreign_mappings(mappings, is_postgresql=database.is_postgresql)
+    check_foreign_mappings(database, mappings)
     differences: list[str] = []
     for mapping in foreign_mappings(mappings):
         with translate_driver_errors(), database.autocommit_connection() as connection:
             differences += _find_differences(connection, mapping)
     if differences:
         raise UnsuitableDatabase(
-            f"A table that others migrate differs from its model: {'; '.join(differences)}.",
-            "Apply the migrations of the application that owns it, or correct its model.",
+            f"A table that others migrate does not fit its model: {'; '.join(differences)}.",
+            "Apply the migrations of the application that owns it, or correct its model. Or leave"
+            " the field out of the DTO.",
         )
 
 
@@ -82,8 +79,9 @@ def used_columns(mapping: Mapping) -> list[sa.Column[Any]]:
 def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[str]:
     table = mapping.table
     dialect = connection.dialect
+    schema = dialect.identifier_preparer.schema_for_object(table)
     try:
-        reflected = sa.inspect(connection).get_columns(table.name, table.schema)
+        reflected = sa.inspect(connection).get_columns(table.name, schema)
     except sa.exc.NoSuchTableError:
         yield f"{table.fullname} is missing, or is in a schema that the user does not see"
         return
@@ -97,17 +95,20 @@ def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[s
         if stored is None:
             yield f"{place} is missing"
         elif dialect.name == "postgresql" and _may_change_values(stored, wanted):
-            yield f"{place} is {stored.compile(dialect)}, not {column.type.compile(dialect)}"
+            declared = column.type.compile(dialect)
+            yield f"{place} is {stored.compile(dialect)}, which may change a {declared}"
 
 
 def _may_change_values(stored: ColumnType, wanted: ColumnType) -> bool:
-    stored_kind, wanted_kind = _kind_of(stored), _kind_of(wanted)
+    stored_kind = _kind_of(stored)
+    wanted_kind = _kind_of(wanted)
     if stored_kind is None or wanted_kind is None:
         return False
     if stored_kind is not wanted_kind:
         return True
     if isinstance(stored, sa.DateTime) and isinstance(wanted, sa.DateTime):
-        return stored.timezone != wanted.timezone
+        drops_microseconds = getattr(stored, "precision", None) in range(6)
+        return stored.timezone != wanted.timezone or drops_microseconds
     if stored_kind is sa.Numeric and (stored_format := number_format(stored)):
         wanted_format = number_format(wanted)
         return wanted_format is None or not stored_format.includes(wanted_format)

@@ -27,7 +27,7 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.own_schema import schema_of
-from persistence.schema.inspection import is_missing_database, missing_tables_and_columns
+from persistence.schema.inspection import is_file_or_schema_missing, missing_tables_and_columns
 from persistence.tables import WORKER_TABLES, inbox, senders
 
 MIGRATIONS_FOLDER = Path(__file__).parents[1] / "migrations"
@@ -39,7 +39,7 @@ SEPARATE_SCHEMA_ADVICE = (
 )
 
 # Each release has had these columns. Another program may have an inbox too.
-_FIRST_INBOX_COLUMNS = {"inbox", "inbox.component", "inbox.command_id", "inbox.digest"}
+_FIRST_INBOX_COLUMNS = {"inbox", "inbox.component", "inbox.command_id"}
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
 _REMOVED_REVISION_ID_PATTERN = re.compile(r"000[3-8]|c01[12]")
 
@@ -188,7 +188,7 @@ def import_all_table_modules() -> None:
 
 def applied_revisions(database: Database) -> set[str]:
     """Return the ids of the newest migrations that have been applied, of all histories."""
-    if is_missing_database(database):
+    if is_file_or_schema_missing(database):
         return set()
     with translate_driver_errors(), database.engine.connect() as connection:
         return {head for history in histories() for head in history.applied_heads(connection)}

@@ -23,7 +23,7 @@ def is_missing_sqlite_file(database: Database) -> bool:
     return not database.is_postgresql and not Path(database.url.database or "").exists()
 
 
-def is_missing_database(database: Database) -> bool:
+def is_file_or_schema_missing(database: Database) -> bool:
     """Tell whether SQLite's file, or the schema in `DATABASE_SCHEMA`, does not exist yet."""
     if database.schema is None:
         return is_missing_sqlite_file(database)

@@ -38,8 +38,13 @@ from persistence.schema.history import (
     import_all_table_modules,
 )
 from persistence.schema.inspection import is_missing_sqlite_file
-from persistence.schema.ownership import create_schema_if_missing, require_free_table_names
+from persistence.schema.ownership import prepare_schema, require_free_table_names
 from persistence.schema.privileges import reset_privileges
+from persistence.schema.sample_table import (
+    SAMPLE_REVISION,
+    create_sample_table_if_listed,
+    needs_sample_table,
+)
 from persistence.schema.table_check import check_tables_and_columns_exist
 
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
@@ -114,7 +119,7 @@ def apply_migrations(
 ) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
-        create_schema_if_missing(database)
+        prepare_schema(database)
         # The lock below needs real sessions, which a pooler may not give.
         check_database_is_supported(database)
     database.dispose()  # Open connections have cached the old tables.
@@ -146,6 +151,8 @@ def apply_migrations(
             for state in states:
                 for migration in state.missing:
                     apply_migration(state, migration)
+            if not any(state.is_newer for state in states):
+                create_sample_table_if_listed(connection)
             if database.is_postgresql and not states[0].is_newer:  # Else the later release decides.
                 reset_privileges(connection)
         finally:
@@ -237,6 +244,8 @@ def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
     connection = state.connection
     connection.rollback()  # Earlier reads have begun a transaction.
     step = RevisionStep(script.revision_map, migration, is_upgrade=True)
+    if migration.revision == SAMPLE_REVISION and not needs_sample_table():
+        step.migration_fn = _skip_migration
     # Alembic's `command.upgrade` does the same, but fails on the revisions of a later release.
     with EnvironmentContext(Config(), script, fn=lambda *_: [step]) as environment:
         environment.configure(
@@ -252,6 +261,10 @@ def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:
             environment.run_migrations()
 
 
+def _skip_migration() -> None:
+    """Do nothing, so that a migration is only recorded as applied."""
+
+
 def require_additive_migrations(database: Database) -> None:
     """Raise `UnsuitableDatabase` if a project's pending migration may change or drop data."""
     history = histories()[-1]
@@ -261,7 +274,7 @@ def require_additive_migrations(database: Database) -> None:
     pending = history.project_revisions - applied - history.ancestors_of(applied)
     for name in sorted(pending):
         path = Path(history.script.get_revision(name).path)
-        upgrade_source, _, _ = path.read_text().partition("\ndef downgrade(")
-        if _RISKY_MIGRATION_STEP_PATTERN.search(upgrade_source):
+        before_downgrade, _, _ = path.read_text().partition("\ndef downgrade(")
+        if _RISKY_MIGRATION_STEP_PATTERN.search(before_downgrade):
             remedy = f"Read it, and run `{cli_program_name()} migrate`."
             raise UnsuitableDatabase(f"{path.name} does more than add, so it waits.", remedy)

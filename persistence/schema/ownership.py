@@ -18,34 +18,55 @@ from persistence.schema.history import (
     is_builtin_migration,
     upgrade_source,
 )
-from persistence.schema.inspection import is_missing_database
+from persistence.schema.inspection import is_file_or_schema_missing
 from persistence.schema.table_check import created_tables_and_columns
 
+# The default search path begins with the schema that has the user's name. An installation that
+# exists already is not refused.
+_SELECT_NAMESAKE_USER = sa.text("""
+    SELECT 1
+    FROM pg_roles AS namesake, pg_class JOIN pg_namespace AS other ON other.oid = relnamespace
+    WHERE rolname = :schema AND relkind IN ('r', 'p')
+        AND nspname NOT IN (:schema, 'pg_catalog', 'information_schema')
+        AND has_table_privilege(namesake.oid, pg_class.oid, 'SELECT')
+        AND NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = :schema AND tablename = 'inbox')
+    LIMIT 1
+""")
 # A migration with these words expects that a table may exist.
 _CONDITIONAL_CREATION_PATTERN = re.compile(r"\b(if_not_exists|has_table|get_table_names)\b")
 
 
-def create_schema_if_missing(database: Database) -> None:
-    """Create the schema that `DATABASE_SCHEMA` names.
+def prepare_schema(database: Database) -> None:
+    """Create the schema that `DATABASE_SCHEMA` names, if it is missing.
 
     Raises:
-        UnsuitableDatabase: It is missing, and the user may not create it.
+        UnsuitableDatabase: The user may not create it, or it would hide an application's tables.
     """
-    if database.schema is None or not is_missing_database(database):
+    if database.schema is None:
         return
-    create = sa.schema.CreateSchema(database.schema)
     with Database(database.configured_url) as without_schema:
-        try:
-            without_schema.write(create)
-        except (AmbiguousDatabaseError, ConcurrentWrite) as error:
-            if not is_missing_database(database):  # Another `migrate` was faster.
-                return
+        if without_schema.read(_SELECT_NAMESAKE_USER, {"schema": database.schema}):
             raise UnsuitableDatabase(
-                f"DATABASE_SCHEMA names the schema {database.schema}, which does not exist, and"
-                f" cannot be created: {error}.",
-                f'Let an administrator run: CREATE SCHEMA "{database.schema}" AUTHORIZATION'
-                " followed by the user who migrates.",
-            ) from error
+                f"DATABASE_SCHEMA is {database.schema}, which is also a database user who reads"
+                " other tables. PostgreSQL would look for those in the component's schema first.",
+                "Choose another name.",
+            )
+        if is_file_or_schema_missing(database):
+            _create_schema(without_schema, database)
+
+
+def _create_schema(without_schema: Database, database: Database) -> None:
+    try:
+        without_schema.write(sa.schema.CreateSchema(str(database.schema)))
+    except (AmbiguousDatabaseError, ConcurrentWrite) as error:
+        if not is_file_or_schema_missing(database):  # Another `migrate` was faster.
+            return
+        raise UnsuitableDatabase(
+            f"DATABASE_SCHEMA names the schema {database.schema}, which does not exist, and"
+            f" cannot be created: {error}.",
+            f'Let an administrator run: CREATE SCHEMA "{database.schema}" AUTHORIZATION'
+            " followed by the user who migrates.",
+        ) from error
 
 
 def require_free_table_names(connection: sa.Connection, states: Sequence[MigrationState]) -> None:

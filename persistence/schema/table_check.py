@@ -11,10 +11,16 @@ from alembic.util import to_tuple
 from persistence.columns import metadata
 from persistence.config import project
 from persistence.engine.database import Database
-from persistence.engine.errors import MigrationMissing, UnsuitableDatabase, translate_driver_errors
-from persistence.schema.history import all_migrations, upgrade_source
+from persistence.engine.errors import (
+    MigrationMissing,
+    SchemaOutdated,
+    UnsuitableDatabase,
+    translate_driver_errors,
+)
+from persistence.schema.history import all_migrations, is_builtin_migration, upgrade_source
 from persistence.schema.inspection import missing_tables_and_columns
 from persistence.schema.parts import PartsComparison
+from persistence.schema.sample_table import SAMPLE_TABLE_NAME
 
 # A call in a migration that creates or drops something, with up to two names as arguments.
 _ALEMBIC_DDL_CALL_PATTERN = re.compile(
@@ -78,12 +84,19 @@ def _advise_new_migration() -> str:
 
 
 def _edited_migration_error(migration: Script, lacking: list[str]) -> UnsuitableDatabase:
+    program = project.cli_program_name()
+    if is_builtin_migration(migration.revision):  # A downgrade would drop the later tables too.
+        problem = f"The database lacks {', '.join(lacking)}, which the component creates."
+        if lacking == [SAMPLE_TABLE_NAME]:
+            remedy = f"Use the command of the project that owns it, or run `{program} migrate`."
+            return SchemaOutdated(problem, remedy)
+        return UnsuitableDatabase(problem, "Restore it from a backup.")
     parent = to_tuple(migration.down_revision, default=("base",))[0]
     return UnsuitableDatabase(
         f"{Path(migration.path).name} was changed after this database had taken it: it makes"
         f" {', '.join(lacking)}, which is not there.",
         f"`alembic downgrade {migration.revision}@{parent}` drops what it made, with all rows;"
-        f" then run `{project.cli_program_name()} migrate`. To keep the rows, take the change back,"
+        f" then run `{program} migrate`. To keep the rows, take the change back,"
         " and write another migration.",
     )
 

@@ -13,8 +13,8 @@ from persistence.columns import metadata
 from persistence.config.project import aggregates_module_name_from_env
 from persistence.engine.database import Database
 from persistence.engine.value_checks import is_plain_numeric
-from persistence.mapping import Mapping, aggregate_mappings, with_parts
-from persistence.schema.foreign_tables import foreign_mappings, used_columns
+from persistence.mapping import Mapping, aggregate_mappings, foreign_mappings, with_parts
+from persistence.schema.foreign_tables import used_columns
 from persistence.schema.history import all_migrations, is_builtin_migration
 from persistence.schema.inspection import missing_tables_and_columns
 from persistence.schema.migrating import apply_migrations
@@ -45,7 +45,7 @@ def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> No
 
 
 def create_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> None:
-    """Create what the owners of foreign tables would: all tables of their `MetaData`."""
+    """Create all tables in the `MetaData` of each foreign table, as its application would."""
     tables = _tables_of_other_programs(mappings)
     with database.engine.begin() as connection:
         for schema in {table.schema for table in tables if table.schema}:

@@ -12,6 +12,7 @@ from sqlalchemy.orm import relationship
 from domain.handling import AggregateRoot, Change, CommandHandler, handles
 from domain.messages import Command
 from persistence.mapping import Mapping
+from persistence.table_derivation import add_missing_columns
 from tests.sample.with_value_objects import CUSTOMER, Address, metadata
 from worker.component import Aggregate
 
@@ -70,6 +71,7 @@ offices = Table(
     Column("firm_id", Uuid, ForeignKey("firms.id"), primary_key=True),
     Column("number", Integer, primary_key=True),
 )
+add_missing_columns(offices, OfficeDTO, ())  # as for a table in the component's `metadata`
 
 FIRM = Aggregate(
     name="firm",

@@ -162,7 +162,7 @@ def advise_on_mismatch(
             " docs/how-to/replace-a-queue.md."
         )
     advice = (
-        "If it is another program's queue, set COMMAND_QUEUE to an unused name, and take its"
+        "It may be another program's queue. Set COMMAND_QUEUE to an unused name, and take its"
         " messages over as in docs/how-to/adopt.md. If it is the component's own, see"
         " docs/how-to/replace-a-queue.md."
     )

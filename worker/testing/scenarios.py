@@ -150,6 +150,14 @@ class World:
         """The database of the scenario, for reading a projection as in `database.read(query)`."""
         return self.facade.backend.reader
 
+    def execute(self, statement: Any) -> None:
+        """Commit an SQLAlchemy statement, as another program that shares the database would.
+
+        Args:
+            statement: For example `insert(Wallet).values(id=7)`, for a table that others migrate.
+        """
+        self.facade.backend.database.write(statement)
+
     def handle(self, command: Command) -> None:
         """Handle a command in its own transaction, and record its outcome.
 

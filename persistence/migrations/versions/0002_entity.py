@@ -1,17 +1,13 @@
-"""Create the table of the sample aggregate, unless this is a project that does not use it."""
+"""Create the table of the sample aggregate."""
 
 import sqlalchemy as sa
 from alembic import op
-
-from persistence.schema.sample_table import needs_sample_table
 
 revision = "0002"
 down_revision = "0001"
 
 
 def upgrade() -> None:
-    if not needs_sample_table():
-        return
     op.create_table(
         "entities",
         sa.Column("id", sa.Uuid(), nullable=False),

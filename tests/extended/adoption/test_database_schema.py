@@ -97,6 +97,12 @@ def test_no_command_uses_other_tables_instead(twin: System, preparation: str, ca
     assert read_public_schema(twin.database_url) == before
 
 
+def test_a_schema_that_would_hide_the_tables_of_its_namesake_user_is_refused(guest: System) -> None:
+    settings = {"DATABASE_URL": guest.database_url, "DATABASE_SCHEMA": WORKER}
+    assert "also a database user" in interpreter.worker_error("migrate", **settings)
+    assert guest.count("pg_namespace", f"nspname = '{WORKER}'") == 0
+
+
 def test_a_user_who_may_not_create_the_schema_is_told_what_to_ask_for(guest: System) -> None:
     assert f"CREATE SCHEMA {GUEST} AUTHORIZATION" in error_of(guest, "migrate")
 

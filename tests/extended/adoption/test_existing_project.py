@@ -119,6 +119,7 @@ def test_a_new_database_has_no_table_of_the_sample(tmp_path: Path) -> None:
     project = NewProject(tmp_path)
     project.run("shop migrate")
     assert {"inbox", "entities"} & tables_in(tmp_path) == {"inbox"}
+    assert "Use the command of the project" in project.run("! python -m worker run 2>&1")
 
 
 def test_an_existing_table_of_the_sample_stays(tmp_path: Path) -> None:
@@ -128,8 +129,10 @@ def test_an_existing_table_of_the_sample_stays(tmp_path: Path) -> None:
     assert "entities" in tables_in(tmp_path)
 
 
-def test_a_project_that_lists_the_sample_gets_its_table(tmp_path: Path) -> None:
+@pytest.mark.parametrize("before", ["true", "shop migrate"])
+def test_a_project_that_lists_the_sample_gets_its_table(tmp_path: Path, before: str) -> None:
     project = NewProject(tmp_path)
+    project.run(before)
     add_to_component(project, WITH_SAMPLE)
     assert "No migration is needed" in project.run("shop migrate; shop new migration nothing")
 
@@ -167,6 +170,19 @@ def test_a_projects_tables_tests_and_alembic_stay_in_its_schema(
     assert "behind" in project.run("! shop verify 2>&1")
     project.run("alembic upgrade head; shop verify")
     assert read_public_schema(postgresql_database) == before
+
+
+def test_a_foreign_key_to_an_applications_table_is_migrated_once(
+    tmp_path: Path, postgresql_database: str
+) -> None:
+    with connect(postgresql_database) as connection:
+        connection.exec_driver_sql("CREATE TABLE purses (id int PRIMARY KEY)")
+    project = NewProject(tmp_path, DATABASE_URL=postgresql_database, DATABASE_SCHEMA="guest")
+    notes = 'sa.Table("notes", metadata, sa.Column("purse", sa.ForeignKey(purses.c.id)))'
+    add_to_component(project, WITH_MAPPED_PURSE.format(metadata="sa.MetaData()") + notes)
+    project.run("shop new migration notes")
+    project.run("sed -i s/purses.id/public.purses.id/ shop/persistence/migrations/0001_notes.py")
+    assert "No migration is needed" in project.run("shop migrate; shop new migration nothing")
 
 
 @pytest.mark.parametrize("driver", ["asyncpg", "psycopg2"])

@@ -9,8 +9,14 @@ import pytest
 import sqlalchemy as sa
 
 from persistence import Mapping
+from persistence.aggregates.mapping_checks import (
+    check_dto_table_mapping,
+    enable_value_checks_before_write,
+)
 from persistence.engine.database import Database
-from persistence.engine.errors import MappingError, UnsuitableDatabase
+from persistence.engine.errors import MappingError, StatementRefused, UnsuitableDatabase
+from persistence.engine.value_checks import check_rows_before_storing
+from persistence.schema.foreign_tables import check_foreign_tables
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import create_foreign_tables, why_sqlite_is_unfit
 from tests.sample.wallets import CARDS, WALLETS, WalletRow
@@ -86,11 +92,12 @@ def test_a_number_that_does_not_fit_fails_only_its_own_attempt(bank, make_system
     [
         ("wallets DROP revision", "wallets.revision is missing"),
         ("wallets RENAME TO purses", "wallets is missing"),
-        ("wallets ALTER balance TYPE numeric(14, 1)", "is NUMERIC(14, 1), not NUMERIC(14, 2)"),
+        ("wallets ALTER balance TYPE numeric(14, 1)", "wallets.balance is NUMERIC(14, 1)"),
         ("wallets ALTER balance TYPE float8", "wallets.balance is DOUBLE PRECISION"),
         ("wallets ALTER rating TYPE real", "wallets.rating is REAL"),
         ("wallets ALTER closed_at TYPE date", "wallets.closed_at is DATE"),
         ("wallets ALTER closed_at TYPE timestamp", "closed_at is TIMESTAMP WITHOUT TIME ZONE"),
+        ("wallets ALTER closed_at TYPE timestamptz(0)", "closed_at is TIMESTAMP(0)"),
         ("entries ALTER amount TYPE integer", "entries.amount is INTEGER"),
         ("bank.cards DROP version", "bank.cards.version is missing"),
     ],
@@ -118,9 +125,67 @@ def test_each_process_compares_the_tables(bank, command):
     assert "wallets.revision is missing" in error
 
 
-def test_a_table_with_one_of_our_names_needs_its_schema(bank):
-    with pytest.raises(UnsuitableDatabase, match="give the table its schema"):
-        require_schema(bank, [mapping_with(name="operations")])
+def test_an_applications_table_with_one_of_our_names_is_not_hidden(bank):
+    mapping = mapping_with(name="operations")
+    audit = sa.Table("audit", mapping.table.metadata, sa.Column("action", sa.Text))
+    with Database(bank.configured_url) as application:
+        create_foreign_tables(application, [mapping])
+        with pytest.raises(UnsuitableDatabase, match="Set DATABASE_SCHEMA"):
+            check_foreign_tables(application, [mapping])
+
+    require_schema(bank, [mapping])
+    bank.write(audit.insert().values(action="paid"))
+    assert rows(bank, "SELECT * FROM public.audit") == [("paid",)]
+
+
+def test_an_id_that_is_not_unique_is_refused():
+    tenant = sa.Column("tenant", sa.Integer, primary_key=True)
+    mapping = mapping_with(tenant, tenant=int)
+    mapping.apply()
+    with pytest.raises(MappingError, match=r"purses\.id, which is not unique"):
+        check_dto_table_mapping(mapping.dto)
+
+
+class Money(sa.TypeDecorator):
+    impl = sa.Numeric(14, 2)
+    cache_ok = True
+
+    def process_bind_param(self, value, dialect):
+        return value / 100
+
+
+def test_a_decorated_numeric_is_checked_as_it_is_sent():
+    mapping = mapping_with(sa.Column("cents", Money), cents=Decimal)
+    mapping.apply()
+    check_dto_table_mapping(mapping.dto)
+    enable_value_checks_before_write(mapping.dto)
+    assert check_rows_before_storing(mapping.table, [{"cents": Decimal(5)}], "postgresql")
+    with pytest.raises(StatementRefused, match="does not fit"):
+        check_rows_before_storing(mapping.table, [{"cents": Decimal("0.5")}], "postgresql")
+
+
+@pytest.mark.parametrize(
+    ("column_type", "field_type"),
+    [
+        (sa.Numeric(14, 2), float),
+        (sa.Numeric(20, 0), int),
+        (sa.Numeric(14, 2, asdecimal=False), Decimal),
+        (sa.Float(24), float),
+        (sa.Double(), Decimal),
+    ],
+)
+def test_a_column_that_would_round_its_field_is_refused(column_type, field_type):
+    mapping = mapping_with(sa.Column("amount", column_type), amount=field_type)
+    mapping.apply()
+    with pytest.raises(MappingError, match="may round it"):
+        check_dto_table_mapping(mapping.dto)
+
+
+def test_a_column_that_only_the_database_fills_is_no_outage(bank):
+    bank.write(sa.text("ALTER TABLE wallets ALTER wallet_id DROP DEFAULT"))
+    bank.write(sa.text("ALTER TABLE wallets ALTER wallet_id ADD GENERATED ALWAYS AS IDENTITY"))
+    with pytest.raises(StatementRefused, match="GeneratedAlways"):
+        Wire(bank, SAMPLE).send("wallet.Deposit", wallet_id=8, amount="1")
 
 
 def test_a_field_without_a_column_is_refused_and_the_table_is_not_extended():

@@ -41,7 +41,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
 
 NAME, OTHER = "Max Müller", "Erika Müller"
-OF_AGGREGATES = {"sample_things", "entities"}  # the first has no migration, and is nobody's
+OF_AGGREGATES = {"sample_things", "entities"}  # the first is a foreign table
 
 
 @pytest.fixture(autouse=True)
@@ -124,7 +124,8 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     assert "inbox" in tables_that_say(database, NAME)
     relay(database)
     second = forget(database, NAME, "--yes", "--wait", "0")
-    remains = "The data remains in 1 row of entities, which `forget` does not change."
+    remains = "The data remains in 1 row of entities, 1 row of sample_things, which `forget`"
+    remains += " does not change."
     assert (second.exit_code, second.stdout.splitlines()[-2:]) == (0, ["Forgotten.", remains])
 
     acted = {"audit", "operations"}  # who did what stays
@@ -174,7 +175,7 @@ def test_first_it_says_what_it_would_do_and_whose_tables_it_leaves(database):
     shown = json.loads(forget(database, NAME.lower(), "--dry-run", "--json").stdout)
     assert shown == {
         "rows": expected,
-        "aggregates": {"entities": 1},
+        "aggregates": {"entities": 1, "sample_things": 1},
         "follow_ups": {},
         "forgotten": False,
         "unsent": None,

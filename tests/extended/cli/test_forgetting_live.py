@@ -22,10 +22,10 @@ def test_a_person_is_forgotten_while_workers_and_relay_go_on(either_system: Syst
     system.start("consume")
 
     told = system.call("forget", NAME, "--yes")
-    assert told.splitlines()[-1] == "Forgotten."
+    assert told.splitlines()[-2] == "Forgotten."
     assert "retries: 1 (waiting commands are cancelled)" in told
     assert "senders: 1 (deleted)" in told
-    assert "Nothing to forget." in system.call("forget", NAME)
+    assert "Nothing to forget" in system.call("forget", NAME)
 
     states = "SELECT status, count(*) FROM inbox GROUP BY status ORDER BY status"
     known = system.query(states)

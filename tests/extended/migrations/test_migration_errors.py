@@ -81,13 +81,25 @@ def test_a_migration_that_fails_is_told_with_its_line_and_its_error(
 
 
 @pytest.fixture
-def changed(alembic: Config, empty_database_url: str) -> Database:
+def damaged(alembic: Config, empty_database_url: str) -> Database:
     """A database whose `senders` lack a column, as if 0009 had not made it when it ran."""
     command.upgrade(alembic, "heads")
     with Database(empty_database_url) as database:
         with database.engine.begin() as connection:
             connection.execute(text("ALTER TABLE senders DROP COLUMN commands"))
         yield database
+
+
+@pytest.fixture
+def changed(damaged: Database, monkeypatch: pytest.MonkeyPatch) -> Database:
+    """The same, as if 0009 were a migration of a project."""
+    monkeypatch.setattr("persistence.schema.table_check.is_builtin_migration", lambda _: False)
+    return damaged
+
+
+def test_no_downgrade_of_the_components_own_migrations_is_advised(damaged):
+    with pytest.raises(UnsuitableDatabase, match=r"lacks senders\.commands, .* from a backup\.$"):
+        migrate(damaged)
 
 
 CHANGED = (

@@ -107,4 +107,4 @@ def test_another_package_that_was_taken_for_ours_is_named(project):
     path = f"{project / 'shop'}:{ROOT}"
     done = run_tests(project, PYTHONPATH=path, PYTEST_ADDOPTS="-p domain")
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
-    assert done.stderr.startswith(f"ERROR: The package domain was imported from {project}")
+    assert done.stderr.startswith(f"ERROR: {project}/shop/domain has the name domain")

@@ -8,6 +8,7 @@ import sqlalchemy as sa
 from domain import AggregateRoot, Command, CommandHandler, handles
 from persistence.aggregates import verification
 from persistence.mapping import Mapping
+from persistence.table_derivation import add_missing_columns
 from persistence.tables import dead_letters, retries
 from tests.sample.natural_ids import AGGREGATES, ARTICLE, INVOICE
 from tests.support.component import rows
@@ -179,6 +180,7 @@ _SHELVES = sa.Table(
     sa.Column("id", sa.String(200), primary_key=True),
     sa.Column("size", sa.Integer, nullable=False, server_default="1"),
 )
+add_missing_columns(_SHELVES, ShelfDTO, ())
 SHELF = Aggregate(name="shelf", handler=ShelfHandler, mapping=Mapping(ShelfDTO, _SHELVES))
 
 

@@ -15,6 +15,7 @@ from worker.settings import Settings, read_settings
 VARIABLES = (
     "DATABASE_URL",
     "READ_DATABASE_URL",
+    "DATABASE_SCHEMA",
     "AMQP_URL",
     "COMPONENT_NAME",
     "COMMAND_QUEUE",
@@ -150,6 +151,7 @@ def test_each_node_of_a_cluster_must_be_a_url(read):
         ("INBOX_RETENTION_DAYS", "0.5", 0.5),
         ("DEAD_LETTER_RETENTION_DAYS", "90", 90),
         ("AUDIT_RETENTION_DAYS", "365", 365),
+        ("DATABASE_SCHEMA", "Billing-2", "Billing-2"),
         ("DRAIN_TIMEOUT", "0", 0),
         ("HTTP_HOST", "0.0.0.0", "0.0.0.0"),
         ("HTTP_PORT", "8080", 8080),
@@ -257,7 +259,7 @@ def test_the_database_must_answer_within_half_a_heartbeat(read):
     [
         ("DATABASE_URL", "component.db"),
         ("DATABASE_URL", "mysql://u:p@h/d"),
-        ("DATABASE_URL", "postgresql+asyncpg://u:p@h/d"),
+        ("DATABASE_URL", "postgresql+odbc://u:p@h/d"),
         ("DATABASE_URL", "postgresql://u:p@h:port/d"),
         ("READ_DATABASE_URL", "nonsense"),
         ("AMQP_URL", "127.0.0.1:5672"),

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Any
+from unittest.mock import patch
 from uuid import UUID
 
 import pytest
@@ -20,9 +21,11 @@ from sqlalchemy import (
     TypeDecorator,
     Uuid,
     cast,
+    inspect,
 )
 from sqlalchemy.orm import column_property, composite, registry, relationship
 
+from persistence.aggregates import mapping_checks
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.columns import ExactDecimal, FiniteFloat
 from persistence.engine.errors import MappingError
@@ -45,7 +48,10 @@ def mapped(dto_class: type[Any], *columns: Column[Any], **properties: Any) -> ty
 
 
 def fault(dto_class: type[Any]) -> str:
-    with pytest.raises(MappingError) as error:
+    """Return the error for a class whose tables count as the project's own."""
+    mapper = inspect(dto_class, raiseerr=False)
+    own = mapper and mapper.local_table.metadata
+    with patch.object(mapping_checks, "metadata", own), pytest.raises(MappingError) as error:
         check_dto_table_mapping(dto_class)
     return str(error.value).replace(HERE, "")
 

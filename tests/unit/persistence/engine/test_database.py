@@ -35,7 +35,7 @@ def test_a_url_we_can_use_is_taken(url):
 
 
 @pytest.mark.parametrize(
-    "url", ["", "component.db", "mysql://u@h/d", "postgresql+asyncpg://u@h/d", "postgres://u@h/d"]
+    "url", ["", "component.db", "mysql://u@h/d", "postgresql+odbc://u@h/d", "postgres://u@h/d"]
 )
 def test_another_url_is_refused(url):
     with pytest.raises(ValueError, match=r"^Must be sqlite:///file or postgresql\+psycopg://"):

@@ -280,7 +280,9 @@ def test_where_nothing_was_held_nothing_is_said_to_go_back(harness, monkeypatch)
 def test_a_stop_before_anything_was_taken_is_told_as_that_alone(harness, monkeypatch):
     harness.consumer._pause._poll_connection = None
     harness.stop.set()
-    monkeypatch.setattr(harness.consumer._database_outage, "_require_usable", raise_gone)
+    monkeypatch.setattr(
+        harness.consumer._database_outage, "_require_usable", lambda _: raise_gone()
+    )
     with capture_logs() as logs:
         harness.consumer.run()
     assert [log["event"] for log in logs] == ["the database is away", "stopped"]

@@ -68,7 +68,7 @@ def harness(sqlite: Database) -> OutageHarness:
 def failing(times: int, error: Exception) -> Callable[[Database], None]:
     left = [error] * times
 
-    def ask(database: Database) -> None:
+    def ask(database: Database, *mappings: object) -> None:
         if left:
             raise left.pop()
 

@@ -198,6 +198,11 @@ MISTAKES: dict[str, dict[str, str]] = {
     },
     "A table without migration": {"metadata = MetaData()": "metadata = columns.metadata"},
 }
+MISTAKES_IN_OWN_TABLES = {
+    "A column without field in the DTO",
+    "A type that no column keeps",
+    "`Numeric` or `Float` as a column",
+}
 
 
 def mistaken(words: str) -> str:
@@ -205,6 +210,8 @@ def mistaken(words: str) -> str:
     for old, new in MISTAKES[words].items():
         assert source.count(old) == 1, old
         source = source.replace(old, new)
+    if words in MISTAKES_IN_OWN_TABLES:
+        return source.replace("metadata = MetaData()", "metadata = columns.metadata")
     return source
 
 
