@@ -26,7 +26,9 @@ def declare_topology() -> None:
     queue_names = [settings.command_queue]
     obstacles: dict[Binding, BindingObstacle] = {}
     with settings.open_broker("declare") as broker:
-        on_missing_exchange = partial(announce_new_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.open_database, settings.component_name
+        )
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
         if bindings:
             queue = subscription_queue_declaration(settings.component_name)

@@ -115,7 +115,9 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
     with settings.open_database() as database, ignore_outage:
         require_schema(database, definition.mappings)
     with ignore_outage, settings.open_broker("run") as broker:
-        on_missing_exchange = partial(announce_new_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.open_database, settings.component_name
+        )
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
         if definition.bindings:
             _declare_subscriptions(broker, settings, definition.bindings)

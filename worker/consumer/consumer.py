@@ -72,7 +72,9 @@ class Consumer:
         self._health = health
         self._pause = pause
 
-        on_missing_exchange = partial(announce_new_exchange, settings)
+        on_missing_exchange = partial(
+            announce_new_exchange, settings.open_database, settings.component_name
+        )
         self._topology = TopologyDeclarer(settings, "queue", on_missing_exchange)
         self._retry_broker = OutageRetrier(health.broker_outage, BrokerUnavailable, pause)
         self._is_after_broker_outage = False

@@ -137,7 +137,7 @@ class Relay:
         self._retry_database.record_recovery()
 
     def _wait_for_new_exchange(self) -> None:
-        announce_new_exchange(self._settings)
+        announce_new_exchange(self._settings.open_database, self._settings.component_name)
         self._exchange_wait.begin()
 
     def _publish_as_leader(self, session: RelaySession) -> None:
