@@ -51,7 +51,7 @@ def measure(settings: Settings, console: Console) -> Results:
         parts = Parts(settings, running, screen, results)
         if "throughput" in settings.parts:
             parts.throughput(chosen(settings), settings.rounds)
-        for part in ("sqlite", "deadlines", "tasks", "latency", "growth", "startup"):
+        for part in ("sqlite", "deadlines", "tasks", "scaling", "latency", "growth", "startup"):
             if part in settings.parts:
                 getattr(parts, part)()
     return results

@@ -43,6 +43,14 @@ class Broker:
         for update in workload.updates:
             self._channel.basic_publish("", self.commands, update.body, update.properties)
 
+    def publish_to_shards(self, workload: Workload, exchange: str) -> None:
+        for update in workload.updates:
+            key = update.routing_key
+            self._channel.basic_publish(exchange, key, update.body, update.properties)
+
+    def delete_exchange(self, name: str) -> None:
+        self._channel.exchange_delete(name)
+
     def wait_for_commands(self, number: int) -> None:
         wait_until(lambda: self.count(self.commands) == number, "the commands", 60)
 

@@ -2,12 +2,14 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import product
 
 from benchmarks.backlog import backlog
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.latency import LOADS, latency
 from benchmarks.results import Results
+from benchmarks.scaling import COUNTS, MEASURE_BY_UNIT
 from benchmarks.screen import Screen
 from benchmarks.servers import Servers
 from benchmarks.settings import Settings
@@ -74,6 +76,19 @@ class Parts:
                     wait = measure_task_latency(seconds, entities, self.servers)
                 self.screen.say(f"{number}: {rate:,.0f} slow tasks/s, empty {wait * 1e3:.1f} ms")
                 self.results.tasks.append(TaskMeasurement(rate, wait))
+
+    def scaling(self) -> None:
+        """Measure how the rate of work that waits grows with shards and with processes."""
+        rounds = range(1, self.settings.rounds + 1)
+        runs = list(product(rounds, MEASURE_BY_UNIT, COUNTS))
+        with self.screen.part("scaling", len(runs)):
+            for number, unit, count in runs:
+                label = f"{number}: {unit}: {count}"
+                with self.screen.run(label) as progress:
+                    measure = MEASURE_BY_UNIT[unit]
+                    rate = measure(count, self.settings.seconds, self.servers, progress)
+                self.screen.say(f"{label}: {rate:,.0f}/s")
+                self.results.scaling.setdefault((unit, count), []).append(rate)
 
     def latency(self) -> None:
         """Compare one consumer of ours with the fastest peer, and in a full run the ceiling."""

@@ -7,10 +7,10 @@ from statistics import median
 from rich.box import SIMPLE
 from rich.table import Table
 
+from benchmarks.constants import THREAD_COUNT
 from benchmarks.latency import LOADS
 from benchmarks.results import Results
 from benchmarks.systems import DEADLINE_SYSTEMS, ON_SQLITE
-from benchmarks.task_constants import THREAD_COUNT
 from benchmarks.tasks import MAX_TASKS_PER_SECOND, SLOW_TASK_SECONDS
 
 _ROLES = ("consumer", "relay", "broker", "database")
@@ -49,6 +49,8 @@ def sheets(results: Results) -> Iterator[Sheet]:
         yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
     if results.tasks:
         yield _tasks(results)
+    if results.scaling:
+        yield _scaling(results)
     if results.latency:
         yield _latency(results)
     if results.growth:
@@ -88,6 +90,16 @@ def _tasks(results: Results) -> Sheet:
         line("ms from a command through an empty task to its result's event", milliseconds, ".1f"),
     ]
     return Sheet("Tasks", ["figure", "median", "spread"], lines)
+
+
+def _scaling(results: Results) -> Sheet:
+    lines = []
+    for (unit, count), rates in results.scaling.items():
+        ratio = median(rates) / median(results.scaling[unit, 1])
+        spread = f"{min(rates):,.0f} to {max(rates):,.0f}"
+        lines.append([unit, str(count), f"{median(rates):,.0f}", spread, f"{ratio:.2f}"])
+    title = "Scaling, with work that waits; ratios to one"
+    return Sheet(title, ["more", "number", "a second", "spread", "ratio"], lines)
 
 
 def _latency(results: Results) -> Sheet:

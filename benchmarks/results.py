@@ -12,11 +12,15 @@ from benchmarks.throughput import Measurement
 
 @dataclass
 class Results:
-    """One entry a round everywhere. `latency`: by system, whose maximum, and the share of it."""
+    """One entry a round everywhere. `latency`: by system, whose maximum, and the share of it.
+
+    `scaling`: rates by what is multiplied, and by its number.
+    """
 
     throughput: dict[str, list[Measurement]] = field(default_factory=dict)
     latency: dict[tuple[str, str, float], list[Latency]] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
+    scaling: dict[tuple[str, int], list[float]] = field(default_factory=dict)
     growth: list[Case] = field(default_factory=list)
     startup: dict[str, list[float]] = field(default_factory=dict)
 

@@ -1,15 +1,15 @@
 import os
 from dataclasses import dataclass
 
-PARTS = ("throughput", "sqlite", "deadlines", "tasks", "latency", "growth", "startup")
-DEFAULT_PARTS = PARTS[:4]
+PARTS = ("throughput", "sqlite", "deadlines", "tasks", "scaling", "latency", "growth", "startup")
+DEFAULT_PARTS = PARTS[:5]
 
 
 @dataclass(frozen=True, kw_only=True)
 class Settings:
     """What a run of the benchmark does; every field is an environment variable of its name.
 
-    `full`: all parts, and all peers. `seconds`: how long a latency or tasks are measured.
+    `full`: all parts, and all peers. `seconds`: how long a latency, tasks or scaling are measured.
     `inbox_rows`, `outbox_rows`: what growth is measured with.
     """
 

@@ -3,6 +3,7 @@
 import sys
 from dataclasses import dataclass, field
 
+from benchmarks.constants import THREAD_COUNT
 from benchmarks.peers.environment import programs
 
 
@@ -130,11 +131,23 @@ DEADLINE_SYSTEMS = ("a deadline each", "no deadline")
 """The second is the same as `ours-1`, but is measured in turn with the first."""
 
 
-def system_with_tasks(task_seconds: float) -> System:
-    """Return a relay, a consumer and a task process, where each task sleeps for this long."""
+def system_with_tasks(
+    task_seconds: float, processes: int = 1, threads: int = THREAD_COUNT
+) -> System:
+    """Return a relay, a consumer and task processes, where each task sleeps for this long."""
     tasks = _python("tasks", "worker", "tasks", ready='"running tasks"')
     environment = {
         "AGGREGATES": "benchmarks.task_aggregate",
         "BENCH_TASK_SECONDS": str(task_seconds),
+        "BENCH_TASK_THREADS": str(threads),
     }
-    return System(name="tasks", programs=(_relay, tasks, _consume), environment=environment)
+    programs = (_relay, *[tasks] * processes, _consume)
+    return System(name="tasks", programs=programs, environment=environment)
+
+
+def system_that_waits(consumers: int, **settings: str) -> System:
+    """Return a relay and consumers whose handler waits in a query of its own."""
+    environment = {"AGGREGATES": "benchmarks.waiting_aggregate", **settings}
+    return System(
+        name="waiting", programs=(_relay, *[_consume] * consumers), environment=environment
+    )

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from time import sleep
 
-from benchmarks.task_constants import RESULT_PREFIX, THREAD_COUNT
+from benchmarks.constants import RESULT_PREFIX, THREAD_COUNT
 from domain import Change, Command, CommandHandler, InternalCommand, Task, handles
 from domain.entity import Entity, EntityID
 from worker import Aggregate, TaskHandler
@@ -64,7 +64,7 @@ class EntityHandlerWithTasks(CommandHandler[Entity]):
 
 
 class SleepingProvider(TaskHandler):
-    concurrency = THREAD_COUNT
+    concurrency = int(os.environ.get("BENCH_TASK_THREADS", THREAD_COUNT))
 
     @handles(CallProvider)
     def call(self, task: CallProvider) -> StoreResult:

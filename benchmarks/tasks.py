@@ -5,12 +5,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from statistics import median
 
+from benchmarks.constants import RESULT_PREFIX, THREAD_COUNT
 from benchmarks.latency import WARM_UP, send_at_rate
 from benchmarks.processes import wait_until
 from benchmarks.servers import Servers
 from benchmarks.stage import Stage, stage
 from benchmarks.systems import system_with_tasks
-from benchmarks.task_constants import RESULT_PREFIX, THREAD_COUNT
 from benchmarks.throughput import Progress, hold_back, until
 from benchmarks.verify import NotDone
 from benchmarks.workload import Workload
@@ -51,8 +51,7 @@ def measure_task_rate(seconds: float, entities: int, servers: Servers, progress:
                 hold_back(here, processes)
             elapsed_seconds = until(lambda: broker.count(broker.events), event_count, progress)
             wait_until(lambda: _count_rows(here, "outbox") == 0, "an empty outbox", 30)
-        verify_task_events(workload, [body for _, body in broker.received(broker.events)])
-        _verify_tables(here)
+        verify_tasks(here)
     return len(workload) / elapsed_seconds
 
 
@@ -71,6 +70,13 @@ def measure_task_latency(seconds: float, entities: int, servers: Servers) -> flo
     ]
     warm_up_count = int(WARM_UP * len(latencies))
     return median(latencies[warm_up_count:])
+
+
+def verify_tasks(here: Stage) -> None:
+    """Raise `NotDone` unless the subscriber's queue and the tables show that all is done once."""
+    events = here.broker.received(here.broker.events)
+    verify_task_events(here.workload, [body for _, body in events])
+    _verify_tables(here)
 
 
 def verify_task_events(workload: Workload, event_bodies: Sequence[bytes]) -> None:

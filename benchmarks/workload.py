@@ -3,8 +3,10 @@
 import json
 import random
 from base64 import b64encode
-from dataclasses import dataclass
+from collections.abc import Collection
+from dataclasses import dataclass, replace
 from functools import cached_property
+from typing import Self
 from uuid import UUID
 
 import pika
@@ -15,6 +17,10 @@ class Update:
     command_id: str
     entity_id: str
     value: str
+
+    @property
+    def routing_key(self) -> str:
+        return self.entity_id[-1]
 
     @property
     def body(self) -> bytes:
@@ -56,6 +62,21 @@ class Workload:
             )
             for number in range(commands)
         ]
+
+    @classmethod
+    def without_repeats(cls, commands: int) -> Self:
+        """Return updates of which each has an entity of its own."""
+        workload = cls(commands, entities=commands)
+        pairs = zip(workload.updates, workload.entities, strict=True)
+        workload.updates = [replace(update, entity_id=entity) for update, entity in pairs]
+        return workload
+
+    def of_shard(self, keys: Collection[str]) -> Self:
+        """Return the entities and updates that have these routing keys."""
+        part = type(self)(commands=0, entities=0)
+        part.entities = [entity for entity in self.entities if entity[-1] in keys]
+        part.updates = [update for update in self.updates if update.routing_key in keys]
+        return part
 
     def __len__(self) -> int:
         return len(self.updates)

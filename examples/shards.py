@@ -41,6 +41,8 @@ def main(name: str = "shards") -> None:
             {
                 "COMPONENT_NAME": f"{name}-{number}",
                 "COMMAND_QUEUE": f"{name}-{number}.commands",
+                "COMMAND_EXCHANGE": f"{name}.commands",
+                "SHARD_KEYS": ",".join(KEYS[number::SHARDS]),
                 "EVENT_EXCHANGE": f"{name}.events",
                 "DATABASE_URL": f"sqlite:///{folder}/{number}.db",
                 "LOG_LEVEL": "warning",
@@ -50,7 +52,6 @@ def main(name: str = "shards") -> None:
         try:
             work("migrate", shards)
             work("declare", shards)
-            bind(name)
             print(f"Publish to the exchange {name}.commands; the routing key is the last character")
             print("of the aggregate's UUID, or of the hexadecimal SHA-256 of any other id.")
             print(f"Subscribe to the exchange {name}.events.", flush=True)
@@ -90,17 +91,6 @@ def ask_the_broker(begin: Callable[[Any], None]) -> None:
         on_close_callback=lambda closed, _: closed.ioloop.stop(),
     )
     connection.ioloop.start()
-
-
-def bind(name: str) -> None:
-    """Declare the exchange for commands, which gives each of the keys to one shard."""
-
-    def begin(channel: Any) -> None:
-        channel.exchange_declare(f"{name}.commands", "direct", durable=True)
-        for place, key in enumerate(KEYS):
-            channel.queue_bind(f"{name}-{place % SHARDS}.commands", f"{name}.commands", key)
-
-    ask_the_broker(begin)
 
 
 def delete(name: str) -> None:

@@ -360,6 +360,11 @@ removed = _table_with_component_primary_key(
     ),
 )
 
+# The routing keys with which a shard has ever started. Their aggregates are in this database.
+shard_keys = _table_with_component_primary_key(
+    "shard_keys", sa.Column("key", sa.Text, primary_key=True)
+)
+
 _OPERATION_COUNTER_COLUMNS = (
     "asked",
     "sent",

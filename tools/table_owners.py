@@ -19,6 +19,7 @@ from sqlalchemy.sql import visitors
 
 OWNER_BY_TABLE = {
     "removed": "persistence/aggregates",
+    "shard_keys": "persistence/aggregates",
     "inbox": "persistence/inbox",
     "further_subjects": "persistence/inbox",
     "senders": "persistence/inbox",

@@ -68,11 +68,7 @@ class Component:
         self.handler_by_task = {
             task: handler for handler in definition.task_handlers for task in handler.tasks()
         }
-        self.aggregate_by_command = {
-            command_class: aggregate
-            for aggregate in self.aggregates
-            for command_class in aggregate.handler.commands()
-        }
+        self.aggregate_by_command = definition.aggregate_by_command
         self.codec = codec
         self.why_not_allowed = lru_cache(_PERMISSION_CACHE_SIZE)(self._why_not_allowed)
         self.tracing = Tracing()

@@ -21,6 +21,7 @@ from persistence.engine.database import Database
 from worker.amqp import permissions
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import BrokerSettings
+from worker.amqp.shards import parse_shard_keys
 from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
 from worker.amqp.wire import parse_correlation_header_names
 from worker.runtime.exceptions import SettingsError
@@ -46,6 +47,8 @@ class Settings(BrokerSettings):
     Attributes:
         amqp_url: The URL of the broker, or the comma-separated URLs of a cluster's nodes.
         command_queue: The name of the queue from which commands are consumed.
+        command_exchange: The direct exchange that routes commands to shards, or None.
+        shard_keys: The routing keys of this shard. Empty if the component is not a shard.
         event_exchange: The name of the exchange to which events are published.
         declare: Whether the component declares its queues and its exchange.
         declare_event_exchange: False if another system owns the event exchange.
@@ -217,6 +220,10 @@ def read_settings() -> Settings:
     default_log_format = "console" if sys.stderr.isatty() else "json"
     declare_event_exchange = env.bool("DECLARE_EVENT_EXCHANGE", True)
     parse_exchange = _parse_own_exchange_name if declare_event_exchange else _parse_amqp_name
+    event_exchange = env.read_parsed("EVENT_EXCHANGE", f"{name}.events", parse_exchange)
+    command_exchange = env.optional("COMMAND_EXCHANGE", _parse_amqp_name)
+    if command_exchange == event_exchange:
+        raise SettingsError("COMMAND_EXCHANGE: Must differ from EVENT_EXCHANGE.")
     return Settings(
         database_url=database_url,
         read_database_url=environment.read_database_url(
@@ -233,7 +240,9 @@ def read_settings() -> Settings:
         command_queue=env.read_parsed(
             "COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange_name
         ),
-        event_exchange=env.read_parsed("EVENT_EXCHANGE", f"{name}.events", parse_exchange),
+        command_exchange=command_exchange,
+        shard_keys=env.optional("SHARD_KEYS", parse_shard_keys) or frozenset(),
+        event_exchange=event_exchange,
         declare=env.bool("DECLARE", True),
         declare_event_exchange=declare_event_exchange,
         management_url=env.optional("MANAGEMENT_URL", _parse_management_url),

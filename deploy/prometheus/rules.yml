@@ -161,7 +161,7 @@ groups:
       - alert: ComponentEventsAllIgnored
         expr: >-
           sum by (component, exchange) (increase(component_subscribed_events_total{fate="unsubscribed"}[1h])) > 0
-          unless sum by (component, exchange) (increase(component_subscribed_events_total{fate=~"translated|skipped|failed"}[1d])) > 0
+          unless sum by (component, exchange) (increase(component_subscribed_events_total{fate=~"translated|skipped|other_shard|failed"}[1d])) > 0
         for: 5m
         labels: {severity: ticket}
         annotations:

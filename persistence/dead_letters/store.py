@@ -22,6 +22,7 @@ TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, 
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
 DEAD_LETTER_KIND_CANCELLED = "cancelled"  # the kind of waiting commands that were cancelled
 DEAD_LETTER_KIND_REJECTED = "rejected"  # the kind of internal commands that the domain rejected
+DEAD_LETTER_KIND_WRONG_SHARD = "wrong-shard"  # the kind of commands that were routed wrongly
 
 # The kinds of dead letters, which are also the codes of `CommandFailed`, with their descriptions
 # in the catalogue. See docs/reference/wire-format.md.
@@ -36,6 +37,7 @@ DEAD_LETTER_KINDS = {
     "expired": "The command waited in the queue for longer than its expiration.",
     DEAD_LETTER_KIND_CANCELLED: "The command was cancelled while it waited.",
     "crash": "The process died each time that it handled the command.",
+    DEAD_LETTER_KIND_WRONG_SHARD: "The command names an aggregate of another shard.",
     "command-id-reused": (
         "An earlier command had the same command_id and other content. Only the sender gets this"
         " outcome."

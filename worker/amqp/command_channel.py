@@ -1,4 +1,4 @@
-"""Publishes commands to the command queue, and receives their outcomes by direct reply-to."""
+"""Publishes commands to their queue or exchange, and receives outcomes by direct reply-to."""
 
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
@@ -8,7 +8,7 @@ from pika import BasicProperties
 from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.publisher import Publisher, PublishStatus
-from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
+from worker.amqp.reply_codes import AMQP_NOT_FOUND, AMQP_PRECONDITION_FAILED
 from worker.amqp.wire import (
     CAUSATION_HEADER,
     DIRECT_REPLY_QUEUE,
@@ -30,6 +30,7 @@ class CommandMessage(NamedTuple):
         body: The JSON body.
         headers: The headers other than the schema version.
         correlation_id: The sender's correlation id, if it has one.
+        routing_key: The key that selects its shard. None for a command without an aggregate.
     """
 
     type: str
@@ -38,6 +39,7 @@ class CommandMessage(NamedTuple):
     body: bytes
     headers: Mapping[str, str | int] = {}
     correlation_id: str | None = None
+    routing_key: str | None = None
 
     def properties(self, reply_to: str | None, user_id: str | None = None) -> BasicProperties:
         """Build the AMQP properties with which it is published."""
@@ -49,12 +51,38 @@ class CommandMessage(NamedTuple):
         return properties
 
 
+class Destination(NamedTuple):
+    """Where commands are published: to the exchange of shards if there is one, else to a queue."""
+
+    queue: str
+    exchange: str | None = None
+
+    def exchange_and_key(self, routing_key: str | None) -> tuple[str, str]:
+        """Return how a command is published. One without a routing key goes to the queue."""
+        if self.exchange and routing_key:
+            return self.exchange, routing_key
+        return "", self.queue
+
+    def explain_return(self, routing_key: str | None) -> QueueMissing:
+        """Build the error for a command that the broker has returned."""
+        declare = f"`{cli_program_name()} declare`"
+        if self.exchange and routing_key:
+            return QueueMissing(
+                f"No shard has bound the routing key {routing_key} of the exchange {self.exchange}."
+                f" Start the shard whose SHARD_KEYS list it, or run {declare} with its settings."
+            )
+        return QueueMissing(
+            f"There is no queue {self.queue} on this broker. Check COMPONENT_NAME, and"
+            f" start the worker or run {declare} to create the queue."
+        )
+
+
 class CommandChannel:
     """An AMQP channel for sending commands. The constructor waits until it is open.
 
     Args:
         broker: The connection to the broker.
-        queue: The name of the command queue.
+        destination: Where commands are published.
         user_id: The user name that each command carries for `ALLOWED_SENDERS`, or None.
         on_outcome: Called with a command's id and its outcome, while the connection is polled.
 
@@ -65,11 +93,11 @@ class CommandChannel:
     def __init__(
         self,
         broker: Broker,
-        queue: str,
+        destination: Destination,
         user_id: str | None,
         on_outcome: Callable[[str, ReceivedMessage], None] | None,
     ) -> None:
-        self._queue = queue
+        self._destination = destination
         self._user_id = user_id
         self.publisher = Publisher(broker)
         self.publisher.wait(lambda: self.publisher.ready)
@@ -83,7 +111,8 @@ class CommandChannel:
         """Publish a command without waiting. The result will record the broker's answer."""
         reply_to = DIRECT_REPLY_QUEUE if wants_outcome else None
         properties = command.properties(reply_to, self._user_id)
-        return self.publisher.publish("", self._queue, command.body, properties)
+        exchange, key = self._destination.exchange_and_key(command.routing_key)
+        return self.publisher.publish(exchange, key, command.body, properties)
 
 
 def is_user_id_refusal(error: BrokerUnavailable) -> bool:
@@ -94,9 +123,11 @@ def is_user_id_refusal(error: BrokerUnavailable) -> bool:
     return error.code == AMQP_PRECONDITION_FAILED and "user_id" in str(error)
 
 
-def missing_queue_error(queue: str) -> QueueMissing:
-    """Build the error for a command that the broker has returned."""
-    return QueueMissing(
-        f"There is no queue {queue} on this broker. Check COMPONENT_NAME, and"
-        f" start the worker or run `{cli_program_name()} declare` to create the queue."
+def explain_missing_exchange(error: BrokerUnavailable) -> str | None:
+    """Return the advice if the broker has closed a channel for lack of an exchange; else None."""
+    if error.code != AMQP_NOT_FOUND or "no exchange" not in str(error):
+        return None
+    return (
+        f"The exchange of commands is missing: {error}. Check COMMAND_EXCHANGE, and start the"
+        f" shards or run `{cli_program_name()} declare` with the settings of each."
     )

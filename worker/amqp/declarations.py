@@ -1,4 +1,4 @@
-"""Defines the component's queues and its event exchange, and exports them for other tools."""
+"""Defines the component's queues and exchanges, and exports them for other tools."""
 
 import json
 import re
@@ -24,6 +24,8 @@ class BrokerSettings:
     amqp_url: str = field(repr=False)
     management_url: str | None = field(default=None, repr=False)
     command_queue: str
+    command_exchange: str | None = None
+    shard_keys: frozenset[str] = frozenset()
     event_exchange: str
     declare: bool = True
     declare_event_exchange: bool = True
@@ -43,13 +45,14 @@ class Declaration(NamedTuple):
     arguments: dict[str, Any]
     legacy_arguments: Sequence[dict[str, Any]] = ()
     is_foreign: bool = False  # Another system declares it, so it is only inspected.
+    exchange_type: str = "fanout"
 
     def __str__(self) -> str:
         return f"{self.kind} {self.name!r}"
 
 
 class BindingDeclaration(NamedTuple):
-    """The binding of one of the component's queues to a foreign exchange."""
+    """The binding of one of the component's queues to an exchange."""
 
     queue: str
     exchange: str
@@ -136,6 +139,27 @@ def binding_declarations(
     return [BindingDeclaration(queue.name, *binding) for binding in bindings]
 
 
+def command_exchange_declaration(name: str) -> Declaration:
+    """Return the declaration of the exchange that routes commands to shards."""
+    return Declaration("exchange", name, {}, exchange_type="direct")
+
+
+def shard_exchange(settings: BrokerSettings) -> Declaration | None:
+    """Return the exchange to which a shard binds its command queue; None if it binds to none."""
+    if settings.command_exchange and settings.shard_keys:
+        return command_exchange_declaration(settings.command_exchange)
+    return None
+
+
+def shard_bindings(settings: BrokerSettings) -> list[BindingDeclaration]:
+    """Return the declarations that bind a shard's command queue with its routing keys."""
+    exchange = shard_exchange(settings)
+    if exchange is None:
+        return []
+    queue = settings.command_queue
+    return [BindingDeclaration(queue, exchange.name, key) for key in sorted(settings.shard_keys)]
+
+
 def legacy_queue_policy_command(queue: str, amqp_url: str) -> str:
     """Return the `rabbitmqctl` command that keeps an old release's queue from losing messages."""
     pattern = "^" + queue.replace(".", r"\.") + "$"
@@ -156,7 +180,7 @@ def render_rabbitmq_definitions_json(
     for declaration in wanted:
         entry = {"name": declaration.name, "vhost": vhost, "durable": True, "auto_delete": False}
         if declaration.kind == "exchange":
-            entry |= {"type": "fanout", "internal": False}
+            entry |= {"type": declaration.exchange_type, "internal": False}
         result[f"{declaration.kind}s"].append({**entry, "arguments": declaration.arguments})
     for binding in bindings:
         result.setdefault("bindings", []).append(
@@ -181,7 +205,7 @@ def render_topology_operator_yaml(
     documents = []
     for declaration in wanted:
         arguments = dict(declaration.arguments)
-        object_type = arguments.pop("x-queue-type", "fanout")
+        object_type = arguments.pop("x-queue-type", declaration.exchange_type)
         spec: dict[str, Any] = {"name": declaration.name, "vhost": vhost, "type": object_type}
         spec |= {"durable": True, "autoDelete": False}
         if arguments:

@@ -6,7 +6,6 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pika.channel import Channel
-from pika.exchange_type import ExchangeType
 
 from persistence.config.project import cli_program_name
 from worker.amqp.bindings import Binding
@@ -18,6 +17,7 @@ from worker.amqp.declarations import (
     foreign_exchange,
     legacy_queue_policy_command,
     queue_and_exchange_declarations,
+    shard_exchange,
 )
 from worker.amqp.reply_codes import (
     AMQP_ACCESS_REFUSED,
@@ -57,7 +57,7 @@ class DeclaredArgumentsComparison(NamedTuple):
 
 
 class TopologyDeclarer:
-    """Declares the queues and the exchange each time a process connects.
+    """Declares the queues and the exchanges each time a process connects.
 
     The first time it declares everything, and a mismatch is fatal. On a reconnect it declares only
     the objects that the process uses, and a mismatch counts as an outage: a restart would not help.
@@ -81,6 +81,8 @@ class TopologyDeclarer:
         kind = self._used_kind if self._has_declared_once else None
         try:
             declare(broker, self._settings, kind, self._on_missing_exchange)
+            if self._used_kind == "queue":
+                self._bind_shard(broker)
         except TopologyMismatch as error:
             if not self._has_declared_once:
                 raise
@@ -91,6 +93,10 @@ class TopologyDeclarer:
             raise BrokerUnavailable(str(error)) from error
         self._has_declared_once = True
         self._logged_errors.clear()
+
+    def _bind_shard(self, broker: Broker) -> None:
+        if obstacle := bind_shard(broker, self._settings):  # An operator may have bound it.
+            log.warning(f"cannot bind the command queue: COMMAND_EXCHANGE is {obstacle}")
 
 
 def declare(
@@ -151,6 +157,8 @@ def advise_on_mismatch(
     declaration: Declaration, comparison: DeclaredArgumentsComparison, settings: BrokerSettings
 ) -> str:
     """Return advice on a mismatched queue or exchange. Another system may own that object."""
+    if declaration.kind == "exchange" and declaration.name == settings.command_exchange:
+        return "Set COMMAND_EXCHANGE to an unused name, or to a durable direct exchange."
     if declaration.kind == "exchange":
         return (
             "To publish to an exchange that another system owns, set DECLARE_EVENT_EXCHANGE=false."
@@ -264,7 +272,7 @@ def _declare_queue_or_exchange(
     """Declare a queue or exchange, passively if `arguments` is None. Return the broker's reply."""
     options: dict[str, Any] = {declaration.kind: declaration.name, "passive": arguments is None}
     if declaration.kind == "exchange":
-        options["exchange_type"] = ExchangeType.fanout
+        options["exchange_type"] = declaration.exchange_type
     method = f"{declaration.kind}_declare"
     return broker.call_on_temporary_channel(method, durable=True, arguments=arguments, **options)
 
@@ -372,6 +380,30 @@ def declare_subscription_queue(
         elif inspect_declaration(broker, foreign_exchange(binding.exchange)).exists is False:
             obstacles[binding] = BindingObstacle.MISSING
     return obstacles
+
+
+def bind_shard(broker: Broker, settings: BrokerSettings) -> BindingObstacle | None:
+    """Declare the exchange of commands, and bind a shard's queue to it, as far as `DECLARE` allows.
+
+    Call this after the database has accepted the keys: the binding of a wrong one would stay.
+
+    Returns:
+        Why the queue cannot be bound, or None.
+
+    Raises:
+        TopologyMismatch: The exchange exists with another type.
+        BrokerUnavailable: The exchange is missing and may not be declared.
+    """
+    exchange = shard_exchange(settings)
+    if exchange is None:
+        return None
+    declare_one(broker, settings, exchange)
+    if not settings.declare:
+        return None
+    for key in sorted(settings.shard_keys):
+        if obstacle := _bind(broker, settings.command_queue, Binding(exchange.name, key)):
+            return obstacle
+    return None
 
 
 def _bind(broker: Broker, queue: str, binding: Binding) -> BindingObstacle | None:

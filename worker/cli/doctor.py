@@ -16,6 +16,8 @@ from worker.amqp.declarations import (
     queue_and_exchange_declarations,
     render_rabbitmq_definitions_json,
     render_topology_operator_yaml,
+    shard_bindings,
+    shard_exchange,
     subscription_queue_declaration,
 )
 from worker.amqp.url import parse_first_amqp_url
@@ -74,6 +76,8 @@ def doctor(declarations_format: str | None) -> None:
 def _render_whole_topology(settings: Settings) -> dict[str, str]:
     """Render all that the component declares in each supported format, keyed by its name."""
     required = [each for each in queue_and_exchange_declarations(settings) if not each.is_foreign]
+    if exchange := shard_exchange(settings):
+        required.append(exchange)
     bindings = load_bindings(settings)
     if bindings:
         required.append(subscription_queue_declaration(settings.component_name))
@@ -86,6 +90,10 @@ def _render_broker_declarations(
     """Render queue and exchange declarations in each supported format, keyed by its name."""
     vhost = parse_first_amqp_url(settings.amqp_url).vhost
     queue_bindings = binding_declarations(settings.component_name, bindings)
+    names = {declaration.name for declaration in required}
+    queue_bindings += [
+        each for each in shard_bindings(settings) if names & {each.queue, each.exchange}
+    ]
     return {
         "definitions": render_rabbitmq_definitions_json(required, vhost, queue_bindings),
         "topology-operator": render_topology_operator_yaml(required, vhost, queue_bindings),

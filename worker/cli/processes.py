@@ -19,13 +19,14 @@ from persistence.schema.number_check import (
 from worker.amqp import topology
 from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import subscription_queue_declaration
+from worker.amqp.declarations import shard_exchange, subscription_queue_declaration
 from worker.amqp.topology import declare_subscription_queue
 from worker.cli.errors import explain_missing_package_extra
 from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
+from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
 from worker.runtime.exceptions import (
@@ -109,16 +110,20 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
 
     An unreachable database or broker is not an error: the child processes wait for it.
     """
-    definition = compose(settings).definition
+    component = compose(settings)
+    definition = component.definition
     configure_tracing(settings.component_name).finish()
     ignore_outage = suppress(DatabaseUnavailable, BrokerUnavailable)
-    with settings.open_database() as database, ignore_outage:
+    with component.database as database, ignore_outage:
         require_schema(database, definition.mappings)
+        remember_keys(component)
     with ignore_outage, settings.open_broker("run") as broker:
         on_missing_exchange = partial(
             announce_new_exchange, settings.open_database, settings.component_name
         )
         topology.declare(broker, settings, on_missing_exchange=on_missing_exchange)
+        if exchange := shard_exchange(settings):  # The consumer binds to it.
+            topology.declare_one(broker, settings, exchange)
         if definition.bindings:
             _declare_subscriptions(broker, settings, definition.bindings)
 

@@ -11,18 +11,19 @@ from typing import IO, Any
 import click
 
 from persistence.config.text_files import to_utf8
-from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
 from schemas.json_body import parse_json_body
+from worker.amqp.command_channel import Destination
 from worker.cli import printing
 from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.send_report import SendResultPrinter, error_console
 from worker.cli.shared_options import is_json_requested, user_name_for_audit_log
+from worker.component import Component
 from worker.composition import compose
 from worker.operations.actions import audit_if_database_reachable
-from worker.operations.drafts import CommandDraft, build_validated_command_draft
+from worker.operations.drafts import CommandDraft, build_routed_draft
 from worker.operations.sending import CommandSender
 from worker.runtime.showing import escape_line
 
@@ -41,12 +42,12 @@ def send_commands(
     """Validate and publish commands, and exit with status 1 if any of them did not succeed."""
     settings = load_settings_and_logging()
     actor = user_name_for_audit_log()
-    codec = compose(settings).codec
+    component = compose(settings)
     has_dash = fields == ("-",) or (type == "-" and not fields)  # `send TYPE -` or `send -`
     reads_stdin = has_dash and not file
     command = None
     if not reads_stdin:
-        command = _command_from_arguments(codec, type, fields, file, version)
+        command = _command_from_arguments(component, type, fields, file, version)
     command_id = command.command_id if command else None
     audit_if_database_reachable(settings, "send", {"type": type, "command_id": command_id}, actor)
 
@@ -55,7 +56,8 @@ def send_commands(
     )
     with settings.open_broker("send") as broker:
         on_outcome = report.add_outcome if wait else None
-        sender = CommandSender(broker, settings.command_queue, report.add_confirm, on_outcome)
+        destination = Destination(settings.command_queue, settings.command_exchange)
+        sender = CommandSender(broker, destination, report.add_confirm, on_outcome)
         if command:
             sender.send(command)
             _wait_for_confirms_and_outcomes(
@@ -65,7 +67,7 @@ def send_commands(
             max_line_bytes = settings.max_message_bytes
             try:
                 _send_commands_from_stdin(
-                    sender, report, codec, type, version, max_line_bytes, timeout_seconds
+                    sender, report, component, type, version, max_line_bytes, timeout_seconds
                 )
             finally:
                 report.print_totals()  # also after a lost connection or Ctrl-C
@@ -75,7 +77,7 @@ def send_commands(
 def _send_commands_from_stdin(
     sender: CommandSender,
     report: SendResultPrinter,
-    codec: MessageCodec,
+    component: Component,
     type: str,
     version: int,
     max_line_bytes: int,
@@ -95,7 +97,7 @@ def _send_commands_from_stdin(
 
         for line_number, line in require_json_lines(lines):
             try:
-                command = _command_from_json_line(codec, type, version, line, max_line_bytes)
+                command = _command_from_json_line(component, type, version, line, max_line_bytes)
             except Undecodable as error:
                 report.add_invalid_line(line_number, error)
             else:
@@ -106,7 +108,7 @@ def _send_commands_from_stdin(
 
 
 def _command_from_json_line(
-    codec: MessageCodec, type: str, version: int, line: bytes, max_line_bytes: int
+    component: Component, type: str, version: int, line: bytes, max_line_bytes: int
 ) -> CommandDraft:
     """Build a command from a line of JSON. If `type` is `-`, the line must contain the type."""
     if len(line) > max_line_bytes:
@@ -115,7 +117,7 @@ def _command_from_json_line(
     content = parse_json_body(line)
     if type == "-":
         type = str(content.pop("type", ""))
-    return build_validated_command_draft(codec, type, content, version)
+    return build_routed_draft(component, type, content, version)
 
 
 def _wait_for_confirms_and_outcomes(
@@ -139,7 +141,7 @@ def _wait_for_confirms_and_outcomes(
 
 
 def _command_from_arguments(
-    codec: MessageCodec, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
+    component: Component, type: str, fields: tuple[str, ...], file: IO[bytes] | None, version: int
 ) -> CommandDraft:
     """Build one command from `FIELD=VALUE` arguments or from a JSON file.
 
@@ -151,13 +153,13 @@ def _command_from_arguments(
     try:
         if file:
             content = parse_json_body(to_utf8(file.read()))
-            return build_validated_command_draft(codec, type, content, version)
+            return build_routed_draft(component, type, content, version)
         content = dict(_parse_field_argument(argument) for argument in fields)
         # Only values given with "=" are converted to the schema's type. A name given with ":="
         # still ends with its colon here, so it matches no key of the content.
         names_as_written = {argument.partition("=")[0] for argument in fields}
         names_to_convert = names_as_written & content.keys()
-        return build_validated_command_draft(codec, type, content, version, names_to_convert)
+        return build_routed_draft(component, type, content, version, names_to_convert)
     except Undecodable as error:
         raise click.ClickException(escape_line(str(error))) from error
 

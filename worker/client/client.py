@@ -28,7 +28,8 @@ class Client:
 
     Args:
         settings: The settings that name the broker and the queue. By default, they are read from
-            the environment, as the worker reads them.
+            the environment, as the worker reads them. With `COMMAND_EXCHANGE`, each command goes
+            to the shard of its aggregate.
 
     Raises:
         SettingsError: A setting is invalid.
@@ -44,8 +45,9 @@ class Client:
     def __init__(self, settings: Settings | None = None) -> None:
         if settings is None:
             settings = read_settings()
-        codec = build_message_codec(import_definition())
-        self._encoder = CommandEncoder(codec, settings.max_message_bytes)
+        definition = import_definition()
+        codec = build_message_codec(definition)
+        self._encoder = CommandEncoder(definition, codec, settings.max_message_bytes)
         self._threads = _ThreadPerProcess(settings)
         # Also runs when the program exits.
         weakref.finalize(self, self._threads.close)
@@ -79,7 +81,7 @@ class Client:
                 object again.
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
-            QueueMissing: The command queue does not exist.
+            QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """
@@ -114,7 +116,7 @@ class Client:
                 same object.
             TypeError: The command is internal, or is not one of this component.
             ValueError: A field or an option is invalid, or cannot be encoded exactly.
-            QueueMissing: The command queue does not exist.
+            QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """

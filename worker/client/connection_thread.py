@@ -6,11 +6,11 @@ from contextlib import suppress
 from threading import Event, RLock, Thread, current_thread
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import is_user_id_refusal
+from worker.amqp.command_channel import Destination, explain_missing_exchange, is_user_id_refusal
 from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
 from worker.client.requests import OpenRequests, Request
 from worker.client.session import Session
-from worker.runtime.exceptions import BrokerUnavailable, StopRequested
+from worker.runtime.exceptions import BrokerUnavailable, QueueMissing, StopRequested
 from worker.settings import Settings
 
 FIRST_RECONNECT_DELAY_SECONDS = 0.05
@@ -136,7 +136,8 @@ class ConnectionThread:
 
     def _serve(self, broker: Broker) -> None:
         user_id = broker.user if self._sends_user_id else None
-        session = Session(broker, self._settings.command_queue, user_id, self._requests)
+        destination = Destination(self._settings.command_queue, self._settings.command_exchange)
+        session = Session(broker, destination, user_id, self._requests)
         self._connection_problem = None
         reader, writer = socket.socketpair()
         with reader, writer:
@@ -168,6 +169,8 @@ class ConnectionThread:
         elif "ACCESS_REFUSED" in reason:  # pika gives a refused login no reply code.
             message = f"The broker refuses the user of AMQP_URL: {reason}"
             self._fail_open_requests(PermissionError, message, error)
+        elif advice := explain_missing_exchange(error):
+            self._fail_open_requests(QueueMissing, advice, error)
         elif _is_virtual_host_refusal(reason):
             message = f"The broker refuses the virtual host of AMQP_URL: {reason}"
             self._fail_open_requests(PermissionError, message, error)

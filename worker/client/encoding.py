@@ -11,7 +11,9 @@ from schemas.codec import MessageCodec
 from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, MAX_AMQP_PROPERTY_BYTES
+from worker.definition.component import ComponentDefinition
 from worker.processing.headers import DELIVER_AT_HEADER
+from worker.processing.ownership import routing_key_of
 from worker.processing.read_back import find_changed_field
 from worker.runtime.project import aggregates_module_name, wrong_component_hint
 
@@ -24,11 +26,15 @@ class CommandEncoder:
     """Converts commands to messages, and refuses any that the worker would not read as they are.
 
     Args:
+        definition: The parts of the component.
         codec: The component's codec.
         max_message_bytes: The size of the largest body that the worker accepts.
     """
 
-    def __init__(self, codec: MessageCodec, max_message_bytes: int) -> None:
+    def __init__(
+        self, definition: ComponentDefinition, codec: MessageCodec, max_message_bytes: int
+    ) -> None:
+        self._aggregate_by_command = definition.aggregate_by_command
         self._codec = codec
         self._max_message_bytes = max_message_bytes
         self._module_name = aggregates_module_name()
@@ -100,7 +106,8 @@ class CommandEncoder:
                 f"{name} cannot be sent: its body has {len(body)} bytes, and MAX_MESSAGE_BYTES"
                 f" is {self._max_message_bytes}."
             )
-        return CommandMessage(message_type, version, str(command.command_id), body)
+        key = routing_key_of(read_back, self._aggregate_by_command)
+        return CommandMessage(message_type, version, str(command.command_id), body, routing_key=key)
 
 
 def _check_command_id(command: Command) -> None:

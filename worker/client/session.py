@@ -3,7 +3,7 @@
 from time import monotonic
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import QUEUE_FULL_MESSAGE, CommandChannel, missing_queue_error
+from worker.amqp.command_channel import QUEUE_FULL_MESSAGE, CommandChannel, Destination
 from worker.amqp.publisher import CONFIRM_TIMEOUT_SECONDS, PublishStatus
 from worker.amqp.wire import ReceivedMessage
 from worker.client.requests import OpenRequests, Request
@@ -30,7 +30,7 @@ class Session:
 
     Args:
         broker: The connection.
-        queue: The name of the command queue.
+        destination: Where commands are published.
         user_id: The user name that each command carries, or None.
         requests: The requests to serve.
 
@@ -39,10 +39,10 @@ class Session:
     """
 
     def __init__(
-        self, broker: Broker, queue: str, user_id: str | None, requests: OpenRequests
+        self, broker: Broker, destination: Destination, user_id: str | None, requests: OpenRequests
     ) -> None:
         self._broker = broker
-        self._queue = queue
+        self._destination = destination
         self._requests = requests
         self._publications: dict[Request, PublishStatus] = {}
         self._retry_times: dict[Request, float] = {}
@@ -50,7 +50,7 @@ class Session:
         # after its caller has left. So on one reply address, an id must stand for one content.
         self._content_hash_by_id: dict[str, int] = {}
         self.needs_new_reply_address = False
-        self._channel = CommandChannel(broker, queue, user_id, self._receive_outcome)
+        self._channel = CommandChannel(broker, destination, user_id, self._receive_outcome)
 
     def step(self) -> None:
         """Publish the requests that are due, poll the connection once, and process its answers.
@@ -113,7 +113,8 @@ class Session:
                 del self._publications[request]
             elif publication.returned:
                 del self._publications[request]
-                self._requests.fail(request, missing_queue_error(self._queue))
+                error = self._destination.explain_return(request.message.routing_key)
+                self._requests.fail(request, error)
             elif publication.nacked:
                 del self._publications[request]
                 self._retry_times[request] = monotonic() + REFUSED_COMMAND_RETRY_SECONDS

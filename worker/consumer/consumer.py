@@ -29,6 +29,7 @@ from worker.consumer.subscription_monitor import SubscriptionMonitor, UnmatchedE
 from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
+from worker.processing.ownership import remember_keys
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
@@ -97,6 +98,9 @@ class Consumer:
         monitor = SubscriptionMonitor(component, self._translator.counts, self._refused_bindings)
         monitor.register(health)
         self._metrics = ConsumerMetrics(database, health)
+        if settings.shard_keys:
+            schedules = component.definition.schedules
+            self._metrics.export_skipped_commands(schedule.name for schedule in schedules)
 
     def run(self) -> None:
         """Consume commands until asked to stop, then finish those that were already delivered.
@@ -106,6 +110,7 @@ class Consumer:
         """
         with suppress(StopRequested):  # raised by a wait that a stop has ended
             self._database_outage.wait_until_usable(self._component.definition.mappings)
+            self._database_outage(partial(remember_keys, self._component))
             while not self._stop:
                 broker = self._retry_broker(self._connect_and_declare)
                 self._consume_on_one_connection(broker)

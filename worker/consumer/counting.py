@@ -49,6 +49,17 @@ class ConsumerMetrics:
         self._metrics.add_callback_gauge(
             "oldest_waiting_command_seconds", about, self._oldest_unacked_message_age
         )
+        self._left_to_other_shards = Counter[str]()
+
+    def export_skipped_commands(self, schedule_names: Iterable[str]) -> None:
+        """Add the metric that only a shard has."""
+        self._left_to_other_shards.update(dict.fromkeys(schedule_names, 0))
+        self._metrics.add_callback_counter(
+            "other_shard_commands",
+            "Commands of a schedule that were skipped, because another shard keeps them.",
+            lambda: dict(self._left_to_other_shards),
+            "schedule",
+        )
 
     def count_settled(self, result: BatchResult, seconds: float) -> None:
         """Record a committed batch in the metrics: its duration, size, results and command ages."""
@@ -68,6 +79,7 @@ class ConsumerMetrics:
         for published, count in times.items():
             if (age := self._message_age_seconds(published)) is not None:
                 self._metrics.command_ages.observe(age, count)
+        self._left_to_other_shards.update(result.left_to_other_shards)
         self._metrics.summary.add(result.counts, seconds)
         retries = sum(_is_retry(item) for item, _ in result.settled if item.row)
         self._metrics.published.labels(MESSAGE_KIND_RETRY).inc(retries)

@@ -17,7 +17,12 @@ EventCounts = Mapping[tuple[str, str, str], int]  # by exchange, name and fate
 
 MAX_LOGGED_TYPES_PER_EXCHANGE = 20
 
-_FATES_OF_SUBSCRIBED_VERSIONS = (EventFate.TRANSLATED, EventFate.SKIPPED, EventFate.FAILED)
+_FATES_OF_SUBSCRIBED_VERSIONS = (
+    EventFate.TRANSLATED,
+    EventFate.SKIPPED,
+    EventFate.OTHER_SHARD,
+    EventFate.FAILED,
+)
 
 
 class UnmatchedEventLog:
@@ -84,9 +89,12 @@ class SubscriptionMonitor:
 
     def _count_events(self) -> EventCounts:
         """Return the counts of events, with 0 for each known series that has none yet."""
+        fates = [*_FATES_OF_SUBSCRIBED_VERSIONS, EventFate.OTHER_VERSION]
+        if not self._component.settings.shard_keys:
+            fates.remove(EventFate.OTHER_SHARD)
         counts = Counter[tuple[str, str, str]]()
         for exchange, name in self._versions:
-            for fate in (*_FATES_OF_SUBSCRIBED_VERSIONS, EventFate.OTHER_VERSION):
+            for fate in fates:
                 counts[exchange, name, fate] = 0
             counts[exchange, OTHER_EVENTS_LABEL, EventFate.UNSUBSCRIBED] = 0
         counts.update(dict(self._counts))  # A copy, because the main thread may add a key.

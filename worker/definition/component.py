@@ -9,7 +9,7 @@ from typing import Any
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import qualified_class_name
 from domain.introspection.functions import called_function
-from domain.messages import Task
+from domain.messages import Command, Task
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
@@ -46,6 +46,11 @@ class ComponentDefinition:
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
+
+    @property
+    def aggregate_by_command(self) -> dict[type[Command], Aggregate]:
+        """The entry of the aggregate that handles each command class."""
+        return {command: entry for entry in self.aggregates for command in entry.handler.commands()}
 
     @property
     def mappings(self) -> list[Mapping]:

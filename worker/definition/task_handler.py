@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp, follow_ups_from_result
+from domain.ids import AggregateId
 from domain.introspection import DefinitionError, class_checks
 from domain.introspection.annotations import (
     field_type_or_any,
@@ -47,14 +48,16 @@ MAX_TIMEOUT = timedelta(days=365)
 
 ViewT = TypeVar("ViewT")
 QueryHandlerFactory = Callable[[Any], QueryHandler[Any]]
+Owns = Callable[[str | type[Any], AggregateId], bool]
 
 
 @dataclass(frozen=True)
 class TaskQueries:
-    """The argument `queries` of a task handler, which also carries the database that they read."""
+    """The argument `queries` of a task handler, which also carries `database` and `owns`."""
 
     create_query_handler: QueryHandlerFactory
     database: Database
+    owns: Owns
 
     def __call__(self, name: str | type[Any]) -> QueryHandler[Any]:
         return self.create_query_handler(name)
@@ -68,6 +71,13 @@ def _database_of(handler: "TaskHandler[Any]") -> Database:
         f"{type(handler).__qualname__} has no database, because it was given `queries` of your own."
         " Run its task with `world.run_task`, or assign `database`."
     )
+
+
+def _owns_of(handler: "TaskHandler[Any]") -> Owns:
+    queries = handler._create_query_handler
+    if isinstance(queries, TaskQueries):
+        return queries.owns
+    return lambda _name, _id: True  # A test has created the handler, which is then no shard's.
 
 
 class TaskHandler(Generic[SettingsT]):
@@ -105,6 +115,9 @@ class TaskHandler(Generic[SettingsT]):
         database: The database that `queries` reads, for SQL of your own. It refuses to write.
             `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
             projection. All threads of a process share four connections.
+        owns: `self.owns("order", order_id)` tells whether that aggregate belongs to this shard,
+            whether or not it exists. Without `SHARD_KEYS`, every one does. It takes the names that
+            `queries` takes, and raises `TypeError` for an id of another type.
 
     Example:
         ```python
@@ -131,8 +144,10 @@ class TaskHandler(Generic[SettingsT]):
 
     if TYPE_CHECKING:
         database: Database
+        owns: Owns
     else:
         database = FallbackAttribute(_database_of)
+        owns = FallbackAttribute(_owns_of)
 
     _methods: ClassVar[dict[type[Task], Callable[[Any, Any], object]]] = {}
     _give_up_methods: ClassVar[dict[type[Task], Callable[[Any, Any, str], object]]] = {}
@@ -226,7 +241,7 @@ def _follow_ups_of_call(
 
 TaskHandlerClass = type[TaskHandler[Any]]
 
-_NAMES_THAT_MAY_BE_HIDDEN = {"database", "rate_limit"}  # The worker can do without these.
+_NAMES_THAT_MAY_BE_HIDDEN = {"database", "owns", "rate_limit"}  # The worker can do without these.
 _PUBLIC_NAMES = {name for name in vars(TaskHandler) if name[0] != "_"} - _NAMES_THAT_MAY_BE_HIDDEN
 
 

@@ -96,13 +96,16 @@ def look_up_command(component: Component, database: Database, id_text: str) -> d
 
 def explain_unknown_command_id(settings: Settings) -> str:
     """Return the explanation that is shown when a search has found nothing."""
-    return (
+    explanation = (
         "No command with this id is waiting, or has ended in the last"
         f" {settings.inbox_retention_days} days. No aggregate has this id, and the latest"
         f" {MAX_SEARCHED_ROWS:,} outcomes and dead letters do not contain it, nor do the next"
         f" {MAX_EXAMINED_PLANNED:,} planned commands of each type. The command may still"
         " be in the queue, ready or unacknowledged, or it was never published."
     )
+    if settings.shard_keys:
+        explanation += " Or it belongs to another shard: each one knows only its own commands."
+    return explanation
 
 
 def unreported_matches(report: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:

@@ -78,7 +78,9 @@ def _with_corrected_event(
     decoded = decode_correction(component, new_letter)
     assert decoded is not None
     if decoded.command is None:
-        raise NotReplayable("The subscription's function returns no command for this body.")
+        raise NotReplayable(
+            "The subscription's function returns no command for this body, or another shard's."
+        )
     return new_letter, decoded
 
 

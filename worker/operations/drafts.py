@@ -11,8 +11,11 @@ from persistence.config.project import cli_program_name
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
+from schemas.json_body import parse_json_body
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
+from worker.component import Component
 from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
+from worker.processing.ownership import routing_key_of
 
 
 class CommandDraft(NamedTuple):
@@ -24,6 +27,7 @@ class CommandDraft(NamedTuple):
         command_id: The id of the command.
         content: The fields of the body.
         line: The number of the input line that the command was read from.
+        routing_key: The key that selects its shard, if `COMMAND_EXCHANGE` is set.
     """
 
     type: str
@@ -31,6 +35,32 @@ class CommandDraft(NamedTuple):
     command_id: str
     content: dict[str, Any]
     line: int = 1
+    routing_key: str | None = None
+
+
+def build_routed_draft(
+    component: Component,
+    message_type: str,
+    content: dict[str, Any],
+    version: int = 1,
+    typed: Collection[str] = (),
+) -> CommandDraft:
+    """Do what `build_validated_command_draft` does, and add the routing key for shards."""
+    codec = component.codec
+    draft = build_validated_command_draft(codec, message_type, content, version, typed)
+    if component.settings.command_exchange is None:
+        return draft
+    command, repeat = (codec.decode(message_type, draft.content, version) for _ in range(2))
+    draft = draft._replace(routing_key=routing_key_of(command, component.aggregate_by_command))
+    if component.aggregate_id(command) == component.aggregate_id(repeat):
+        return draft
+    # The class generates the aggregate's id, and the shard would generate another.
+    if codec.command_id_name(message_type, version) in content:
+        key = component.aggregate_by_command[type(command)].keys[0]
+        reason = f"{key}: Give it with a command_id, or a repeat could reach another shard."
+        raise Undecodable("invalid", reason)
+    _, newest_version, body = codec.encode_with_id(command, command.command_id)
+    return draft._replace(version=newest_version, content=parse_json_body(body.encode()))
 
 
 def build_validated_command_draft(

@@ -17,7 +17,11 @@ from worker.processing.decoding import FAILURE_KIND_UNKNOWN_TYPE, DecodedMessage
 from worker.processing.translation import EventFate, EventTranslator
 from worker.runtime.exceptions import NotReplayable
 
-NO_COMMAND_REASON = "The subscription's function returns no command for its event."
+NO_COMMAND_REASON = (
+    "The subscription's function returns no command for its event, or one for another shard."
+)
+
+_FATES_WITHOUT_COMMAND = (EventFate.SKIPPED, EventFate.OTHER_SHARD)
 
 _COMMAND_STATE_TEXT_BY_INBOX_STATUS: dict[str, str] = {
     APPLIED: "was applied",
@@ -44,7 +48,7 @@ def stored_foreign_event(stored: StoredCommand | DeadLetterView) -> ReceivedMess
 
 
 def translate_for_replay(component: Component, event: ReceivedMessage) -> DecodedMessage:
-    """Translate a stored event. The result has no command if the function returns None.
+    """Translate a stored event. The result has no command if this shard needs none.
 
     Raises:
         NotReplayable: No subscription matches the event, or it cannot be read or translated.
@@ -56,7 +60,7 @@ def translate_for_replay(component: Component, event: ReceivedMessage) -> Decode
         if fault.kind == FAILURE_KIND_UNKNOWN_TYPE:
             raise NotReplayable(f"No subscription matches its event: {fault.reason}")
         raise NotReplayable(f"It still cannot be read ({fault.kind}): {fault.reason}")
-    is_skipped = any(fate == EventFate.SKIPPED for *_, fate in translator.counts)
+    is_skipped = any(fate in _FATES_WITHOUT_COMMAND for *_, fate in translator.counts)
     if decoded.command is None and not is_skipped:
         # A consumer would drop such an event. A replay keeps it, because the operator may have
         # run a release that lacks the subscription.

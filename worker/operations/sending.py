@@ -8,14 +8,15 @@ from worker.amqp.command_channel import (
     QUEUE_FULL_MESSAGE,
     CommandChannel,
     CommandMessage,
+    Destination,
+    explain_missing_exchange,
     is_user_id_refusal,
-    missing_queue_error,
 )
 from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.wire import ReceivedMessage
 from worker.client.outcome import Result, result_of
 from worker.operations.drafts import CommandDraft
-from worker.runtime.exceptions import BrokerUnavailable
+from worker.runtime.exceptions import BrokerUnavailable, QueueMissing
 from worker.runtime.showing import json_text
 
 __all__ = ["QUEUE_FULL_MESSAGE", "CommandSender", "is_rejection_or_failure"]
@@ -29,11 +30,11 @@ def is_rejection_or_failure(outcome: ReceivedMessage) -> bool:
 
 
 class CommandSender:
-    """Publish commands to one queue, without waiting for the confirm of each.
+    """Publish commands, without waiting for the confirm of each.
 
     Args:
         broker: The connection to the broker.
-        queue: The name of the command queue.
+        destination: Where commands are published.
         on_confirm: Called with each command and whether the broker accepted it, in sending order.
         on_outcome: Called once with each command and its outcome. Without it, no reply is asked.
 
@@ -44,12 +45,12 @@ class CommandSender:
     def __init__(
         self,
         broker: Broker,
-        queue: str,
+        destination: Destination,
         on_confirm: Callable[[CommandDraft, bool], None],
         on_outcome: Callable[[CommandDraft, ReceivedMessage], None] | None = None,
     ) -> None:
         self._broker = broker
-        self._queue = queue
+        self._destination = destination
         self._on_confirm = on_confirm
         self._on_outcome = on_outcome
         self.pending_commands: dict[str, CommandDraft] = {}
@@ -87,7 +88,7 @@ class CommandSender:
 
     def _open_channel(self, user_id: str | None) -> CommandChannel:
         on_outcome = self._receive_outcome if self._on_outcome else None
-        return CommandChannel(self._broker, self._queue, user_id, on_outcome)
+        return CommandChannel(self._broker, self._destination, user_id, on_outcome)
 
     def _receive_outcome(self, command_id: str, outcome: ReceivedMessage) -> None:
         command = self.pending_commands.pop(command_id, None)
@@ -96,7 +97,9 @@ class CommandSender:
 
     def _publish(self, command: CommandDraft) -> PublishStatus:
         body = json_text(command.content).encode()
-        message = CommandMessage(command.type, command.version, command.command_id, body)
+        message = CommandMessage(
+            command.type, command.version, command.command_id, body, routing_key=command.routing_key
+        )
         return self._channel.publish(message, wants_outcome=self._on_outcome is not None)
 
     def _publish_and_check_user_id(self, command: CommandDraft) -> PublishStatus:
@@ -105,6 +108,8 @@ class CommandSender:
         try:
             self._publisher.wait(lambda: not self._publisher.pending)
         except BrokerUnavailable as error:
+            if advice := explain_missing_exchange(error):
+                raise QueueMissing(advice) from error
             if not is_user_id_refusal(error):
                 raise
             self._channel = self._open_channel(user_id=None)
@@ -120,7 +125,7 @@ class CommandSender:
                 return
             self._unconfirmed.popleft()
             if publication.returned:
-                raise missing_queue_error(self._queue)
+                raise self._destination.explain_return(command.routing_key)
             if publication.nacked or not self._on_outcome:
                 self.pending_commands.pop(command.command_id, None)
             self._on_confirm(command, not publication.nacked)

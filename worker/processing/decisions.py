@@ -5,7 +5,8 @@
 1. The message is an event: `Ignore`. Or its sender may not send it, or it has an id of the form
    that is reserved for follow-ups: `Fail`.
 2. The inbox knows its `command_id`: `Duplicate`, or `Fail` if a sender's content is another.
-3. The message is invalid: `Fail`. Or the command's class has raised a `DomainError`: `Reject`.
+3. The message is invalid, or names an aggregate of another shard: `Fail`. Or the command's class
+   has raised a `DomainError`: `Reject`.
 4. It has a date in the future: `Wait` for the date. It does not delay other commands until then.
 5. Its aggregate has a wait list: `Wait` at the end of the list, for its turn. (With parallel
    consumers, a new command passes a list that is not blocked.)
@@ -42,7 +43,8 @@ from typing import NamedTuple
 
 from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
-from domain.messages import Task
+from domain.messages import Command, Task
+from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import FROM_SENDER, FromEvent, Reason
@@ -144,6 +146,8 @@ class BatchContext(NamedTuple):
         keeps_order: False if consumers work in parallel (`SINGLE_ACTIVE_CONSUMER=false`).
         why_not_allowed: Takes a type and a user, and returns the reason for a refusal, or None.
         internal_command_types: The types that no sender may send.
+        find_foreign_aggregate: Describes a command's aggregate that another shard owns, or returns
+            None. Only a shard has this function.
     """
 
     now: datetime
@@ -151,6 +155,7 @@ class BatchContext(NamedTuple):
     keeps_order: bool
     why_not_allowed: Callable[[str, str | None], str | None]
     internal_command_types: Set[str] = frozenset()
+    find_foreign_aggregate: Callable[[Command], str | None] | None = None
 
 
 _RUN_HANDLER_DECISION = Run()
@@ -162,8 +167,9 @@ def decide_command(
 ) -> Decision:
     """Decide whether a command runs, waits, fails, is rejected, is a duplicate or is ignored."""
     decision = _decide_if_duplicate_or_forbidden(item, entry, context)
-    # A shortcut for speed: cases 3 and 4 cannot apply to a valid command without headers.
-    if decision is None and (item.command is None or item.message.headers):
+    # A shortcut for speed: without shards, cases 3 and 4 need an error or headers.
+    may_apply = item.command is None or item.message.headers or context.find_foreign_aggregate
+    if decision is None and may_apply:
         decision = _decide_if_invalid_or_delayed(item, entry, context)
     if decision is not None:
         return decision
@@ -280,13 +286,16 @@ def _why_sender_is_refused(
 def _decide_if_invalid_or_delayed(
     item: DecodedMessage, entry: InboxEntry | None, context: BatchContext
 ) -> Decision | None:
-    """Return the decision for an invalid, rejected or future-dated command; else None."""
+    """Return the decision for an invalid, rejected, foreign or future-dated command; else None."""
     if isinstance(item.error, Undecodable) and not _may_be_command_of_newer_release(
         item, item.error
     ):
         return fail_as_invalid(item.error)
     if isinstance(item.error, DomainError):
         return Reject(item.error)
+    find_foreign = context.find_foreign_aggregate
+    if find_foreign and item.command and (foreign := find_foreign(item.command)):
+        return Fail(DEAD_LETTER_KIND_WRONG_SHARD, f"The command names {foreign}.")
     headers = item.message.headers
     try:
         read_expected_version(headers)

@@ -37,6 +37,7 @@ from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
+from worker.processing.ownership import require_own_follow_up
 from worker.processing.read_back import find_changed_field
 from worker.processing.subjects import subject_in_body, subject_of_command
 
@@ -97,6 +98,7 @@ class FollowUpEncoder:
 
         Raises:
             InvalidFollowUp: There are too many, or one cannot be encoded and read back.
+            WrongShard: One names an aggregate of another shard.
         """
         commands = [follow_up.command for follow_up in follow_ups]
         if by_reaction:
@@ -111,10 +113,15 @@ class FollowUpEncoder:
         ids = self._derive_ids(commands, cause)
         if by_reaction:
             ids = chain(ids, self._derive_ids_of_reactions(by_reaction, cause))
-        return [
+        encoded = [
             self._encode_one(follow_up, command_id, cause.command_id, message, now)
             for follow_up, command_id in zip(follow_ups, ids, strict=True)
         ]
+        # One such command of a schedule becomes a dead letter later, so that the others are kept.
+        if self._settings.shard_keys and not isinstance(cause, RunSchedule):
+            for each in encoded:
+                require_own_follow_up(self._component, each.command)
+        return encoded
 
     def encode_command(
         self,

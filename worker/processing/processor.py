@@ -39,6 +39,7 @@ from worker.processing.decoding import (
     NotDecoded,
 )
 from worker.processing.log_lines import command_log_line
+from worker.processing.ownership import describe_foreign_reference
 from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
@@ -66,6 +67,7 @@ class BatchResult:
         joined_ready_lists: How many commands have joined each wait list that was ready.
         next_due_at: The earliest time at which a waiting command is due because of this batch.
         met_long_lock: A command has been waiting for the same lock for long.
+        left_to_other_shards: How many commands of each schedule were skipped for their owners.
     """
 
     settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
@@ -75,6 +77,7 @@ class BatchResult:
     joined_ready_lists: Counter[UUID] = field(default_factory=Counter)
     next_due_at: datetime | None = None
     met_long_lock: bool = False
+    left_to_other_shards: Counter[str] = field(default_factory=Counter)
 
     def __bool__(self) -> bool:
         return bool(self.settled)
@@ -269,6 +272,7 @@ class Processor:
             joined_ready_lists=wait_lists.joined_ready_lists,
             next_due_at=unit.waiting.next_due_at,
             met_long_lock=settlement.met_long_lock,
+            left_to_other_shards=settlement.left_to_other_shards,
         )
 
     # Steps
@@ -344,12 +348,14 @@ class Processor:
         return WaitLists(self._component, unit.waiting, heads, locked_by_others, now)
 
     def _context(self, now: datetime) -> BatchContext:
+        find_foreign_aggregate = partial(describe_foreign_reference, self._component)
         return BatchContext(
             now,
             self._settings.max_attempts,
             self._settings.keeps_order,
             self._component.why_not_allowed,
             self._component.codec.internal_command_types,
+            find_foreign_aggregate if self._settings.shard_keys else None,
         )
 
     def _until_deadline(self, batch: MessageBatch) -> Iterator[DecodedMessage]:

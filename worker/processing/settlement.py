@@ -1,5 +1,6 @@
 """Carries out the decision about each command of a batch; `decisions.py` makes them."""
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Protocol
@@ -30,9 +31,16 @@ from persistence.waiting.kinds import (
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.component import Component
-from worker.definition.schedule import find_schedule_of_run
+from worker.definition.schedule import Schedule, find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
-from worker.processing import attempts, dead_letters, error_texts, log_lines, older_releases
+from worker.processing import (
+    attempts,
+    dead_letters,
+    error_texts,
+    log_lines,
+    older_releases,
+    ownership,
+)
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
 from worker.processing.decisions import (
     Decision,
@@ -89,6 +97,7 @@ class Settlement:
         kept_row_ids: The rows of this batch that stay in the table.
         met_lock: A command has to wait for a lock.
         met_long_lock: A command has been waiting for the same lock for long.
+        left_to_other_shards: How many commands of each schedule were skipped for their owners.
     """
 
     def __init__(
@@ -118,6 +127,7 @@ class Settlement:
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
         self.met_long_lock = False
+        self.left_to_other_shards = Counter[str]()
 
     def carry_out(  # noqa: PLR0911 - one return for each decision
         self, item: DecodedMessage, entry: InboxEntry | None, decision: Decision
@@ -204,6 +214,8 @@ class Settlement:
                 outcome_event = returned[0]
                 version = self._dispatcher.version(command)
                 events = unit.saved_events()
+                if self._settings.shard_keys:
+                    ownership.require_own_changes(self._component, events)
                 by_reaction = self._react(events) if self._reactions else None
                 if unit.follow_ups or by_reaction:
                     follow_ups = self._encode_follow_ups(
@@ -255,10 +267,23 @@ class Settlement:
         else:
             with self._guard:
                 returned = schedule.follow_ups(run.planned_at)
-                follow_ups = self._encode_follow_ups(returned, run, message)
+                kept = self._own_results(schedule, run, returned)
+                follow_ups = self._encode_follow_ups(kept, run, message)
+            self.left_to_other_shards[schedule.name] += len(returned) - len(kept)
         follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject=None)
         outcome = self._recorder.record_acceptance(run, message, version=None)
         return outcome, Details(follow_up_ids=follow_up_ids)
+
+    def _own_results(
+        self, schedule: Schedule, run: RunSchedule, returned: Sequence[FollowUp]
+    ) -> Sequence[FollowUp]:
+        """Leave out the commands that other shards keep. Each of them runs the schedule, too."""
+        if not self._settings.shard_keys:
+            return returned
+        commands = [result.command for result in returned]
+        repeated = [result.command for result in schedule.follow_ups(run.planned_at)]
+        ownership.require_same_aggregates(self._component, commands, repeated)
+        return [each for each in returned if ownership.keeps(self._component, each.command)]
 
     def _encode_follow_ups(
         self,

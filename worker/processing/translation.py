@@ -17,6 +17,7 @@ from worker.amqp.foreign_events import envelope_of, published_type, with_type
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.definition.subscription import Subscription
+from worker.processing import ownership
 from worker.processing.decoding import (
     FAILURE_KIND_CRASH,
     FAILURE_KIND_TOO_LARGE,
@@ -39,6 +40,7 @@ class EventFate(StrEnum):
 
     TRANSLATED = "translated"
     SKIPPED = "skipped"  # The subscription's function has returned None.
+    OTHER_SHARD = "other_shard"  # Another shard keeps its command.
     FAILED = "failed"
     OTHER_VERSION = "other_version"
     UNSUBSCRIBED = "unsubscribed"
@@ -63,7 +65,9 @@ class EventTranslator:
         subscriptions = component.definition.subscriptions
         settings = component.settings
         self._max_bytes = settings.max_message_bytes
-        self._own_source = (settings.event_exchange, settings.component_name)
+        self._component = component
+        self._is_shard = bool(settings.shard_keys)
+        self._own_event_types = frozenset(component.codec.event_types())
         self._encoder = FollowUpEncoder(component)
         exchanges = {each.exchange for each in subscriptions}
         self._matchers = {exchange: Matcher(subscriptions, exchange) for exchange in exchanges}
@@ -97,8 +101,7 @@ class EventTranslator:
         type_ = published_type(message)
         matcher = self._matchers[exchange]
         # Our own events match only by name. Otherwise each could cause the next, without end.
-        is_own = (exchange, message.app_id) == self._own_source
-        find = matcher.find_by_name if is_own else matcher.find
+        find = matcher.find_by_name if self._is_own(exchange, message) else matcher.find
         entries = find(type_, origin.routing_key)
         if not entries:
             self.counts[exchange, OTHER_EVENTS_LABEL, EventFate.UNSUBSCRIBED] += 1
@@ -110,8 +113,28 @@ class EventTranslator:
             return _ignored_event(message)
 
         item = read(with_type(message, subscription.name or type_), subscription)
-        self.counts[exchange, subscription.label, _fate_of(item)] += 1
-        return item
+        fate = self._fate_of(item)
+        self.counts[exchange, subscription.label, fate] += 1
+        return _ignored_event(message) if fate is EventFate.OTHER_SHARD else item
+
+    def _is_own(self, exchange: str, event: ReceivedMessage) -> bool:
+        """Tell whether this component has published an event, or another of its shards."""
+        settings = self._component.settings
+        if exchange != settings.event_exchange:
+            return False
+        # A shard does not know the names of the others.
+        if settings.shard_keys and published_type(event) in self._own_event_types:
+            return True
+        return event.app_id == settings.component_name
+
+    def _fate_of(self, item: DecodedMessage) -> EventFate:
+        if item.error is not None:
+            return EventFate.FAILED
+        if item.command is None:
+            return EventFate.SKIPPED
+        if self._is_shard and not ownership.keeps_translated(self._component, item.command):
+            return EventFate.OTHER_SHARD
+        return EventFate.TRANSLATED
 
     def _translate(self, message: ReceivedMessage, subscription: Subscription) -> DecodedMessage:
         command_id = _id_without_reading(message, subscription)
@@ -124,6 +147,9 @@ class EventTranslator:
             command = subscription.function(event)
             if command is None:
                 return _ignored_event(message)
+            if self._is_shard:
+                repeated = subscription.function(self._read(message, subscription))
+                ownership.require_same_aggregates(self._component, [command], [repeated])
             return self._encode_command(command, command_id, message)
         except Undecodable as fault:
             fault.__cause__ = fault.__context__ = fault.__traceback__ = None  # frees the message
@@ -184,12 +210,6 @@ def _missing_id_reason(subscription: Subscription) -> str:
         " a function that returns the id, such as `id=lambda event: event.id`. A field of the"
         " type `Envelope` has the headers."
     )
-
-
-def _fate_of(item: DecodedMessage) -> EventFate:
-    if item.error is not None:
-        return EventFate.FAILED
-    return EventFate.SKIPPED if item.command is None else EventFate.TRANSLATED
 
 
 def _ignored_event(message: ReceivedMessage) -> DecodedMessage:

@@ -32,7 +32,7 @@ class Unsendable(Exception):
 
 
 class QueueMissing(UserError):
-    """A command cannot be sent, because the command queue does not exist."""
+    """A command cannot be sent, because the command queue does not exist, or no shard takes it."""
 
 
 class TopologyMismatch(UserError):

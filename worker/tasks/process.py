@@ -15,6 +15,7 @@ from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass, TaskQueries
+from worker.processing import ownership
 from worker.runtime.exceptions import StopRequested, TaskThreadsStuck
 from worker.runtime.health import Health, require_schema
 from worker.runtime.logger import log
@@ -99,11 +100,13 @@ class TaskProcess:
     def _require_usable_database(self) -> None:
         require_schema(self._component.database, self._component.definition.mappings)
         check_database_writable(self._component.database)
+        ownership.remember_keys(self._component)
 
     def _create_pool(self, handler: TaskHandlerClass) -> TaskPool:
         component = self._component
         database = self._query_database
-        queries = TaskQueries(partial(component.queries, database=database), database)
+        owns = partial(ownership.owns, component)
+        queries = TaskQueries(partial(component.queries, database=database), database, owns)
         create_handler = partial(handler, component.settings.team, queries)
         return TaskPool(
             handler.__qualname__,

@@ -19,7 +19,9 @@ class ScenarioClient(Client):
 
     def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
         component = timeline.component
-        self._encoder = CommandEncoder(component.codec, component.settings.max_message_bytes)
+        self._encoder = CommandEncoder(
+            component.definition, component.codec, component.settings.max_message_bytes
+        )
         self._timeline = timeline
         self._apply = apply
         self._is_closed = False

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cached_property
+from itertools import count
 from typing import Any, TypeVar, overload
 from uuid import uuid4
 
@@ -13,12 +14,14 @@ from domain.messages import Command, Event, RunSchedule, Task
 from persistence.engine.database import Database
 from persistence.outbox.reader import read_whole_outbox
 from schemas.envelope import Envelope
+from worker.amqp.shards import ROUTING_KEYS, parse_shard_keys, routing_key
 from worker.client.client import Client
 from worker.composition import import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import DecodedMessage
 from worker.processing.schedule_planner import encode_run
+from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient
 from worker.testing.facade import Ending, Facade
@@ -70,11 +73,17 @@ class _ExampleId:
         vars(world)[self._key] = value
 
     def _create(self, id_type: type[Any]) -> AggregateId:
-        if id_type is int:
-            return 1000 + self._number
-        if id_type is str:
-            return f"id-{self._number}"
-        return uuid4()
+        keys = EnvVariableReader().optional("SHARD_KEYS", parse_shard_keys) or ROUTING_KEYS
+        candidates = (_example_id(id_type, number) for number in count(self._number, step=2))
+        return next(each for each in candidates if routing_key(each) in keys)
+
+
+def _example_id(id_type: type[Any], number: int) -> AggregateId:
+    if id_type is int:
+        return 1000 + number
+    if id_type is str:
+        return f"id-{number}"
+    return uuid4()
 
 
 @dataclass(repr=False, eq=False)

@@ -16,6 +16,7 @@ from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.definition.task_handler import TaskQueries, check_task_handler_settings, event_loop_of
+from worker.processing import ownership
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.attempt import (
     AttemptResult,
@@ -91,7 +92,8 @@ def call_task_handler(
         open_reader(component.database) as reader,
         patch.object(reader, "now", component.database.now),
     ):
-        queries = TaskQueries(partial(create_query_handler, component, reader), reader)
+        owns = partial(ownership.owns, component)
+        queries = TaskQueries(partial(create_query_handler, component, reader), reader, owns)
         context = isolated_context()
         handler = context.run(handler_class, project_settings, queries)
         message = message_from_stored_command(claimed.message)

@@ -106,16 +106,18 @@ class Payments(TaskHandler[ShopSettings]):
         follow_ups: list[Command] = [
             Pay(order_id=charge["order"], charge_id=charge["id"])
             for charge in charges
-            if not charge["is_refunded"] and not self._is_known(charge["order"], charge["id"])
+            if not charge["is_refunded"] and self._is_unknown(charge["order"], charge["id"])
         ]
         if len(charges) == CHARGES_PER_PAGE:
             follow_ups.append(Reconcile(until=task.until, after_charge_id=charges[-1]["id"]))
         return follow_ups
 
-    def _is_known(self, order_id: OrderID, charge_id: str) -> bool:
+    def _is_unknown(self, order_id: OrderID, charge_id: str) -> bool:
+        if not self.owns("order", order_id):
+            return False  # Each shard runs this task, and reports the charges of its own orders.
         # A charge without an order is reported too. Its `Pay` becomes a dead letter, for a person.
         order = self.queries("order").views.find(order_id)
-        return order is not None and charge_id in order.charge_ids
+        return order is None or charge_id not in order.charge_ids
 
 
 @dataclass(frozen=True, kw_only=True)

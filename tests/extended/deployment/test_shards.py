@@ -18,6 +18,7 @@ from tests.support.foreign import Subscriber
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.waiting import wait_for
 from tools.node import node_modules
+from worker.amqp import shards as shards_module
 
 NAME = f"t{uuid4().hex[:10]}"
 CHANGES = 5  # of each aggregate; each but the first sets its own number as the value
@@ -103,7 +104,7 @@ def test_each_language_of_the_page_computes_the_same_routing_key(aggregate_id: i
         ["sh", "-c", f'aggregate_id="$0"; {in_shell}', str(aggregate_id)],
     ]
     keys = {subprocess.check_output(program, text=True).strip() for program in programs}
-    assert keys == {routing_key(aggregate_id)}
+    assert keys == {routing_key(aggregate_id)} == {shards_module.routing_key(aggregate_id)}
 
 
 def test_four_shards_keep_the_order_of_each_aggregate_and_leave_nothing_behind(

@@ -20,6 +20,7 @@ def read_example(page: str, name: str, monkeypatch: pytest.MonkeyPatch) -> Setti
 def test_a_shard_has_its_own_queue_and_the_shared_exchange(monkeypatch):
     settings = read_example("how-to/shards.md", "shard-settings", monkeypatch)
     assert (settings.command_queue, settings.event_exchange) == ("shop-0.commands", "shop.events")
+    assert (settings.command_exchange, settings.shard_keys) == ("shop.commands", set("01234567"))
 
 
 def test_the_failover_url_names_both_servers_and_asks_for_the_primary(monkeypatch):

@@ -12,6 +12,7 @@ from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.messages import CREATE, UPDATE, codec, message
+from worker.amqp.command_channel import Destination
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.wire import ReceivedMessage
 from worker.cli.sending import _command_from_arguments
@@ -178,7 +179,9 @@ def broker(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
 
 def test_a_command_is_open_until_its_outcome_comes_which_is_told_once(broker):
     answers: list[tuple[CommandDraft, ReceivedMessage]] = []
-    sender = CommandSender(broker, "q", lambda *_: None, lambda *answer: answers.append(answer))
+    sender = CommandSender(
+        broker, Destination("q"), lambda *_: None, lambda *answer: answers.append(answer)
+    )
     sender.send(command := build_validated_command_draft(codec(), CREATE, {}))
     broker.publisher.hear(outcome("a stranger's"))
     assert (list(sender.pending_commands), answers) == ([command.command_id], [])
@@ -191,6 +194,6 @@ def test_a_command_is_open_until_its_outcome_comes_which_is_told_once(broker):
 def test_where_no_outcome_can_come_the_broker_s_word_is_the_last(broker, is_taken, wants_outcomes):
     broker.is_taken, settled = is_taken, list[Any]()
     answered = (lambda *_: None) if wants_outcomes else None
-    sender = CommandSender(broker, "q", lambda *word: settled.append(word), answered)
+    sender = CommandSender(broker, Destination("q"), lambda *word: settled.append(word), answered)
     sender.send(command := build_validated_command_draft(codec(), CREATE, {}))
     assert (sender.pending_commands, settled) == ({}, [(command, is_taken)])

@@ -29,6 +29,12 @@ def test_a_median_decides_and_not_the_best_round() -> None:
     assert results.rate("ours-1") == 3_000
 
 
+def test_each_way_to_scale_is_compared_with_one_of_its_own_kind() -> None:
+    rates = {("shards", 1): [100], ("shards", 4): [900, 350, 300], ("task processes", 1): [40]}
+    (sheet,) = sheets(Results(scaling=rates))
+    assert [line[-1] for line in sheet.lines] == ["1.00", "3.50", "1.00"]
+
+
 def test_commands_with_a_deadline_are_reported_beside_those_without() -> None:
     rounds = {"a deadline each": [measurement(1_000)], "no deadline": [measurement(4_000)]}
     (sheet,) = sheets(Results(throughput=rounds))

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from benchmarks.task_constants import RESULT_PREFIX
+from benchmarks.constants import RESULT_PREFIX
 from benchmarks.tasks import verify_task_events
 from benchmarks.verify import NotDone
 from benchmarks.workload import Workload

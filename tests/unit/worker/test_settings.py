@@ -22,6 +22,8 @@ VARIABLES = (
     "EVENT_EXCHANGE",
     "DECLARE",
     "DECLARE_EVENT_EXCHANGE",
+    "COMMAND_EXCHANGE",
+    "SHARD_KEYS",
     "MANAGEMENT_URL",
     "SINGLE_ACTIVE_CONSUMER",
     "PREFETCH_COUNT",
@@ -115,6 +117,17 @@ def test_a_batch_is_no_larger_than_what_may_be_held(read):
     assert read().batch_size <= read().prefetch_count
 
 
+@pytest.mark.parametrize("keys", ["0-7", "01", "10", "g", "0,,1", "0;1", "0 1"])
+def test_a_shard_key_is_one_hexadecimal_digit(read, keys):
+    with pytest.raises(SettingsError, match=r"SHARD_KEYS.*digits from 0 to f"):
+        read(SHARD_KEYS=keys)
+
+
+def test_commands_and_events_need_different_exchanges(read):
+    with pytest.raises(SettingsError, match=r"COMMAND_EXCHANGE.*EVENT_EXCHANGE"):
+        read(COMMAND_EXCHANGE="shop", EVENT_EXCHANGE="shop")
+
+
 def test_each_node_of_a_cluster_must_be_a_url(read):
     two = "amqp://u:p@one/%2F?heartbeat=7,amqps://u:p@two/%2F"
     assert read(AMQP_URL=two).heartbeat == 7
@@ -137,6 +150,8 @@ def test_each_node_of_a_cluster_must_be_a_url(read):
         ("COMPONENT_NAME", "billing-2.eu_west", "billing-2.eu_west"),
         ("COMMAND_QUEUE", "q", "q"),
         ("EVENT_EXCHANGE", "x", "x"),
+        ("COMMAND_EXCHANGE", "x", "x"),
+        ("SHARD_KEYS", "0, A,f", {"0", "a", "f"}),
         ("DECLARE", "false", False),
         ("DECLARE_EVENT_EXCHANGE", "false", False),
         ("MANAGEMENT_URL", "https://u:p@h:15671", "https://u:p@h:15671"),

@@ -7,6 +7,7 @@ from starlette.responses import Response
 
 from domain.messages import CancelCommand
 from schemas.json_body import parse_json_body
+from worker.amqp.command_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest
@@ -14,7 +15,7 @@ from worker.console.tokens import ROLE_PURGE, ROLE_SEND
 from worker.operations.actions import audit_if_database_reachable
 from worker.operations.drafts import (
     CommandDraft,
-    build_validated_command_draft,
+    build_routed_draft,
     parse_json_or_keep_text,
 )
 from worker.operations.sending import QUEUE_FULL_MESSAGE, CommandSender
@@ -71,7 +72,7 @@ def send_command(request: ConsoleRequest) -> Response:
         body = parse_json_body(fields["body"].encode(errors="surrogatepass"))
     else:
         body = command_body_from_form(entry["payload"], fields)
-    command = build_validated_command_draft(request.app_state.component.codec, entry["name"], body)
+    command = build_routed_draft(request.app_state.component, entry["name"], body)
     programs = _example_publisher_code_by_language(settings, entry, command.content)
     result = {"command_id": command.command_id, "programs": programs}
     if request.field("check"):
@@ -90,7 +91,8 @@ def _publish_and_confirm(settings: Settings, command: CommandDraft) -> None:
         confirmations.append(is_accepted)
 
     with settings.open_broker("send") as broker:
-        sender = CommandSender(broker, settings.command_queue, on_confirmation)
+        destination = Destination(settings.command_queue, settings.command_exchange)
+        sender = CommandSender(broker, destination, on_confirmation)
         sender.send(command)
         sender.finish()
     if confirmations != [True]:

@@ -2,7 +2,7 @@
 
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
-from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.operations.status import WorkStatus
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -75,6 +75,11 @@ def _describe_repair(group: DeadLetterGroup) -> str:
         )
     if group.kind in ("invalid", "malformed"):  # Replayed unchanged, these would fail again.
         return f"Correct and replay each message, as in `{replay} {group.samples[0]} --edit`."
+    if group.kind == DEAD_LETTER_KIND_WRONG_SHARD:
+        return (
+            "Correct the sender's routing key, or the bindings. Then move these commands to their"
+            " shard, as in docs/how-to/shards.md."
+        )
     if group.kind == DEAD_LETTER_KIND_REJECTED:
         return (
             "These rejections are not reported to any sender. Fix the handler or the aggregate,"

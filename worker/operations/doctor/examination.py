@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from functools import partial
 from time import sleep
 
+from persistence.aggregates.shard_keys import check_shard_keys
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, PersistenceError
@@ -60,6 +61,7 @@ from worker.operations.doctor.queues import (
     read_queue_or_exchange_state,
 )
 from worker.operations.doctor.report import DoctorReport
+from worker.operations.doctor.shards import check_command_exchange
 from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
 from worker.operations.doctor.subscriptions import check_ignored_events, check_subscriptions
 from worker.operations.doctor.tasks import check_schedule, check_tasks, find_throttled_handlers
@@ -109,6 +111,7 @@ def run_database_checks(
         yield from check_database_version_and_settings(reader)
         yield check_schema_version(reader)
         check_foreign_tables(reader, component.definition.mappings if component else ())
+        check_shard_keys(reader, settings.component_name, settings.shard_keys)
         yield from check_parts_are_recorded(reader)
     except PersistenceError as error:
         yield explain_database_error(reader, error, report.queue_status)
@@ -214,6 +217,7 @@ def run_broker_checks(
                 report.queue_status = read_queue_status(declared_state, management)
         if management:
             yield from check_queue_policies_and_bindings(management, settings)
+        yield from check_command_exchange(broker, management, settings, report)
         if bindings:
             yield from _inspect_subscriptions(broker, management, bindings, settings, report)
 

@@ -14,6 +14,7 @@ from worker.settings import Settings
 
 _PURPOSE_BY_PERMISSION = {"configure": "declare it", "read": "consume it", "write": "publish to it"}
 _PURPOSE_OF_WRITING_TO_A_QUEUE = "bind it"
+_PURPOSE_OF_READING_AN_EXCHANGE = "bind to it"
 
 
 def check_rabbitmq_permissions(
@@ -22,12 +23,15 @@ def check_rabbitmq_permissions(
     """Check that the RabbitMQ user has the permissions on the component's own objects."""
     user = parse_first_amqp_url(settings.amqp_url).user
     missing_permissions = list(_find_missing_permissions(broker, settings))
+    missing_permissions += _find_missing_shard_permissions(broker, settings)
     if bindings:
         missing_permissions += _find_missing_subscription_permissions(broker, settings)
     for permission, resource in missing_permissions:
         purpose = _PURPOSE_BY_PERMISSION[permission]
         if permission == "write" and resource.startswith("queue"):
             purpose = _PURPOSE_OF_WRITING_TO_A_QUEUE
+        if permission == "read" and resource.startswith("exchange"):
+            purpose = _PURPOSE_OF_READING_AN_EXCHANGE
         sentence = (
             "A RabbitMQ permission is missing."
             f" The user {user!r} has no {permission} permission on {resource}, needed to {purpose}."
@@ -55,6 +59,21 @@ def _find_missing_permissions(broker: Broker, settings: Settings) -> Iterator[tu
             yield "write", str(declaration)
     if not topology.may_write(broker, topology.DEFAULT_EXCHANGE_NAME):
         yield "write", f"exchange '{topology.DEFAULT_EXCHANGE_NAME}'"
+
+
+def _find_missing_shard_permissions(
+    broker: Broker, settings: Settings
+) -> Iterator[tuple[str, str]]:
+    """Yield each permission that the user lacks to bind a shard's queue, with its object."""
+    exchange = declarations.shard_exchange(settings)
+    if exchange is None or not settings.declare:
+        return
+    if not topology.may_configure(broker, exchange):
+        yield "configure", str(exchange)
+    if not topology.may_bind_to(broker, Binding(exchange.name, min(settings.shard_keys))):
+        yield "read", str(exchange)
+    if not topology.may_write(broker, settings.command_queue):
+        yield "write", f"queue {settings.command_queue!r}"
 
 
 def _find_missing_subscription_permissions(
@@ -107,6 +126,13 @@ def rabbitmqctl_set_permissions_command(
         configure.append(event_exchange)
     write = [event_exchange, r"amq\.default"]
     read = [queues, token_queues]
+    if exchange := declarations.shard_exchange(settings):
+        command_exchange = re.escape(exchange.name)
+        write.append(command_exchange)  # for `send` and the console
+        if settings.declare:
+            configure.append(command_exchange)
+            write.append(command_queue)
+            read.append(command_exchange)
     if bindings:
         queue = declarations.subscription_queue_declaration(settings.component_name)
         token = re.escape(declarations.subscription_token_name(queue))

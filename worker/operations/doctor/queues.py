@@ -124,7 +124,7 @@ def check_queue_or_exchange_arguments(
             " An earlier release declared it with other arguments.",
             f"Set a policy: {legacy_queue_policy_command(declaration.name, settings.amqp_url)}",
         )
-    kind = declaration.arguments.get("x-queue-type", "fanout")
+    kind = declaration.arguments.get("x-queue-type", declaration.exchange_type)
     return TOPOLOGY_CHECK_SUBJECT.ok(f"The {declaration} has the expected arguments ({kind}).")
 
 
@@ -151,7 +151,7 @@ def _compare_arguments_via_management_api(
     details = management.get_in_vhost(declaration.kind, declaration.name)
     expected = declaration.arguments
     if declaration.kind == "exchange":
-        expected = {"type": "fanout"}
+        expected = {"type": declaration.exchange_type}
         actual = {"type": details["type"]}
     else:
         actual = {"x-queue-type": details["type"], **details["arguments"]}

@@ -1,0 +1,107 @@
+"""Decides which aggregates and commands belong to this shard.
+
+The first three functions serve any component. The others need one with `SHARD_KEYS`.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from domain.ids import AggregateId, is_possible_id
+from domain.messages import Command, Task
+from persistence.aggregates.identity_map import SavedEvent
+from persistence.aggregates.shard_keys import remember_shard_keys
+from worker.amqp.shards import format_keys, routing_key
+from worker.component import Component
+from worker.definition.aggregate import Aggregate, AggregateKindAndId
+
+
+class WrongShard(Exception):
+    """The project's code has produced work that this shard must not store."""
+
+
+def remember_keys(component: Component) -> None:
+    """Store `SHARD_KEYS` at the start, or raise `UnsuitableDatabase` if they lack a stored key."""
+    settings = component.settings
+    remember_shard_keys(component.database, settings.component_name, settings.shard_keys)
+
+
+def routing_key_of(
+    command: Command, aggregate_by_command: Mapping[type[Command], Aggregate]
+) -> str | None:
+    """Return the routing key of a command's aggregate; None for a task or a built-in command."""
+    aggregate = aggregate_by_command.get(type(command))
+    return routing_key(aggregate.key(command)) if aggregate else None
+
+
+def owns(component: Component, name: str | type[Any], aggregate_id: AggregateId) -> bool:
+    """Answer `TaskHandler.owns`, with its errors."""
+    aggregate = component.aggregate_with_name_or_view(name)
+    is_possible_id(aggregate_id, aggregate.id_type)  # The text of a UUID would have another key.
+    keys = component.settings.shard_keys
+    return not keys or routing_key(aggregate_id) in keys
+
+
+def describe_foreign_reference(component: Component, command: Command) -> str | None:
+    """Describe an aggregate of another shard that a command names in its `keys` or `others`."""
+    aggregate = component.aggregate_for(command)
+    if aggregate is None:
+        return None
+    return _describe_foreign(component, aggregate.referenced_aggregates(command))
+
+
+def require_own_follow_up(component: Component, command: Command) -> None:
+    """Raise `WrongShard` for a follow-up that names an aggregate of another shard."""
+    if foreign := describe_foreign_reference(component, command):
+        raise WrongShard(
+            f"The follow-up {type(command).__qualname__} names {foreign}. Publish an event for a"
+            " subscription instead. A task can choose its results by `self.owns`."
+        )
+
+
+def require_own_changes(component: Component, events: Sequence[SavedEvent]) -> None:
+    """Raise `WrongShard` if a handler has saved an aggregate that no command could reach here."""
+    changed = ((event.aggregate_type, event.aggregate_id) for event in events)
+    if foreign := _describe_foreign(component, changed):
+        raise WrongShard(f"The handler has saved {foreign}.")
+
+
+def keeps(component: Component, command: Command) -> bool:
+    """Tell whether this shard keeps a command that every shard computes. It keeps any task."""
+    key = routing_key_of(command, component.aggregate_by_command)
+    return key is None or key in component.settings.shard_keys
+
+
+def keeps_translated(component: Component, command: Command) -> bool:
+    """Do the same for the command of an event. Its task is kept by only one shard."""
+    if isinstance(command, Task):
+        return routing_key(command.command_id) in component.settings.shard_keys
+    return keeps(component, command)
+
+
+def require_same_aggregates(
+    component: Component, first: Sequence[Command], second: Sequence[Command | None]
+) -> None:
+    """Check that two calls of a function that every shard runs have chosen the same aggregates.
+
+    Raises:
+        WrongShard: They differ, so a command could be kept by several shards, or by none.
+    """
+    ids = [set(map(component.aggregate_id, commands)) for commands in (first, second)]
+    if ids[0] != ids[1]:
+        raise WrongShard(
+            "The function names another aggregate each time that it is called, so the shards"
+            " cannot agree on the owner. Compute the id from its argument, as with `uuid5`."
+        )
+
+
+def _describe_foreign(component: Component, aggregates: Iterable[AggregateKindAndId]) -> str | None:
+    keys = component.settings.shard_keys
+    for kind, aggregate_id in aggregates:
+        key = routing_key(aggregate_id)
+        if key not in keys:
+            # The id is left out, because reasons are shown to people who may not read bodies.
+            return (
+                f"an aggregate of another shard: the {kind} has the routing key {key}, and"
+                f" SHARD_KEYS is {format_keys(keys)}"
+            )
+    return None
