@@ -32,16 +32,17 @@ def check_shard_keys(database: Database, component_name: str, keys: Set[str]) ->
             raise ShardKeysMissing(
                 f"SHARD_KEYS lacks {','.join(sorted(missing))}. The database holds the aggregates"
                 f" of the shard {name}, with the keys {','.join(sorted(keys_by_name[name]))}.",
-                "Check that DATABASE_URL names this shard's database, and list all its keys: they"
-                " cannot move to another shard. See docs/how-to/shards.md.",
+                "Check that DATABASE_URL names this shard's database, and list all its keys. If one"
+                " was listed by mistake, see docs/how-to/shards.md#take-back-a-wrong-key.",
             )
     return set(keys) - keys_by_name[component_name]
 
 
-def remember_shard_keys(database: Database, component_name: str, keys: Set[str]) -> None:
-    """Store the keys of a shard that starts, with the error of `check_shard_keys`."""
+def remember_shard_keys(database: Database, component_name: str, keys: Set[str]) -> set[str]:
+    """Store the keys of a shard that starts. The result and error are `check_shard_keys`'s."""
     new_keys = check_shard_keys(database, component_name, keys)
     if new_keys:
         rows = [{"component": component_name, "key": key} for key in sorted(new_keys)]
         dialect = postgresql if database.is_postgresql else sqlite
         database.write(dialect.insert(shard_keys).values(rows).on_conflict_do_nothing())
+    return new_keys

@@ -39,7 +39,19 @@ class UnknownStoredJsonKeys(NamedTuple):
         return f"{self.table}.{self.field}"
 
 
-StoredAggregateProblem = AggregateLoadFailure | UnknownStoredJsonKeys
+class ForeignAggregate(NamedTuple):
+    """A report of a stored aggregate that belongs to another shard."""
+
+    table: str
+    aggregate_id: AggregateId
+    field: str = "id"
+
+    @property
+    def place(self) -> str:
+        return self.table
+
+
+StoredAggregateProblem = AggregateLoadFailure | UnknownStoredJsonKeys | ForeignAggregate
 
 
 class AggregatePageCheckResult(NamedTuple):
@@ -50,7 +62,10 @@ class AggregatePageCheckResult(NamedTuple):
 
 
 def verify_stored_aggregates_by_page(
-    database: Database, dto_class: type[Any], make_aggregate: Callable[[Any], object]
+    database: Database,
+    dto_class: type[Any],
+    make_aggregate: Callable[[Any], object],
+    is_foreign: Callable[[AggregateId], bool] = lambda _id: False,
 ) -> Iterator[AggregatePageCheckResult]:
     """Load all stored aggregates of one kind, in the order of their ids, without locking any.
 
@@ -66,6 +81,8 @@ def verify_stored_aggregates_by_page(
             if not ids:
                 return
             problems = _verify_page_of_aggregates(connection, dto_class, make_aggregate, ids)
+        table = table_name_of_mapped_class(dto_class)
+        problems += [ForeignAggregate(table, each) for each in ids if is_foreign(each)]
         yield AggregatePageCheckResult(len(ids), problems)
         last_id = ids[-1]
 

@@ -78,7 +78,8 @@ def test_a_foreign_command_is_refused_and_a_foreign_event_is_skipped(world):
     assert world.error.kind == "wrong-shard"
     for box_id in (OWN, FOREIGN):
         world.deliver("Command", News(box=box_id))
-    assert [event.box_id for event in world.events] == [OWN]
+    filled = [event for event in world.published if event.type == "box.Filled"]
+    assert [event.body["box_id"] for event in filled] == [OWN]
 
 
 @pytest.mark.parametrize("kind", [with_shards.BOX, THING], ids=["int", "UUID"])
@@ -94,6 +95,6 @@ def test_an_entry_without_a_name_does_not_get_the_events_of_another_shard(world,
     subscription = Subscription("shared", None, with_shards.translate)
     monkeypatch.setattr(with_shards, "SUBSCRIPTIONS", (subscription,))
     world.deliver(News(box=OWN), envelope=Envelope(type="box.Filled"))
-    assert world.events == []
+    assert world.published == []
     world.deliver(News(box=OWN), envelope=Envelope(type="their.Event"))
-    assert len(world.events) == 1
+    assert len(world.published) == 1

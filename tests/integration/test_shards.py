@@ -110,6 +110,7 @@ def test_the_console_of_one_shard_sends_to_the_other(shards):
     headers = {"Origin": url}
     with httpx.Client(base_url=url, headers=headers, follow_redirects=True, trust_env=False) as web:
         page = web.post("/send", data=form)
+        assert "Send it from a program" not in web.get("/send").text
     assert "belongs to another shard" in page.text
     wait_for(lambda: items_by_box(shards.high) == {FOREIGN: "sent;"}, "the command")
 
@@ -158,8 +159,10 @@ def test_work_for_another_shard_changes_nothing_and_names_the_cause(shards):
         f"an aggregate of another shard: the box has the routing key {routing_key(FOREIGN)}, and"
         f" SHARD_KEYS is {LOW_KEYS}."
     )
-    *misrouted, follow_up, saved = letters(shard)
-    assert misrouted == [("wrong-shard", f"The command names {cause}")] * 3
+    *misrouted, of_two, follow_up, saved = letters(shard)
+    assert misrouted == [("wrong-shard", f"The command names {cause}")] * 2
+    assert of_two[0] == "wrong-shard"
+    assert "names aggregates of two shards" in of_two[1]
     assert follow_up[0] == saved[0] == "failed"
     assert f"The follow-up Fill names {cause}" in follow_up[1]
     assert f"The handler has saved {cause}" in saved[1]
@@ -278,9 +281,35 @@ def test_a_refused_key_is_not_bound_and_a_further_one_is(shards, client):
     with pytest.raises(QueueMissing):
         client.send(command)
 
-    start(shard, SHARD_KEYS=f"{LOW_KEYS},{key}")
+    shard.work(SHARD_KEYS=f"{LOW_KEYS},{key}").wait_for_log("further keys")
+    wait_for(lambda: shard.has_consumer(shard.queue), "the consumer")
     assert client.call(command).result is Result.APPLIED
     assert shard.count("shard_keys") == 9
+
+    # The page's way to take a wrong key back.
+    shard.stop("consume")
+    with pytest.raises(CalledProcessError) as caught:
+        shard.call("verify")
+    problem = json.loads(caught.value.stdout)
+    assert (problem["id"], problem["problem"]) == (FOREIGN, "wrong-shard")
+    shard.execute(f"DELETE FROM boxes; DELETE FROM shard_keys WHERE key = '{key}'")
+    shard.start("consume").wait_for_log("consuming")
+
+
+def test_a_search_says_that_it_has_covered_only_one_shard(shards):
+    hint = f"Only the shard with the keys {LOW_KEYS} was searched."
+    assert hint in refusal(shards.low, "show", "box", str(FOREIGN))
+    forget = shards.low.start("forget", "somebody", "--dry-run")
+    assert forget.wait() == 0
+    assert hint in forget.log()
+
+
+def test_the_catalogue_names_the_exchange_and_no_queue_to_publish_to(shards):
+    channel = json.loads(shards.low.call("catalog"))["channels"]["commands"]
+    assert channel["address"] == channel["bindings"]["amqp"]["exchange"]["name"] == shards.exchange
+    page = shards.low.call("catalog", "--html")
+    assert "direct exchange" in page
+    assert "basic_publish" not in page
 
 
 def test_a_shard_binds_again_when_its_queue_was_deleted(shards, client):

@@ -96,7 +96,7 @@ class TopologyDeclarer:
 
     def _bind_shard(self, broker: Broker) -> None:
         if obstacle := bind_shard(broker, self._settings):  # An operator may have bound it.
-            log.warning(f"cannot bind the command queue: COMMAND_EXCHANGE is {obstacle}")
+            log.warning(f"cannot bind the command queue: the exchange of commands is {obstacle}")
 
 
 def declare(

@@ -68,6 +68,7 @@ def erase_personal_data(
             _print_follow_up_counts(follow_up_counts)
             if begun_task_count:
                 click.echo(cancelled_tasks_notice(begun_task_count))
+        printing.note_other_shards(actions.component.settings)
         if erasable_counts and not dry_run:
             require_confirmation("Erase this data?")
             with printing.console.status("Erasing"):

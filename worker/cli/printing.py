@@ -13,8 +13,10 @@ from rich.progress import BarColumn, Progress, TextColumn, TimeElapsedColumn
 from rich.table import Table
 from rich.text import Text
 
+from worker.amqp.shards import format_keys
 from worker.cli.shared_options import is_json_requested
 from worker.runtime.showing import escape_line, json_text
+from worker.settings import Settings
 
 MIN_TRUNCATED_COLUMN_CHARACTERS = 28
 COLUMN_GAP_CHARACTERS = 2
@@ -34,6 +36,13 @@ console = Console(
 def is_human_output() -> bool:
     """Return whether to format the output for a person: on a terminal, and without `--json`."""
     return console.is_terminal and not is_json_requested()
+
+
+def note_other_shards(settings: Settings) -> None:
+    """Say on standard error that a search has covered only this shard, if there are others."""
+    if settings.shard_keys:
+        keys = format_keys(settings.shard_keys)
+        click.echo(f"Only the shard with the keys {keys} was searched.", err=True)
 
 
 def print_items_as_table_or_json(

@@ -34,6 +34,7 @@ def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
         try:
             view = component.queries(aggregate_type, database).get(reference.id)
         except NotFound as error:
+            printing.note_other_shards(component.settings)
             raise click.ClickException(escape_line(str(error))) from error
     audit_message_content_access(aggregate=str(reference.id), aggregate_type=aggregate_type)
 
@@ -55,6 +56,7 @@ def _print_report(component: Component, aggregate: AggregateReference) -> None:
     print_aggregate_state(report)
     print_aggregate_work(report)
     if report["view"] is None:
+        printing.note_other_shards(component.settings)
         raise click.exceptions.Exit(1)
 
 

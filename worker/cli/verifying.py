@@ -34,7 +34,7 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
         for aggregate in aggregates:
-            for page in verify_all_stored_aggregates(aggregate, database):
+            for page in verify_all_stored_aggregates(aggregate, database, settings.shard_keys):
                 checked_count += page.aggregate_count
                 faulty_count += len({problem.aggregate_id for problem in page.problems})
                 for problem in page.problems:
@@ -44,9 +44,10 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
     if not faulty_count:
         click.echo(f"{summary}: no problems.", err=True)
         return
-    click.echo(
-        f"{summary}: problems in {faulty_count:,}. See docs/how-to/change-a-class.md.", err=True
-    )
+    pages = "docs/how-to/change-a-class.md"
+    if settings.shard_keys:
+        pages += " and docs/how-to/shards.md"
+    click.echo(f"{summary}: problems in {faulty_count:,}. See {pages}.", err=True)
     sys.exit(1)
 
 

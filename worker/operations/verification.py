@@ -1,12 +1,13 @@
 """Checks stored aggregates against the current classes, either all of them or a sample."""
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from time import monotonic
 from typing import Any, NamedTuple
 
 from persistence.aggregates.verification import (
     AggregatePageCheckResult,
+    ForeignAggregate,
     StoredAggregateProblem,
     UnknownStoredJsonKeys,
     verify_stored_aggregates_by_page,
@@ -14,6 +15,7 @@ from persistence.aggregates.verification import (
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
+from worker.amqp.shards import ROUTING_KEYS, routing_key
 from worker.amqp.wire import to_storable_text
 from worker.definition.aggregate import Aggregate
 from worker.runtime.units import format_count_with_noun
@@ -21,14 +23,21 @@ from worker.runtime.units import format_count_with_noun
 SAMPLE_SECONDS = 2.0
 PROBLEM_AGGREGATE_NOT_LOADABLE = "cannot-be-loaded"
 PROBLEM_UNKNOWN_STORED_FIELDS = "unknown-parts"
+PROBLEM_WRONG_SHARD = "wrong-shard"
 
 
 def verify_all_stored_aggregates(
-    aggregate: Aggregate, database: Database
+    aggregate: Aggregate, database: Database, shard_keys: Set[str] = frozenset()
 ) -> Iterator[AggregatePageCheckResult]:
-    """Check that all stored aggregates of one type can be loaded; yield the problems by page."""
+    """Check that all stored aggregates of one type can be loaded, and belong to this shard."""
     aggregate.mapping.apply()
-    return verify_stored_aggregates_by_page(database, aggregate.mapping.dto, aggregate.aggregate)
+    keys = shard_keys or ROUTING_KEYS
+    return verify_stored_aggregates_by_page(
+        database,
+        aggregate.mapping.dto,
+        aggregate.aggregate,
+        lambda aggregate_id: routing_key(aggregate_id) not in keys,
+    )
 
 
 def aggregate_problem_to_json(
@@ -38,6 +47,9 @@ def aggregate_problem_to_json(
     if isinstance(problem, UnknownStoredJsonKeys):
         kind = PROBLEM_UNKNOWN_STORED_FIELDS
         reason = f"The class does not know the stored parts {', '.join(problem.parts)}."
+    elif isinstance(problem, ForeignAggregate):
+        kind = PROBLEM_WRONG_SHARD
+        reason = f"SHARD_KEYS lacks its routing key {routing_key(problem.aggregate_id)}."
     else:
         kind = PROBLEM_AGGREGATE_NOT_LOADABLE
         reason = problem.cause
@@ -56,10 +68,11 @@ class StoredAggregateWarning(NamedTuple):
 
     sentence: str
     remedy: str
+    headline: str = "Stored aggregates do not match their class."
 
 
 def spot_check_stored_aggregates(
-    aggregates: Sequence[Aggregate], database: Database
+    aggregates: Sequence[Aggregate], database: Database, shard_keys: Set[str] = frozenset()
 ) -> list[StoredAggregateWarning]:
     """Check stored aggregates for about `SAMPLE_SECONDS`, and at least one page of each kind.
 
@@ -72,7 +85,7 @@ def spot_check_stored_aggregates(
         checked = 0
         counts = Counter[tuple[type, str]]()
         examples: dict[tuple[type, str], StoredAggregateProblem] = {}
-        for page in verify_all_stored_aggregates(aggregate, database):
+        for page in verify_all_stored_aggregates(aggregate, database, shard_keys):
             checked += page.aggregate_count
             for problem in page.problems:
                 group = (type(problem), problem.place)
@@ -92,6 +105,13 @@ def _build_stored_aggregate_warning(
 ) -> StoredAggregateWarning:
     checked_text = format_count_with_noun(checked, "aggregate")
     scope = f"in {count:,} of {checked_text} checked, such as {example.aggregate_id}"
+    if isinstance(example, ForeignAggregate):
+        return StoredAggregateWarning(
+            f"{example.place} has a routing key of another shard {scope}.",
+            f"No command reaches them. Run `{cli_program_name()} verify`, and see"
+            " docs/how-to/shards.md.",
+            "Stored aggregates belong to another shard.",
+        )
     if isinstance(example, UnknownStoredJsonKeys):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."

@@ -1,7 +1,4 @@
-"""Decides which aggregates and commands belong to this shard.
-
-The first three functions serve any component. The others need one with `SHARD_KEYS`.
-"""
+"""Decides which aggregates and commands belong to this shard."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
@@ -10,9 +7,10 @@ from domain.ids import AggregateId, is_possible_id
 from domain.messages import Command, Task
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.shard_keys import remember_shard_keys
-from worker.amqp.shards import format_keys, routing_key
+from worker.amqp.shards import ROUTING_KEYS, format_keys, routing_key
 from worker.component import Component
 from worker.definition.aggregate import Aggregate, AggregateKindAndId
+from worker.runtime.logger import log
 
 
 class WrongShard(Exception):
@@ -22,7 +20,11 @@ class WrongShard(Exception):
 def remember_keys(component: Component) -> None:
     """Store `SHARD_KEYS` at the start, or raise `UnsuitableDatabase` if they lack a stored key."""
     settings = component.settings
-    remember_shard_keys(component.database, settings.component_name, settings.shard_keys)
+    new_keys = remember_shard_keys(component.database, settings.component_name, settings.shard_keys)
+    if new_keys and new_keys != settings.shard_keys:
+        log.warning(
+            "the shard has further keys; no other may list them", keys=format_keys(new_keys)
+        )
 
 
 def routing_key_of(
@@ -37,8 +39,7 @@ def owns(component: Component, name: str | type[Any], aggregate_id: AggregateId)
     """Answer `TaskHandler.owns`, with its errors."""
     aggregate = component.aggregate_with_name_or_view(name)
     is_possible_id(aggregate_id, aggregate.id_type)  # The text of a UUID would have another key.
-    keys = component.settings.shard_keys
-    return not keys or routing_key(aggregate_id) in keys
+    return routing_key(aggregate_id) in _own_keys(component)
 
 
 def describe_foreign_reference(component: Component, command: Command) -> str | None:
@@ -46,7 +47,10 @@ def describe_foreign_reference(component: Component, command: Command) -> str | 
     aggregate = component.aggregate_for(command)
     if aggregate is None:
         return None
-    return _describe_foreign(component, aggregate.referenced_aggregates(command))
+    foreign = _describe_foreign(component, aggregate.referenced_aggregates(command))
+    if foreign and _is_routed_here(component, command):  # No routing key would have helped.
+        return "aggregates of two shards: only the first id in `keys` belongs to this one"
+    return foreign
 
 
 def require_own_follow_up(component: Component, command: Command) -> None:
@@ -65,17 +69,16 @@ def require_own_changes(component: Component, events: Sequence[SavedEvent]) -> N
         raise WrongShard(f"The handler has saved {foreign}.")
 
 
-def keeps(component: Component, command: Command) -> bool:
-    """Tell whether this shard keeps a command that every shard computes. It keeps any task."""
-    key = routing_key_of(command, component.aggregate_by_command)
-    return key is None or key in component.settings.shard_keys
+def keeps_scheduled(component: Component, command: Command) -> bool:
+    """Tell whether this shard keeps the result of a schedule: an own command, or any task."""
+    return isinstance(command, Task) or _is_routed_here(component, command)
 
 
 def keeps_translated(component: Component, command: Command) -> bool:
-    """Do the same for the command of an event. Its task is kept by only one shard."""
+    """Tell whether this shard keeps the result of a subscription. Only one keeps a task."""
     if isinstance(command, Task):
-        return routing_key(command.command_id) in component.settings.shard_keys
-    return keeps(component, command)
+        return routing_key(command.command_id) in _own_keys(component)
+    return _is_routed_here(component, command)
 
 
 def require_same_aggregates(
@@ -94,8 +97,17 @@ def require_same_aggregates(
         )
 
 
+def _is_routed_here(component: Component, command: Command) -> bool:
+    key = routing_key_of(command, component.aggregate_by_command)
+    return key is None or key in _own_keys(component)  # The encoder refuses one without a handler.
+
+
+def _own_keys(component: Component) -> frozenset[str]:
+    return component.settings.shard_keys or ROUTING_KEYS
+
+
 def _describe_foreign(component: Component, aggregates: Iterable[AggregateKindAndId]) -> str | None:
-    keys = component.settings.shard_keys
+    keys = _own_keys(component)
     for kind, aggregate_id in aggregates:
         key = routing_key(aggregate_id)
         if key not in keys:

@@ -283,7 +283,9 @@ class Settlement:
         commands = [result.command for result in returned]
         repeated = [result.command for result in schedule.follow_ups(run.planned_at)]
         ownership.require_same_aggregates(self._component, commands, repeated)
-        return [each for each in returned if ownership.keeps(self._component, each.command)]
+        return [
+            each for each in returned if ownership.keeps_scheduled(self._component, each.command)
+        ]
 
     def _encode_follow_ups(
         self,

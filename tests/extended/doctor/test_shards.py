@@ -4,7 +4,9 @@ import json
 import shlex
 from dataclasses import replace
 
+import pika
 import pytest
+from sqlalchemy import text
 
 from persistence.aggregates.shard_keys import remember_shard_keys
 from tests.support.command_line import output_of
@@ -55,13 +57,24 @@ def test_each_key_that_no_shard_has_bound_is_named(low, high):
     assert routing_problems(low) == routing_problems(high) == []
 
 
-def test_a_key_that_two_queues_have_is_named_on_both_shards(low, high):
+def test_a_key_that_two_shards_have_is_named_until_its_binding_is_deleted(low, high):
     run(low, "declare")
     run(high, "declare", SHARD_KEYS="7,8,9,a,b,c,d,e,f")
-    assert (
-        f"{high.command_queue!r} is bound with 7." in only_finding(routing_problems(low)).sentence
-    )
-    assert "bound with 7, which SHARD_KEYS lacks" in only_finding(routing_problems(high)).sentence
+    finding = only_finding(routing_problems(low))
+    assert (finding.state, "are both bound with 7." in finding.sentence) == ("wrong", True)
+    assert problems_mentioning(high, "bound with 7, which SHARD_KEYS lacks")
+    with pika.BlockingConnection(pika.URLParameters(low.amqp_url)) as connection:
+        channel = connection.channel()
+        channel.queue_unbind(high.command_queue, low.command_exchange, "7")
+        recorder = channel.queue_declare("", exclusive=True).method.queue
+        channel.queue_bind(recorder, low.command_exchange, "7")
+        assert routing_problems(low) == routing_problems(high) == []
+
+
+def test_a_stored_aggregate_of_another_shard_is_named(low):
+    with low.open_database() as database:
+        database.write(text(f"INSERT INTO entities (id, version) VALUES ('{'f' * 32}', 1)"))
+    assert problems_mentioning(low, "entities has a routing key of another shard")
 
 
 def test_keys_without_an_exchange_get_a_warning(low):

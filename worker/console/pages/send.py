@@ -103,6 +103,8 @@ def _example_publisher_code_by_language(
     settings: Settings, entry: CommandTypeDescription, body: dict[str, Any]
 ) -> dict[str, str]:
     """Return source code that publishes this command body, by programming language."""
+    if settings.command_exchange:
+        return {}  # They would publish to this shard's queue, whichever owns the aggregate.
     node = parse_first_amqp_url(settings.amqp_url)
     url = f"{node.scheme}://guest:guest@{node.host_and_port}"  # Never show the real credentials.
     return generate_publisher_code_examples(entry, settings.command_queue, body, url)

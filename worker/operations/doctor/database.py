@@ -238,10 +238,10 @@ def check_stored_aggregates_can_load(settings: Settings, database: Database) -> 
         aggregates = compose(settings).aggregates
     except (SettingsError, CatalogueError, MappingError):
         return  # `examine_settings` reports this error.
-    warnings = spot_check_stored_aggregates(aggregates, database)
+    warnings = spot_check_stored_aggregates(aggregates, database, settings.shard_keys)
     for warning in warnings:
         yield DATABASE_CHECK_SUBJECT.warning(
-            f"Stored aggregates do not match their class. {warning.sentence}", warning.remedy
+            f"{warning.headline} {warning.sentence}", warning.remedy
         )
     if not warnings:
         yield DATABASE_CHECK_SUBJECT.ok(

@@ -1,12 +1,14 @@
 """Checks the exchange of commands, and that each of its routing keys leads to one shard."""
 
 from collections import defaultdict
+from itertools import combinations
 
 from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, command_exchange_declaration
 from worker.amqp.management import ManagementClient
 from worker.amqp.shards import ROUTING_KEYS, format_keys
+from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.findings import TOPOLOGY_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.queues import (
     check_queue_or_exchange_arguments,
@@ -39,6 +41,7 @@ def check_command_exchange(
     if management:
         keys_by_queue = _read_bound_keys(management, exchange.name)
         yield from _check_all_keys_are_bound(keys_by_queue, settings)
+        yield from _check_no_key_is_shared(keys_by_queue, management)
         if settings.shard_keys:
             yield from _check_own_bindings(keys_by_queue, settings)
 
@@ -76,6 +79,25 @@ def _check_all_keys_are_bound(keys_by_queue: _KeysByQueue, settings: Settings) -
         yield TOPOLOGY_CHECK_SUBJECT.ok(f"All routing keys of {exchange!r} are bound.")
 
 
+def _check_no_key_is_shared(
+    keys_by_queue: _KeysByQueue, management: ManagementClient
+) -> FindingIterator:
+    # Others may bind a queue to record commands. Only that of a shard has a dead-letter queue.
+    shards = [
+        queue
+        for queue in sorted(keys_by_queue)
+        if get_queue_or_exchange_json_or_none(management, "queue", f"{queue}.dead")
+    ]
+    for first, second in combinations(shards, 2):
+        if shared := keys_by_queue[first] & keys_by_queue[second]:
+            yield TOPOLOGY_CHECK_SUBJECT.wrong(
+                f"Two shards get the same commands. {first!r} and {second!r} are both bound with"
+                f" {format_keys(shared)}. If both list such a key, they both apply its commands.",
+                "Stop the shard that does not own the key, and follow"
+                " docs/how-to/shards.md#take-back-a-wrong-key.",
+            )
+
+
 def _check_own_bindings(keys_by_queue: _KeysByQueue, settings: Settings) -> FindingIterator:
     queue = settings.command_queue
     bound = keys_by_queue.get(queue, set())
@@ -91,11 +113,3 @@ def _check_own_bindings(keys_by_queue: _KeysByQueue, settings: Settings) -> Find
             f" {format_keys(missing)}.",
             _advise_binding(settings),
         )
-    for name, keys in sorted(keys_by_queue.items()):
-        shared = keys & settings.shard_keys
-        if shared and name != queue:
-            yield TOPOLOGY_CHECK_SUBJECT.warning(
-                f"Another queue gets commands of this shard. {name!r} is bound with"
-                f" {format_keys(shared)}. If a shard reads it, aggregates can exist twice.",
-                "Give each key to one shard only. See docs/how-to/shards.md.",
-            )

@@ -129,7 +129,7 @@ def _asyncapi_command_channel(contract: MessageContract, settings: Settings) -> 
         order = (
             "Commands take effect in no guaranteed order: wait for the outcome where it matters."
         )
-    return {
+    channel: JsonObject = {
         "address": settings.command_queue,
         "title": "Commands",
         "description": "Publish to the default exchange with the queue's name as routing key,"
@@ -143,6 +143,17 @@ def _asyncapi_command_channel(contract: MessageContract, settings: Settings) -> 
         "x-command-id-days": settings.inbox_retention_days,
         "x-keeps-order": settings.keeps_order,
     }
+    if settings.command_exchange:
+        exchange = {"name": settings.command_exchange, "type": "direct", "durable": True}
+        channel |= {
+            "address": settings.command_exchange,
+            "description": "Publish to this direct exchange, with publisher confirms and"
+            " `mandatory`. The routing key selects the shard. It is the last character of the"
+            " aggregate's UUID, or of the hexadecimal SHA-256 of any other id's text, in lower"
+            f" case. {order}",
+            "bindings": asyncapi_amqp_binding({"is": "routingKey", "exchange": exchange}),
+        }
+    return channel
 
 
 def _asyncapi_event_channel(contract: MessageContract, settings: Settings) -> JsonObject:

@@ -49,9 +49,12 @@ def build_welcome_banner(
 
 def _build_service_urls_panel(settings: Settings, console_url: str, readiness_url: str) -> Panel:
     exchange_kind = "fanout" if settings.declare_event_exchange else "of another system"
+    destination = f"queue {settings.command_queue} (default exchange)"
+    if settings.command_exchange:
+        destination = f"exchange {settings.command_exchange} (direct)"
     rows = {
         "Broker": _mask_configured_password("AMQP_URL", settings.amqp_url),
-        "Publish to": f"queue {settings.command_queue} (default exchange)",
+        "Publish to": destination,
         "Subscribe to": f"exchange {settings.event_exchange} ({exchange_kind})",
         "Database": _mask_configured_password("DATABASE_URL", settings.database_url),
         "Console": console_url,
