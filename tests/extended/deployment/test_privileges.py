@@ -156,6 +156,7 @@ def test_new_tables_let_a_worker_write_and_a_reader_only_read(owner, create_user
         "outbox_exchanges",
         "task_pauses",
         "task_rates",
+        "shard_keys",
     ):
         execute(worker, f"DELETE FROM {table}")
         execute(reader, f"SELECT * FROM {table}")

@@ -11,12 +11,13 @@ from click import ClickException
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
+from tests.support.component import settings
 from tests.support.messages import CREATE, UPDATE, codec, message
 from worker.amqp.command_channel import Destination
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.wire import ReceivedMessage
 from worker.cli.sending import _command_from_arguments
-from worker.composition import build_message_catalogue
+from worker.composition import build_message_catalogue, compose
 from worker.operations.drafts import CommandDraft, build_validated_command_draft
 from worker.operations.events import event_matches_filters
 from worker.operations.sending import CommandSender, is_rejection_or_failure
@@ -69,7 +70,7 @@ def test_what_cannot_be_converted_is_refused_in_the_schema_s_words(quantity):
 def test_a_person_types_numbers_behind_send():
     fields = (f"order_id={uuid4()}", "product=7", "quantity=3")
     sent = _command_from_arguments(
-        MessageCodec(build_message_catalogue([ORDER])), "order.AddLine", fields, None, 1
+        compose(settings(), [ORDER]), "order.AddLine", fields, None, 1
     ).content
     assert (sent["quantity"], sent["product"]) == (3, "7")
 
@@ -77,9 +78,7 @@ def test_a_person_types_numbers_behind_send():
 def test_what_is_given_as_json_is_sent_as_it_is():
     fields = (f"order_id={uuid4()}", "product=tea", 'quantity:="3"')
     with pytest.raises(ClickException, match="quantity: Not an integer"):
-        _command_from_arguments(
-            MessageCodec(build_message_catalogue([ORDER])), "order.AddLine", fields, None, 1
-        )
+        _command_from_arguments(compose(settings(), [ORDER]), "order.AddLine", fields, None, 1)
 
 
 def test_what_a_file_says_is_taken_as_it_is():

@@ -59,18 +59,18 @@ def render_catalogue_page(
     )
 
 
-def snippets(message: JsonObject, channel: JsonObject) -> dict[str, str]:
+def snippets(message: JsonObject, queue: str | None) -> dict[str, str]:
     """Return a command's example JSON body and the programs that send it, by their tab's title.
 
     The programs send only the required fields. The result is empty if the command has no example.
-    The programs publish to a queue, so there are none for shards.
+    Shards have no one `queue`, and get no programs.
     """
     bodies = [example["payload"] for example in message["examples"]]
     if not bodies:
         return {}
     tabs = {"JSON": json_text(bodies[0], indent=2)}
-    if channel["bindings"]["amqp"]["is"] == "queue":
-        tabs |= generate_publisher_code_examples(message, channel["address"], bodies[-1])
+    if queue:
+        tabs |= generate_publisher_code_examples(message, queue, bodies[-1])
     return tabs
 
 
