@@ -5,14 +5,15 @@ from rich.console import Console
 
 from benchmarks.databases import empty_database
 from benchmarks.document import write
+from benchmarks.orders.systems import ORDER_SYSTEMS
 from benchmarks.parts import Parts, chosen
 from benchmarks.peers.environment import install
 from benchmarks.report import sheets
 from benchmarks.results import Results
 from benchmarks.screen import Screen
 from benchmarks.servers import servers
-from benchmarks.settings import Settings, read_settings
-from benchmarks.systems import FASTEST_PEERS, SYSTEMS
+from benchmarks.settings import PARTS, Settings, read_settings
+from benchmarks.systems import FASTEST_PEERS, SYSTEMS, System
 from benchmarks.verify import NotDone
 from worker.tooling.dev.processes import ServerFailed
 
@@ -51,7 +52,7 @@ def measure(settings: Settings, console: Console) -> Results:
         parts = Parts(settings, running, screen, results)
         if "throughput" in settings.parts:
             parts.throughput(chosen(settings), settings.rounds)
-        for part in ("sqlite", "deadlines", "tasks", "scaling", "latency", "growth", "startup"):
+        for part in PARTS[1:]:
             if part in settings.parts:
                 getattr(parts, part)()
     return results
@@ -59,9 +60,11 @@ def measure(settings: Settings, console: Console) -> Results:
 
 def _needed_peers(settings: Settings) -> set[str]:
     """Return the environments to install; none if no part compares the worker with peers."""
-    systems = [SYSTEMS[name] for name in (*chosen(settings), *FASTEST_PEERS)]
-    if {"throughput", "latency", "startup"}.isdisjoint(settings.parts):
-        return set()
+    systems: list[System] = []
+    if {"throughput", "latency", "startup"}.intersection(settings.parts):
+        systems += [SYSTEMS[name] for name in (*chosen(settings), *FASTEST_PEERS)]
+    if "orders" in settings.parts:
+        systems += ORDER_SYSTEMS
     return {system.peer for system in systems if system.peer}
 
 

@@ -8,6 +8,8 @@ from benchmarks.backlog import backlog
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.latency import LOADS, latency
+from benchmarks.orders.measure import OrderMeasurement, measure_backlog, measure_latency
+from benchmarks.orders.systems import ORDER_SYSTEMS
 from benchmarks.results import Results
 from benchmarks.scaling import COUNTS, MEASURE_BY_UNIT
 from benchmarks.screen import Screen
@@ -76,6 +78,21 @@ class Parts:
                     wait = measure_task_latency(seconds, entities, self.servers)
                 self.screen.say(f"{number}: {rate:,.0f} slow tasks/s, empty {wait * 1e3:.1f} ms")
                 self.results.tasks.append(TaskMeasurement(rate, wait))
+
+    def orders(self) -> None:
+        """Compare a whole order, with its deadline, task and payment, with that of job queues."""
+        runs = list(product(range(1, self.settings.rounds + 1), ORDER_SYSTEMS))
+        with self.screen.part("orders", len(runs)):
+            for number, system in runs:
+                label = f"{number}: {system.name}"
+                with self.screen.run(label):
+                    full = measure_backlog(system, self.settings.orders, self.servers)
+                    wait = measure_latency(system, self.settings.seconds, self.servers)
+                self.screen.say(
+                    f"{label}: {full.rate:,.0f} orders/s, {sum(full.cpu.values()):.1f} s of CPU,"
+                    f" {wait * 1e3:.1f} ms"
+                )
+                self.results.orders.setdefault(system.name, []).append(OrderMeasurement(full, wait))
 
     def scaling(self) -> None:
         """Measure how the rate of work that waits grows with shards and with processes."""

@@ -3,7 +3,8 @@
 import os
 import signal
 import subprocess
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from time import monotonic, sleep
 
@@ -50,6 +51,14 @@ class Process:
     @property
     def has_ended(self) -> bool:
         return self._popen is not None and self._popen.poll() is not None
+
+    @contextmanager
+    def suspended(self) -> Iterator[None]:
+        os.killpg(self.pid, signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            os.killpg(self.pid, signal.SIGCONT)
 
     def stop(self, timeout: float = 30) -> int:
         """End the process, gently if it lets us, and return its exit code."""

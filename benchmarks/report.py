@@ -9,6 +9,8 @@ from rich.table import Table
 
 from benchmarks.constants import THREAD_COUNT
 from benchmarks.latency import LOADS
+from benchmarks.orders.measure import OrderMeasurement
+from benchmarks.orders.systems import PGQUEUER
 from benchmarks.results import Results
 from benchmarks.systems import DEADLINE_SYSTEMS, ON_SQLITE
 from benchmarks.tasks import MAX_TASKS_PER_SECOND, SLOW_TASK_SECONDS
@@ -49,6 +51,8 @@ def sheets(results: Results) -> Iterator[Sheet]:
         yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
     if results.tasks:
         yield _tasks(results)
+    if results.orders:
+        yield _orders(results)
     if results.scaling:
         yield _scaling(results)
     if results.latency:
@@ -90,6 +94,24 @@ def _tasks(results: Results) -> Sheet:
         line("ms from a command through an empty task to its result's event", milliseconds, ".1f"),
     ]
     return Sheet("Tasks", ["figure", "median", "spread"], lines)
+
+
+def _orders(results: Results) -> Sheet:
+    def medians(rounds: list[OrderMeasurement]) -> tuple[float, float, float]:
+        backlogs = [each.backlog for each in rounds]
+        rate = median(each.rate for each in backlogs)
+        cpu = median(1000 * sum(each.cpu.values()) / each.commands for each in backlogs)
+        return rate, cpu, median(1000 * each.median_seconds for each in rounds)
+
+    _, base_cpu, base_wait = medians(results.orders[PGQUEUER.name])
+    lines = []
+    for name, rounds in results.orders.items():
+        rate, cpu, wait = medians(rounds)
+        cpu_cells = f"{cpu:.2f}", f"{cpu / base_cpu:.2f}"
+        wait_cells = f"{wait:.1f}", f"{wait / base_wait:.2f}"
+        lines.append([name, f"{rate:,.0f}", *cpu_cells, *wait_cells])
+    header = ["system", "orders/s", "CPU s for 1,000", "ratio", "ms to payment", "ratio"]
+    return Sheet(f"A whole order, with the servers' CPU; ratios to {PGQUEUER.name}", header, lines)
 
 
 def _scaling(results: Results) -> Sheet:

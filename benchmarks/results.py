@@ -5,6 +5,7 @@ from statistics import median
 
 from benchmarks.growth import Case
 from benchmarks.latency import Latency
+from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.systems import PEERS
 from benchmarks.tasks import TaskMeasurement
 from benchmarks.throughput import Measurement
@@ -20,6 +21,7 @@ class Results:
     throughput: dict[str, list[Measurement]] = field(default_factory=dict)
     latency: dict[tuple[str, str, float], list[Latency]] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
+    orders: dict[str, list[OrderMeasurement]] = field(default_factory=dict)
     scaling: dict[tuple[str, int], list[float]] = field(default_factory=dict)
     growth: list[Case] = field(default_factory=list)
     startup: dict[str, list[float]] = field(default_factory=dict)

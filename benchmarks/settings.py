@@ -1,8 +1,8 @@
 import os
 from dataclasses import dataclass
 
-PARTS = ("throughput", "sqlite", "deadlines", "tasks", "scaling", "latency", "growth", "startup")
-DEFAULT_PARTS = PARTS[:5]
+DEFAULT_PARTS = ("throughput", "sqlite", "deadlines", "tasks", "orders", "scaling")
+PARTS = (*DEFAULT_PARTS, "latency", "growth", "startup")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -16,6 +16,7 @@ class Settings:
     rounds: int
     commands: int
     entities: int
+    orders: int
     seconds: float
     inbox_rows: int
     outbox_rows: int
@@ -34,6 +35,7 @@ def read_settings() -> Settings:
         rounds=_number("ROUNDS", 3),
         commands=_number("COMMANDS", 10_000),
         entities=_number("ENTITIES", 1_000),
+        orders=_number("ORDERS", 6_000),
         seconds=_number("SECONDS", 10),
         inbox_rows=_number("INBOX_ROWS", 10_000_000),
         outbox_rows=_number("OUTBOX_ROWS", 1_000_000),

@@ -61,18 +61,19 @@ def _peer(
     )
 
 
-_consume = _python("consumer", "worker", "consume", ready='"consuming"')
-_relay = _python("relay", "worker", "relay", ready='"relaying"')
+CONSUMER = _python("consumer", "worker", "consume", ready='"consuming"')
+RELAY = _python("relay", "worker", "relay", ready='"relaying"')
+TASK_PROCESS = _python("tasks", "worker", "tasks", ready='"running tasks"')
 _ceiling_consume = _python("consumer", "benchmarks.baselines.ceiling_consumer")
 _ceiling_relay = _python("relay", "benchmarks.baselines.ceiling_relay")
 _plain = _python("consumer", "benchmarks.baselines.plain_pika")
 _plain_sqlite = _python("consumer", "benchmarks.baselines.plain_pika_sqlite")
 
 _ALL = (
-    System(name="ours-1", programs=(_relay, _consume), first_in_first_out=True),
+    System(name="ours-1", programs=(RELAY, CONSUMER), first_in_first_out=True),
     System(
         name="ours-2",
-        programs=(_relay, _consume, _consume),
+        programs=(RELAY, CONSUMER, CONSUMER),
         environment={"SINGLE_ACTIVE_CONSUMER": "false"},  # or the second one would stand by
     ),
     System(name="ceiling-1", programs=(_ceiling_relay, _ceiling_consume), first_in_first_out=True),
@@ -104,14 +105,12 @@ _ALL = (
         # psycopg's own way to wait would stop all green threads, not one.
         environment={"PSYCOPG_WAIT_FUNC": "wait_select"},
     ),
-    System(
-        name="ours on SQLite", programs=(_relay, _consume), first_in_first_out=True, sqlite=True
-    ),
+    System(name="ours on SQLite", programs=(RELAY, CONSUMER), first_in_first_out=True, sqlite=True),
     System(name="plain on SQLite", programs=(_plain_sqlite,), first_in_first_out=True, sqlite=True),
-    System(name="no deadline", programs=(_relay, _consume), first_in_first_out=True),
+    System(name="no deadline", programs=(RELAY, CONSUMER), first_in_first_out=True),
     System(
         name="a deadline each",
-        programs=(_relay, _consume),
+        programs=(RELAY, CONSUMER),
         environment={"AGGREGATES": "benchmarks.deadline_aggregate"},
         first_in_first_out=True,
         sets_deadlines=True,
@@ -135,13 +134,12 @@ def system_with_tasks(
     task_seconds: float, processes: int = 1, threads: int = THREAD_COUNT
 ) -> System:
     """Return a relay, a consumer and task processes, where each task sleeps for this long."""
-    tasks = _python("tasks", "worker", "tasks", ready='"running tasks"')
     environment = {
         "AGGREGATES": "benchmarks.task_aggregate",
         "BENCH_TASK_SECONDS": str(task_seconds),
         "BENCH_TASK_THREADS": str(threads),
     }
-    programs = (_relay, *[tasks] * processes, _consume)
+    programs = (RELAY, *[TASK_PROCESS] * processes, CONSUMER)
     return System(name="tasks", programs=programs, environment=environment)
 
 
@@ -149,5 +147,5 @@ def system_that_waits(consumers: int, **settings: str) -> System:
     """Return a relay and consumers whose handler waits in a query of its own."""
     environment = {"AGGREGATES": "benchmarks.waiting_aggregate", **settings}
     return System(
-        name="waiting", programs=(_relay, *[_consume] * consumers), environment=environment
+        name="waiting", programs=(RELAY, *[CONSUMER] * consumers), environment=environment
     )

@@ -44,10 +44,10 @@ def empty_queue(here: Stage, progress: Progress) -> Measurement:
     with here.processes() as processes:
         with here.database.gate():
             hold_back(here, processes)
-            before = _cpu(processes, here.servers)
+            before = cpu_by_role(processes, here.servers)
         seconds = until(lambda: here.broker.count(here.broker.events), len(here.workload), progress)
         wait_until(lambda: _is_settled(here), "the end of the work", 30)
-        after = _cpu(processes, here.servers)
+        after = cpu_by_role(processes, here.servers)
         resident = Counter[str]()
         for process in processes:
             resident[process.role] += memory(process.pid)
@@ -91,7 +91,7 @@ def _is_settled(here: Stage) -> bool:
     return rows == [(0,)] and here.broker.count(here.broker.commands) == 0
 
 
-def _cpu(processes: Sequence[Process], servers: Servers) -> dict[str, float]:
+def cpu_by_role(processes: Sequence[Process], servers: Servers) -> dict[str, float]:
     seconds: defaultdict[str, float] = defaultdict(float)
     for process in processes:
         seconds[process.role] += cpu_seconds(process.pid)

@@ -12,6 +12,8 @@ PACKAGES = {
     "celery": ["celery==5.7.0", "pika>=1.4,<2"],
     "faststream": ["faststream[rabbit,cli]==0.7.8", "psycopg-pool>=3.3,<4"],
     "nameko": ["nameko==2.14.1"],
+    "pgqueuer": ["pgqueuer==1.6.0", "asyncpg==0.32.0", "uvloop==0.24.0"],
+    "dbos": ["dbos==3.9.0"],
 }
 
 
