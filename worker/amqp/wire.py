@@ -1,7 +1,7 @@
 """Converts between pika's message properties and the worker's messages, and names the headers."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from itertools import islice
@@ -90,6 +90,8 @@ _AMQP_TEXT_PROPERTY_NAMES = (
     "app_id",
     "user_id",
 )
+_TYPE_INDEX = _AMQP_TEXT_PROPERTY_NAMES.index("type")
+_REPLY_TO_INDEX = _AMQP_TEXT_PROPERTY_NAMES.index("reply_to")
 # The broker sets such a type when it converts a message from another protocol.
 _MESSAGE_TYPES_TREATED_AS_MISSING = (None, "", "amqp-1.0", "binary")
 # AMQP 1.0 and STOMP put this before a percent-encoded queue name, and RabbitMQ passes it on.
@@ -173,40 +175,21 @@ class ReceivedMessage(NamedTuple):
 
 
 def message_from_pika(
-    properties: BasicProperties,
-    body: bytes,
-    priority_headers: Sequence[str] = (),
-    *,
-    is_stored: bool = False,
+    properties: BasicProperties, body: bytes, priority_headers: Sequence[str] = ()
 ) -> ReceivedMessage:
     """Build a `ReceivedMessage` from pika's properties and a body, trimming oversized headers.
 
     If there are too many headers, those named in `priority_headers` are kept first.
     """
     raw = vars(properties)
-    texts = {
-        name: None if raw[name] is None else to_storable_text(raw[name], MAX_AMQP_PROPERTY_BYTES)
-        for name in _AMQP_TEXT_PROPERTY_NAMES
-    }
     headers = properties.headers or {}
-    if texts["type"] in _MESSAGE_TYPES_TREATED_AS_MISSING:
-        type_header = headers.get("type")
-        if isinstance(type_header, str) and type_header:
-            texts["type"] = to_storable_text(type_header, MAX_AMQP_PROPERTY_BYTES)
-    reply_to = texts["reply_to"]
-    if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX_PATTERN.match(reply_to)):
-        texts["reply_to"] = to_storable_text(
-            unquote(reply_to[prefix.end() :]), MAX_AMQP_PROPERTY_BYTES
-        )
+    texts = _read_text_properties(raw, headers)
     properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
     if properties_bytes > HEADER_TRIMMING_THRESHOLD_BYTES or len(headers) > MAX_HEADERS_PER_MESSAGE:
         preferred = {name: headers[name] for name in priority_headers if name in headers}
-        headers = _limit_header_count(preferred | headers)
-        headers = {name: _limit_header_value(value) for name, value in headers.items()}
+        headers = _trim_headers(preferred | headers)
     size = len(body) + DECODED_PROPERTIES_MEMORY_FACTOR * properties_bytes
-    return ReceivedMessage._make(
-        (body, *texts.values(), headers, size, properties.timestamp, is_stored)
-    )
+    return ReceivedMessage._make((body, *texts, headers, size, properties.timestamp, False))
 
 
 def message_from_stored_command(command: StoredCommand) -> ReceivedMessage:
@@ -215,16 +198,39 @@ def message_from_stored_command(command: StoredCommand) -> ReceivedMessage:
     headers = properties.get("headers")
     if not isinstance(headers, dict):
         headers = {}
-    texts = {name: properties.get(name) for name in _AMQP_TEXT_PROPERTY_NAMES}
-    message = message_from_pika(
-        BasicProperties(headers=headers, **texts), command.body, is_stored=True
-    )
-    if FOREIGN_EVENT_HEADER not in headers:
-        return message
-    timestamp = properties.get("timestamp")
-    return message._replace(
-        headers=headers, timestamp=timestamp if isinstance(timestamp, int) else None
-    )
+    texts = _read_text_properties(properties, headers)
+    timestamp = None
+    if FOREIGN_EVENT_HEADER in headers:  # Its envelope is kept whole.
+        if isinstance(properties.get("timestamp"), int):
+            timestamp = properties["timestamp"]
+    elif len(headers) > MAX_HEADERS_PER_MESSAGE:
+        headers = _trim_headers(headers)
+    body = command.body
+    return ReceivedMessage._make((body, *texts, headers, len(body), timestamp, True))
+
+
+def _read_text_properties(
+    properties: Mapping[str, Any], headers: Mapping[str, Any]
+) -> list[str | None]:
+    """Return the values of `_AMQP_TEXT_PROPERTY_NAMES`, in forms that can be stored."""
+    texts = [
+        None if value is None else to_storable_text(value, MAX_AMQP_PROPERTY_BYTES)
+        for value in map(properties.get, _AMQP_TEXT_PROPERTY_NAMES)
+    ]
+    if texts[_TYPE_INDEX] in _MESSAGE_TYPES_TREATED_AS_MISSING:
+        type_header = headers.get("type")
+        if isinstance(type_header, str) and type_header:
+            texts[_TYPE_INDEX] = to_storable_text(type_header, MAX_AMQP_PROPERTY_BYTES)
+    reply_to = texts[_REPLY_TO_INDEX]
+    if reply_to and (prefix := _QUEUE_ADDRESS_PREFIX_PATTERN.match(reply_to)):
+        queue = unquote(reply_to[prefix.end() :])
+        texts[_REPLY_TO_INDEX] = to_storable_text(queue, MAX_AMQP_PROPERTY_BYTES)
+    return texts
+
+
+def _trim_headers(headers: dict[str, Any]) -> dict[str, Any]:
+    kept = _limit_header_count(headers)
+    return {name: _limit_header_value(value) for name, value in kept.items()}
 
 
 def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:

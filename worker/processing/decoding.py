@@ -157,7 +157,7 @@ class CommandDecoder:
 
     def _parse_body(self, message: ReceivedMessage) -> dict[str, Any]:
         if len(message.body) > _OVERSIZED_BODY_PARSE_LIMIT_FACTOR * self._max_bytes:
-            raise self._build_too_large_error(message)
+            raise too_large_error(len(message.body), self._max_bytes)
         try:
             return parse_json_body(message.body)
         except Undecodable:
@@ -169,7 +169,7 @@ class CommandDecoder:
         if message.is_foreign_event:
             raise Undecodable("invalid", "It is a foreign event, and not a command.")
         if len(message.body) > self._max_bytes:
-            raise self._build_too_large_error(message)
+            raise too_large_error(len(message.body), self._max_bytes)
         if reason := describe_unsupported_content_type(message):
             raise Undecodable("malformed", reason)
         if not message.type:  # some senders put it into the body
@@ -213,11 +213,9 @@ class CommandDecoder:
         """Return the name of `command_id` in the body; a schema can change it with `data_key`."""
         return self._codec.command_id_name(message.type or "", read_schema_version(message.headers))
 
-    def _build_too_large_error(self, message: ReceivedMessage) -> Undecodable:
-        size = len(message.body)
-        return Undecodable(
-            FAILURE_KIND_TOO_LARGE, f"The body has {size} bytes, more than {self._max_bytes}."
-        )
+
+def too_large_error(size: int, max_bytes: int) -> Undecodable:
+    return Undecodable(FAILURE_KIND_TOO_LARGE, f"The body has {size} bytes, more than {max_bytes}.")
 
 
 def may_be_known_to_another_release(fault: Undecodable) -> bool:

@@ -4,6 +4,7 @@ import json
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
+from functools import cache
 from itertools import chain
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -31,15 +32,22 @@ from persistence.waiting.kinds import (
     NewWaitingCommand,
     Origin,
 )
+from schemas.base import CommandSchema
 from schemas.defaults import constant_defaults, content_without_defaults
+from schemas.digests import command_digest
 from worker.amqp import wire
 from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
-from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.decoding import DecodedMessage, too_large_error
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
 from worker.processing.ownership import require_own_follow_up
 from worker.processing.read_back import find_changed_field
-from worker.processing.subjects import subject_in_body, subject_of_command
+from worker.processing.subjects import (
+    only_named_subject,
+    subject_of_command,
+    values_in_task_content,
+)
+from worker.runtime.exceptions import as_failure
 
 FIRST_ATTEMPT = CommandAttempt(number=1, first=1, history=[])
 
@@ -71,13 +79,21 @@ class EncodedFollowUp(NamedTuple):
     subject: Subject | None = None
 
 
+class _OwnCommand(NamedTuple):
+    """A command that the component sends itself: as stored, as parsed JSON, and as read back."""
+
+    message: StoredCommand
+    content: dict[str, Any]
+    digest: str
+    command: Command
+
+
 class FollowUpEncoder:
     """Turns follow-ups into messages, and checks that each can be read back. Stores nothing."""
 
     def __init__(self, component: Component) -> None:
         self._component = component
         self._settings = component.settings
-        self._decoder = CommandDecoder(component.codec, self._settings.max_message_bytes)
 
     def encode(
         self,
@@ -109,7 +125,7 @@ class FollowUpEncoder:
                 f" {MAX_FOLLOW_UPS_PER_COMMAND:,}. Let a follow-up schedule the rest."
             )
         for follow_up in follow_ups:
-            self._require_handler(follow_up.command, _describe(follow_up.command))
+            self._require_handler(follow_up.command, "follow-up")
         ids = self._derive_ids(commands, cause)
         if by_reaction:
             ids = chain(ids, self._derive_ids_of_reactions(by_reaction, cause))
@@ -131,7 +147,7 @@ class FollowUpEncoder:
         origin: Origin,
         correlation_id: str,
     ) -> DecodedMessage:
-        """Build the message of a command that the component sends itself, and read it back.
+        """Build the message of a command that was made of a foreign event, and read it back.
 
         Args:
             command: The command. Its own `command_id` is not used.
@@ -143,43 +159,47 @@ class FollowUpEncoder:
         Raises:
             InvalidFollowUp: The command is unknown, or cannot be encoded and read back.
         """
-        is_translated = isinstance(origin, FromEvent)
-        subject = (
-            f"The command {type(command).__qualname__}" if is_translated else _describe(command)
-        )
-        self._require_handler(command, subject)
+        self._require_handler(command, "command")
+        own = self._encode_and_read_back(command, command_id, cause, origin, correlation_id)
+        message = wire.message_from_stored_command(own.message)
+        return DecodedMessage(message, own.command.command_id, own.digest, own.command)
+
+    def _encode_and_read_back(
+        self,
+        command: Command,
+        command_id: UUID,
+        cause: wire.ReceivedMessage,
+        origin: Origin,
+        correlation_id: str,
+    ) -> _OwnCommand:
+        codec = self._component.codec
+        name = _describe(command, "command" if isinstance(origin, FromEvent) else "follow-up")
         try:
-            type_, version, body = self._component.codec.encode_with_id(command, command_id)
+            type_, _, text = codec.encode_with_id(command, command_id)
         except Exception as error:  # A project's fields and hooks can raise anything.
-            raise InvalidFollowUp(f"{subject} cannot be encoded: {plain_error(error)}") from error
-        headers = self._inherited_headers(cause, type_, command_id)
-        headers[wire.SCHEMA_VERSION_HEADER] = version
+            raise InvalidFollowUp(f"{name} cannot be encoded: {plain_error(error)}") from error
+        body = text.encode()
+        try:
+            if len(body) > self._settings.max_message_bytes:
+                raise too_large_error(len(body), self._settings.max_message_bytes)
+            content, read_back = codec.read_back(command, command_id, body)
+            digest = command_digest(type_, content)
+        except BaseException as error:  # So can its classes, and they may try to exit.
+            failure = as_failure(error)
+            raise InvalidFollowUp(f"{name} cannot be read back: {failure}") from failure
+        _require_unchanged(command, command_id, read_back, name)
+
+        message_id = str(command_id)
+        headers = self._inherited_headers(cause, type_, message_id)
         headers |= encode_origin(origin)
-        if isinstance(command, InternalCommand):
-            headers[INTERNAL_COMMAND_HEADER] = 1
-        defaults = constant_defaults(self._component.codec.newest_schema(command))
-        if defaults:
-            headers[DEFAULTS_HEADER] = json.dumps([*defaults], separators=(",", ":"))
-        headers |= encode_attempt(FIRST_ATTEMPT)
+        headers |= _headers_of_schema(codec.newest_schema(command))
         properties = {
             "type": type_,
-            "message_id": str(command_id),
+            "message_id": message_id,
             "correlation_id": correlation_id,
             "headers": headers,
         }
-        message = wire.message_from_stored_command(StoredCommand(body.encode(), properties))
-
-        decoded = self._decoder.decode(message)
-        if decoded.command is None or decoded.command_id != command_id:
-            problem = decoded.error or "it has another command_id then"
-            raise InvalidFollowUp(f"{subject} cannot be read back: {problem}") from decoded.error
-        changed_field = find_changed_field(command, decoded.command)
-        if changed_field:
-            raise InvalidFollowUp(
-                f"{subject} cannot be read back: its message loses or changes the value of"
-                f" `{changed_field}`. Check the type of that value, and the command's schema."
-            )
-        return decoded
+        return _OwnCommand(StoredCommand(body, properties), content, digest, read_back)
 
     def _derive_ids(self, commands: Sequence[Command], cause: Command) -> Iterator[UUID]:
         """Yield the id of each follow-up. The rules must not change: other systems keep the ids."""
@@ -189,14 +209,15 @@ class FollowUpEncoder:
             scope.append(self._settings.component_name)
         # These return what they find, such as a task for each account, so positions can shift.
         may_shift = is_run or isinstance(cause, Task)
-        count_by_class = Counter(map(type, commands))
-        count_by_content = Counter[tuple[str, str]]()
+        repeated_classes = _repeated_classes(commands) if may_shift else ()
+        count_by_content: dict[tuple[str, str], int] = {}
         for position, command in enumerate(commands):
             type_ = self._component.codec.type_of(command)
-            if may_shift and count_by_class[type(command)] > 1:
+            if type(command) in repeated_classes:
                 content = self._content_as_text(command)
-                yield derive_command_id(*scope, type_, content, count_by_content[type_, content])
-                count_by_content[type_, content] += 1
+                equal_count = count_by_content.get((type_, content), 0)
+                yield derive_command_id(*scope, type_, content, equal_count)
+                count_by_content[type_, content] = equal_count + 1
             elif is_run:
                 yield derive_command_id(*scope, type_)
             else:
@@ -237,26 +258,28 @@ class FollowUpEncoder:
             )
         origin = FromCommand(cause_id)
         correlation_id = cause.correlation_id or str(cause_id)
-        decoded = self.encode_command(command, command_id, cause, origin, correlation_id)
-        assert decoded.command is not None
-        message = decoded.message.to_stored_command()
-        if isinstance(decoded.command, Task):
-            subject = subject_in_body(self._component, decoded.message)
+        own = self._encode_and_read_back(command, command_id, cause, origin, correlation_id)
+        component = self._component
+        if isinstance(own.command, Task):
+            values = values_in_task_content(component, own.message.properties["type"], own.content)
+            subject = only_named_subject(component, values)
         else:
-            subject = subject_of_command(self._component, decoded.command)
-        return EncodedFollowUp(
-            decoded.command, command_id, decoded.digest, message, due_at, subject
-        )
+            subject = subject_of_command(component, own.command)
+        return EncodedFollowUp(own.command, command_id, own.digest, own.message, due_at, subject)
 
-    def _require_handler(self, command: Command, subject: str) -> None:
+    def _require_handler(self, command: Command, noun: str) -> None:
         if isinstance(command, Task):
             if type(command) not in self._component.handler_by_task:
-                raise InvalidFollowUp(f"{subject} is not a task of any class in TASK_HANDLERS.")
+                raise InvalidFollowUp(
+                    f"{_describe(command, noun)} is not a task of any class in TASK_HANDLERS."
+                )
         elif self._component.aggregate_for(command) is None:
-            raise InvalidFollowUp(f"{subject} is not a command of any aggregate in AGGREGATES.")
+            raise InvalidFollowUp(
+                f"{_describe(command, noun)} is not a command of any aggregate in AGGREGATES."
+            )
 
     def _inherited_headers(
-        self, cause: wire.ReceivedMessage, type_: str, command_id: UUID
+        self, cause: wire.ReceivedMessage, type_: str, message_id: str
     ) -> dict[str, Any]:
         """Return the correlation headers and the trace context that a follow-up inherits."""
         headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
@@ -267,12 +290,41 @@ class FollowUpEncoder:
         tracing = self._component.tracing
         if tracing.is_enabled:
             queue = self._settings.command_queue
-            headers |= tracing.trace_outgoing_message(queue, type_, str(command_id))
+            headers |= tracing.trace_outgoing_message(queue, type_, message_id)
         return headers
 
 
-def _describe(command: Command) -> str:
-    return f"The follow-up {type(command).__qualname__}"
+@cache
+def _headers_of_schema(schema: CommandSchema) -> dict[str, Any]:
+    """Return the headers that all new stored commands of one class have."""
+    headers: dict[str, Any] = {wire.SCHEMA_VERSION_HEADER: schema.version}
+    if issubclass(schema.message, InternalCommand):
+        headers[INTERNAL_COMMAND_HEADER] = 1
+    if defaults := constant_defaults(schema):
+        paths = json.dumps([*defaults], separators=(",", ":"))
+        headers[DEFAULTS_HEADER] = wire.to_storable_text(paths, wire.MAX_DEFAULTS_HEADER_BYTES)
+    return headers | encode_attempt(FIRST_ATTEMPT)
+
+
+def _require_unchanged(command: Command, command_id: UUID, read_back: Command, name: str) -> None:
+    if read_back.command_id != command_id:
+        raise InvalidFollowUp(f"{name} cannot be read back: it has another command_id then")
+    changed_field = find_changed_field(command, read_back)
+    if changed_field:
+        raise InvalidFollowUp(
+            f"{name} cannot be read back: its message loses or changes the value of"
+            f" `{changed_field}`. Check the type of that value, and the command's schema."
+        )
+
+
+def _repeated_classes(commands: Sequence[Command]) -> set[type[Command]]:
+    if len(commands) == 1:
+        return set()
+    return {cls for cls, count in Counter(map(type, commands)).items() if count > 1}
+
+
+def _describe(command: Command, noun: str = "follow-up") -> str:
+    return f"The {noun} {type(command).__qualname__}"
 
 
 def _storable_due_time(follow_up: FollowUp, now: datetime) -> datetime | None:
@@ -296,9 +348,9 @@ def store_follow_ups(
     """
     ids_elsewhere = []
     for follow_up in follow_ups:
-        own_subject = follow_up.subject or subject
-        store_follow_up(unit, component, follow_up._replace(subject=own_subject))
-        if subject is None or own_subject != subject:
+        stored = follow_up if follow_up.subject else follow_up._replace(subject=subject)
+        store_follow_up(unit, component, stored)
+        if subject is None or stored.subject != subject:
             ids_elsewhere.append(follow_up.command_id)
     return ids_elsewhere
 

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import fields, is_dataclass
 from datetime import UTC, datetime
 from enum import Enum
+from functools import cache
 from typing import Any
 
 from domain.messages import Command
@@ -21,13 +22,22 @@ def find_changed_field(original: Command, read_back: Command) -> str | None:
 
     A written schema can mark a field as `load_only`, or convert its value in a hook.
     """
-    names = [name for name in _constructor_fields(original) if name not in _FIELDS_NOT_COMPARED]
-    parts = ((name, getattr(original, name), getattr(read_back, name, _MISSING)) for name in names)
-    return _first_changed_part(parts)
+    for name in _constructor_fields(original):
+        if name not in _FIELDS_NOT_COMPARED:
+            path = _find_change(name, getattr(original, name), getattr(read_back, name, _MISSING))
+            if path:
+                return path
+    return None
 
 
 def _constructor_fields(value: Any) -> list[str]:
-    return [field.name for field in fields(value) if field.init]
+    dataclass: Any = type(value)
+    return _constructor_fields_of_class(dataclass)
+
+
+@cache
+def _constructor_fields_of_class(dataclass: Any) -> list[str]:
+    return [field.name for field in fields(dataclass) if field.init]
 
 
 def _first_changed_part(parts: Iterable[_PartToCompare]) -> str | None:

@@ -65,8 +65,15 @@ def task_values(component: Component, task: ReceivedMessage) -> list[tuple[str, 
         content = parse_json_body(task.body)
     except Undecodable:  # A body that is no JSON has no fields.
         return []
-    is_known = task.type in component.handler_by_task_type
-    attributes = _attributes_by_json_key(component, task.type) if is_known else {}
+    return values_in_task_content(component, task.type, content)
+
+
+def values_in_task_content(
+    component: Component, task_type: str | None, content: dict[str, Any]
+) -> list[tuple[str, Any]]:
+    """Do as `task_values` does, for JSON that is already parsed."""
+    is_known = task_type in component.handler_by_task_type
+    attributes = _attributes_by_json_key(component, task_type) if is_known else {}
     return [(attributes.get(key, key), value) for key, value in named_values("", content)]
 
 
