@@ -184,7 +184,7 @@ retries = _table_with_serial_id(
     sa.Column("due_at", Timestamp, nullable=False),
     # The message as it was delivered: its body and its AMQP properties.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
-    sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("properties", OrjsonColumnType, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
     sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("attempt", sa.Integer),
@@ -253,6 +253,10 @@ retries = _table_with_serial_id(
     ),
     sa.Index("ix_retries_joined", "joins", "due_at", **_partial_index_options(JOINED_ROW_SQL)),
     sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
+    info=_BINARY_COPY_TABLE_MARKER,
+    # A batch raises the crash counts of all rows of a page. If their new versions fit into that
+    # page, PostgreSQL adds no index entries for them.
+    postgresql_with={"fillfactor": "50"},
 )
 sa.Index(
     "ix_retries_deadlines",

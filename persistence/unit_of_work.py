@@ -39,7 +39,7 @@ from persistence.engine.bulk import (
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.inbox.store import Inbox
-from persistence.outbox.store import Outbox, relay_lock_and_channel_name
+from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.task_claims import TaskRows
 from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
@@ -299,12 +299,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             PersistenceError: A write failed.
         """
         self._is_written = True
-        small_update = self._run_write_step(self._take_small_update)
+        small_write = self._run_write_step(self._take_small_write)
         for identity_map in self._identity_maps.values():
-            self._run_write_step(identity_map.write)  # all but the rows of `small_update`
+            self._run_write_step(identity_map.write)  # all but the rows of `small_write`
         if self._session:
             self._run_write_step(self._session.flush)
-        self._write_buffers(small_update)
+        self._write_buffers(small_write)
         self._run_write_step(self.waiting.write_postponements)
         self._run_write_step(self.waiting.advance_wait_lists)
 
@@ -313,36 +313,35 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         with _translate_write_errors():
             return step()
 
-    def _write_buffers(self, small_update: TableRows | None) -> None:
-        """Write the inbox, the outbox, waiting commands and dead letters, and the small UPDATE."""
+    def _write_buffers(self, small_write: TableRows | None) -> None:
+        """Write the inbox, the outbox, waiting commands and dead letters, and `small_write`."""
         buffers = (self.inbox, self.outbox, self.waiting, self.dead_letters)
         inserts = [buffer.pending_inserts for buffer in buffers]
-        channel = relay_lock_and_channel_name(self._component_name)
-        payload = " ".join(self.outbox.kinds)
+        notifications = self.outbox.notifications + self.waiting.notifications
         writes: list[WriteStatement | TableRows] = [
             self.inbox.pending_updates,
             *self.waiting.changes,
             *inserts,
             self.inbox.pending_subjects,
         ]
-        if small_update:
-            for step in plan_writes(self._transaction, [small_update, *writes], channel, payload):
-                self._run_write_step(partial(self._run_combined_write, step, small_update.table))
+        if small_write:
+            for step in plan_writes(self._transaction, [small_write, *writes], notifications):
+                self._run_write_step(partial(self._run_combined_write, step, small_write.table))
         else:
-            for step in plan_writes(self._transaction, writes, channel, payload):
+            for step in plan_writes(self._transaction, writes, notifications):
                 self._run_write_step(step)
 
-    def _take_small_update(self) -> TableRows | None:
-        """Take over a small UPDATE of aggregates, to send it with the inbox and save a round trip.
+    def _take_small_write(self) -> TableRows | None:
+        """Take over a small write of aggregates, to send it with the inbox and save a round trip.
 
-        This delays the UPDATE. So it is done only if the transaction has used no other type of
+        This delays the write. So it is done only if the transaction has used no other type of
         aggregate and no session, whose writes might depend on it.
         """
         used_maps = [
             identity_map for identity_map in self._identity_maps.values() if identity_map.is_used
         ]
         if len(used_maps) == 1 and self._session is None:
-            return used_maps[0].take_small_update()
+            return used_maps[0].take_small_write()
         return None
 
     def _run_combined_write(self, step: Callable[[], None], table: Table) -> None:

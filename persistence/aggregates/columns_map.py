@@ -99,22 +99,30 @@ class ColumnsMap(IdentityMap[D]):
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
 
-    def take_small_update(self) -> bulk.TableRows | None:
+    def take_small_write(self) -> bulk.TableRows | None:
         is_small = len(self._tracked) < bulk.MIN_ROWS_FOR_COPY
         if not (is_small and self._transaction.database.can_combine_writes(self._table)):
             return None
         changed = [entry for entry in self._tracked.values() if entry.is_changed]
-        only_updates = all(entry.dto is not None and entry.stored is not None for entry in changed)
-        have_same_columns = not any(self._oversized_by_id.values())
-        if not (changed and only_updates and have_same_columns):
+        if not changed or any(entry.dto is None for entry in changed):
             return None
         changed.sort(key=lambda entry: id_sort_key(entry.key))
-        values = [self._values_to_update(entry) for entry in changed]
+        new_count = sum(entry.stored is None for entry in changed)
+        have_same_columns = not any(self._oversized_by_id.values())
+        key: tuple[str, ...]
+        if new_count == 0 and have_same_columns:
+            values = [self._values_to_update(entry) for entry in changed]
+            key = (self._column_keys["id"],)
+        elif new_count == len(changed) and self._removed_versions is None:
+            values = [self._column_values(entry.dto) for entry in changed]
+            key = ()
+        else:
+            return None
         checked = check_rows_before_storing(
             self._table, values, self._transaction.database.engine.name
         )
         self._mark_written(changed)
-        return bulk.TableRows(self._table, checked, key=(self._column_keys["id"],))
+        return bulk.TableRows(self._table, checked, key)
 
     def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         if new := [

@@ -281,8 +281,8 @@ class IdentityMap(ABC, Generic[D]):
         """Whether the transaction has looked up any aggregate of this type."""
         return bool(self._tracked)
 
-    def take_small_update(self) -> TableRows | None:
-        """Return changed rows if they fit one small UPDATE, and mark them written; else None."""
+    def take_small_write(self) -> TableRows | None:
+        """Return changed rows if they fit one small statement, and mark them written; else None."""
         return None
 
     def write(self) -> None:

@@ -49,6 +49,13 @@ class WriteStatement(NamedTuple):
     on_result: Callable[[Sequence[Any]], None]
 
 
+class Notification(NamedTuple):
+    """A PostgreSQL NOTIFY, which is delivered at the commit."""
+
+    channel: str
+    payload: str = ""
+
+
 def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowValues]) -> None:
     """Insert rows that all have the same columns.
 
@@ -68,7 +75,7 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowVal
     ):
         schema = transaction.connection.dialect.identifier_preparer.schema_for_object(table)
         copy, options = row_encoding.build_sql_copy_statement(table, column_keys, schema)
-        values = row_encoding.rows_to_driver_tuples(table, rows)
+        values = row_encoding.rows_to_copy_tuples(table, rows)
         result = transaction.connection.exec_driver_sql(copy, values, options)
     elif can_send_in_bulk and row_encoding.can_send_rows_as_json(table):
         statement = row_encoding.build_bulk_write_from_json(table, column_keys)
@@ -168,8 +175,7 @@ class InsertBuffer:
 def plan_writes(
     transaction: Transaction,
     writes: Iterable[WriteStatement | TableRows],
-    channel: str,
-    payload: str,
+    notifications: Sequence[Notification],
 ) -> Iterator[Callable[[], None]]:
     """Yield functions that run a batch's database writes in few statements; call them in order.
 
@@ -179,8 +185,7 @@ def plan_writes(
     Args:
         transaction: The transaction to write in.
         writes: The statements and rows to write.
-        channel: The PostgreSQL channel to notify.
-        payload: The payload of the notification. If it is empty, none is sent.
+        notifications: What to send on PostgreSQL.
     """
     small_writes: list[WriteStatement | TableRows] = []
     separate_inserts = []
@@ -199,15 +204,14 @@ def plan_writes(
             yield partial(update_rows, transaction, write.table, write.key, write.rows)
         else:
             separate_inserts.append(partial(insert_rows, transaction, write.table, write.rows))
-    yield partial(_execute_writes_combined_if_possible, transaction, small_writes, channel, payload)
+    yield partial(_execute_writes_combined_if_possible, transaction, small_writes, notifications)
     yield from separate_inserts
 
 
 def _execute_writes_combined_if_possible(
     transaction: Transaction,
     writes: Iterable[WriteStatement | TableRows],
-    channel: str,
-    payload: str,
+    notifications: Sequence[Notification],
 ) -> None:
     """Run small database writes: as one statement with NOTIFY on PostgreSQL, singly on SQLite."""
     changes = [
@@ -218,12 +222,14 @@ def _execute_writes_combined_if_possible(
         for change in changes:
             result = transaction.execute(change.statement, change.parameters)
             change.on_result(result.scalars().all())
-    elif changes or payload:
-        parameters = {"channel": channel, "news": payload}
+    elif changes or notifications:
+        parameters: dict[str, Any] = {}
+        for number, (channel, payload) in enumerate(notifications):
+            parameters |= {f"channel_{number}": channel, f"payload_{number}": payload}
         for change in changes:
             parameters |= change.parameters
         statements = tuple(change.statement for change in changes)
-        combined = _combine_statements_as_ctes(statements, notifies=bool(payload))
+        combined = _combine_statements_as_ctes(statements, len(notifications))
         row = transaction.execute(combined, parameters).one()
         for change, returned_values in zip(changes, row, strict=False):
             change.on_result(returned_values or [])
@@ -231,13 +237,15 @@ def _execute_writes_combined_if_possible(
 
 @cache
 def _combine_statements_as_ctes(
-    statements: tuple[ReturningStatement, ...], *, notifies: bool
+    statements: tuple[ReturningStatement, ...], notification_count: int
 ) -> sa.Select[Any]:
     """Build a SELECT that runs each statement as a CTE, and returns an array for each."""
     ctes = [statement.cte(f"part_{number}") for number, statement in enumerate(statements)]
     columns: list[Any] = [sa.select(sa.func.array_agg(*cte.c)).scalar_subquery() for cte in ctes]
-    if notifies:
-        columns.append(sa.func.pg_notify(sa.bindparam("channel"), sa.bindparam("news")))
+    for number in range(notification_count):
+        channel = sa.bindparam(f"channel_{number}", type_=sa.Text)
+        payload = sa.bindparam(f"payload_{number}", type_=sa.Text)
+        columns.append(sa.func.pg_notify(channel, payload))
     return sa.select(*columns)
 
 

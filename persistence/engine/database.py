@@ -133,6 +133,17 @@ class Database(AbstractContextManager["Database"]):
         with self._reading() as connection:
             return connection.execute(query, values).all()
 
+    def read_without_transaction(
+        self, query: sa.Executable, values: Mapping[str, Any] | None = None
+    ) -> Sequence[Any]:
+        """Do as `read` does, for a loop that polls.
+
+        This saves two round trips, and the rollback after which psycopg forgets every statement
+        that it has prepared.
+        """
+        with translate_driver_errors(), self.autocommit_connection() as connection:
+            return connection.execute(query, values).all()
+
     def read_by_index(
         self, query: sa.Executable, values: Mapping[str, Any] | None = None
     ) -> Sequence[Any]:

@@ -24,6 +24,10 @@ uuid_sort_key = attrgetter("int")
 
 MAX_CHARTED_ROWS = 100_000  # only this many of a table's latest rows are counted
 
+# PostgreSQL reuses a plan only if a new one would not look cheaper, and assumes this length for the
+# reusable one. So a shorter list of ids is filled up with repeats, which cost less than planning.
+_ASSUMED_ARRAY_LENGTH = 10
+
 
 class _IdArrayLiteral(UserDefinedType[Any]):
     """A SQLAlchemy type that sends a list of ids as one array literal, for speed."""
@@ -36,6 +40,7 @@ class _IdArrayLiteral(UserDefinedType[Any]):
                 id.int.to_bytes(16).hex() if isinstance(id, UUID) else _array_element(id)
                 for id in ids
             ]
+            texts += texts[:1] * (_ASSUMED_ARRAY_LENGTH - len(texts))
             return "{" + ",".join(texts) + "}"
 
         return to_literal

@@ -68,9 +68,8 @@ def encode_rows_as_json_parameter(
         StatementRefused: A value cannot be encoded.
     """
     column_keys = list(map(str, rows[0]))  # orjson refuses SQLAlchemy's subclass of str as a key.
-    records = [
-        dict(zip(column_keys, row, strict=True)) for row in rows_to_driver_tuples(table, rows)
-    ]
+    tuples = _rows_to_tuples(table, rows, _bind_processors(table, tuple(rows[0])))
+    records = [dict(zip(column_keys, row, strict=True)) for row in tuples]
     # Leave these to `_encode_for_json`: orjson would round a UTC offset that has seconds, and
     # would accept any dataclass.
     options = orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_DATACLASS
@@ -103,14 +102,25 @@ def _encode_for_json(value: object) -> str:
     raise TypeError(f"a column cannot store a {type(value).__name__}")
 
 
-def rows_to_driver_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
-    """Convert rows to tuples for the driver, by applying the type of each column.
+def rows_to_copy_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:
+    """Convert rows for the statement of `build_sql_copy_statement`.
 
     Raises:
         StatementRefused: The type of a column does not accept a value.
     """
+    processors = _bind_processors(table, tuple(rows[0]))
+    if table.info.get("binary"):  # The driver is told the types then, and takes bytes unwrapped.
+        unwrapped = (name for name in processors if isinstance(table.c[name].type, sa.LargeBinary))
+        processors = processors | dict.fromkeys(unwrapped)
+    return _rows_to_tuples(table, rows, processors)
+
+
+def _rows_to_tuples(
+    table: sa.Table, rows: Sequence[dict[str, Any]], processors: dict[str, Any]
+) -> list[tuple[Any, ...]]:
+    """Convert rows to tuples for the driver, by applying the type of each column."""
     columns = []
-    for name, convert in _bind_processors(table, tuple(rows[0])).items():
+    for name, convert in processors.items():
         values = list(map(itemgetter(name), rows))
         if convert:
             try:

@@ -6,7 +6,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.engine.bulk import InsertBuffer, check_affected_row_count
+from persistence.engine.bulk import InsertBuffer, Notification, check_affected_row_count
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, translate_driver_errors
 from persistence.engine.queries import (
@@ -39,6 +39,12 @@ class Outbox(InsertBuffer):
             MESSAGE_KIND_EVENT if row["reply_to"] is None else MESSAGE_KIND_REPLY
             for row in self._rows
         }
+
+    @property
+    def notifications(self) -> list[Notification]:
+        """The notification that wakes the relay, if there is anything to publish."""
+        channel = relay_lock_and_channel_name(self._component_name)
+        return [Notification(channel, " ".join(self.kinds))] if self._rows else []
 
     def add(
         self,

@@ -1,6 +1,6 @@
 """The statements by which the scheduler finds and reads the waiting commands that are due."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from functools import cache
@@ -37,18 +37,24 @@ from persistence.waiting.wait_lists import (
 )
 
 WAIT_LISTS_PER_STALL_CHECK = 500
+# Up to this many due rows of one aggregate are applied without being moved into its line.
+MAX_UNPLACED_ROWS = 16
+# A due row's message is read with it up to this size. A larger one may not fit into the batch.
+MAX_BODY_BYTES_READ_AHEAD = 4096
 _LOWEST_UUID = UUID(int=0)
 
 
 class BatchCandidateRow(NamedTuple):
     """A waiting command that may be put into the next batch, with the size of its body.
 
-    `shares_list` is true if it was scheduled for a date, and its wait list has other commands.
+    `needs_place` is true if it was scheduled for a date, and must be moved into the line of its
+    wait list before it runs. `message` is None if that has not been read.
     """
 
     row: WaitingCommand
     body_bytes: int
-    shares_list: bool = False
+    needs_place: bool = False
+    message: StoredCommand | None = None
 
 
 class DueRowEnqueueResult(NamedTuple):
@@ -86,10 +92,7 @@ class DueCommands:
         results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
         first = Position(results[0].due_at, results[0].id) if results else None
         self._scan.end(first, now, has_skipped_rows=bool(skipped_keys or skipped_row_ids))
-        return [
-            BatchCandidateRow(decode_row(result), result[-2], bool(result[-1]))
-            for result in results
-        ]
+        return _decode_due_rows(results)
 
     def next_due_at(self, after: datetime, until: datetime) -> datetime | None:
         """Return the earliest time in this period at which a waiting command becomes due."""
@@ -172,10 +175,35 @@ class DueCommands:
     def _query_outside_transaction(
         self, statement: sa.Executable, **parameters: object
     ) -> Sequence[Any]:
-        """Run a query outside any transaction, which saves two round trips."""
         parameters = {"component": self._component_name, **parameters}
-        with translate_driver_errors(), self._database.autocommit_connection() as connection:
-            return connection.execute(statement, parameters).all()
+        return self._database.read_without_transaction(statement, parameters)
+
+
+def _decode_due_rows(results: Sequence[Any]) -> list[BatchCandidateRow]:
+    rows = [decode_row(result) for result in results]
+    row_ids = {row.id for row in rows}
+    crashed_row_ids = _ids_in_crashed_lists(rows)
+    candidates = []
+    for row, result in zip(rows, results, strict=True):
+        body_bytes, first_dated_id, body, properties = result[-4:]
+        # The results have a short list from its beginning if they have its first row.
+        runs_unplaced = first_dated_id in row_ids and row.id not in crashed_row_ids
+        needs_place = first_dated_id is not None and not runs_unplaced
+        message = None if body is None else StoredCommand(body, properties)
+        candidates.append(BatchCandidateRow(row, body_bytes, needs_place, message))
+    return candidates
+
+
+def _ids_in_crashed_lists(rows: Sequence[WaitingCommand]) -> set[int]:
+    """Return the rows of each list that has several of these, and a crash count among them.
+
+    Before a row with a crash count runs, it gets a place. It must not pass a dated row by that.
+    """
+    crashed_keys = {row.list_key for row in rows if row.crash_count}
+    if not crashed_keys:
+        return set()
+    counts = Counter(row.list_key for row in rows)
+    return {row.id for row in rows if row.list_key in crashed_keys and counts[row.list_key] > 1}
 
 
 def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:
@@ -207,18 +235,21 @@ def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
     return query.order_by(retries.c.due_at, retries.c.id)
 
 
-_first_id_in_wait_list_subquery = first_id_subquery(select_ids_in_wait_list(retries.c.joins))
-_second_due_scheduled_id_subquery = first_id_subquery(
-    select_due_scheduled_ids(retries.c.joins), skip=1
+_dated_ids_of_list = select_due_scheduled_ids(retries.c.joins)
+_id_in_line_or_long_list = sa.func.coalesce(
+    first_id_subquery(select_ids_in_wait_list(retries.c.joins)),
+    first_id_subquery(_dated_ids_of_list, skip=MAX_UNPLACED_ROWS),
 )
-_wait_list_has_other_rows = sa.case(
-    (retries.c.joins.is_(None), sa.false()),
-    else_=sa.func.coalesce(
-        _first_id_in_wait_list_subquery, _second_due_scheduled_id_subquery
-    ).is_not(None),
+# For a dated row, the id of its list's first row; but 0 if that list has a line, or is long.
+_first_dated_id = sa.case(
+    (retries.c.joins.is_(None), sa.null()),
+    (_id_in_line_or_long_list.is_not(None), 0),
+    else_=first_id_subquery(_dated_ids_of_list),
 )
+_is_small = sa.func.length(retries.c.body) <= MAX_BODY_BYTES_READ_AHEAD
 _SELECT_DUE_COMMANDS = (
-    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _wait_list_has_other_rows)
+    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _first_dated_id)
+    .add_columns(sa.case((_is_small, retries.c.body)), sa.case((_is_small, retries.c.properties)))
     .where(
         starts_at(retries.c.due_at),
         retries.c.due_at <= NOW_BIND_PARAMETER,

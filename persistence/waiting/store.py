@@ -9,7 +9,7 @@ import sqlalchemy as sa
 
 from persistence.columns import Timestamp
 from persistence.config.masking import mask_secrets
-from persistence.engine.bulk import InsertBuffer, RowValues, WriteStatement
+from persistence.engine.bulk import InsertBuffer, Notification, RowValues, WriteStatement
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
@@ -53,7 +53,10 @@ def due_command_notify_channel(component_name: str) -> str:
 
 
 def due_task_notify_channel(component_name: str) -> str:
-    """Return the name of the NOTIFY channel that tells the task processes that a task is due."""
+    """Return the name of the NOTIFY channel that tells the task processes that a task is due.
+
+    The payload is the task's type, or empty.
+    """
     return f"{component_name}.tasks"
 
 
@@ -73,7 +76,6 @@ class WaitingCommandStore(InsertBuffer):
         super().__init__(transaction, component_name)
         self._postponements: list[dict[str, Any]] = []
         self._settled: set[UUID] = set()
-        self._earliest_task_due_at = NEVER_DUE_TIMESTAMP
         self._added_command_ids: set[UUID | None] = set()
         self._shortened_lines: set[UUID] = set()
         # By row id. A duplicate may have added an address since the row was read.
@@ -89,6 +91,21 @@ class WaitingCommandStore(InsertBuffer):
         ]
         return min(times, default=None)
 
+    @property
+    def notifications(self) -> list[Notification]:
+        """The notifications about the added or postponed commands and tasks that are due soon."""
+        due_at = self.next_due_at
+        if due_at is None:
+            return []
+        name = self._component_name
+        soon = self._transaction.database.now() + NOTIFY_IF_DUE_WITHIN
+        tasks = (row for row in self._rows if row["task_type"])
+        task_types = {row["task_type"] for row in tasks if row["task_due_at"] <= soon}
+        notifications = [Notification(due_task_notify_channel(name), each) for each in task_types]
+        if due_at <= soon:
+            notifications.append(Notification(due_command_notify_channel(name)))
+        return notifications
+
     def schedule(self, command: NewWaitingCommand, key: UUID | None, due_at: datetime) -> None:
         """Store a command that waits for its date, and then joins the wait list `key`."""
         self._add(command, Dated(key, due_at), Reason.DATE, place_at(due_at))
@@ -96,7 +113,6 @@ class WaitingCommandStore(InsertBuffer):
     def schedule_task(self, task: NewWaitingCommand, due_at: datetime) -> None:
         """Store a task, which a task process can claim from `due_at` on."""
         self._add(task, TaskWait(due_at), Reason.TASK, place_at(due_at))
-        self._earliest_task_due_at = min(self._earliest_task_due_at, due_at)
 
     def append(self, command: NewWaitingCommand, key: UUID) -> None:
         """Store a command that waits for its turn, behind all that have a place in its list."""
@@ -159,11 +175,18 @@ class WaitingCommandStore(InsertBuffer):
         return None
 
     def find_lists_and_read_inbox(
-        self, keys: Iterable[UUID], now: datetime, inbox: Inbox, command_ids: Iterable[UUID]
+        self,
+        keys: Iterable[UUID],
+        now: datetime,
+        inbox: Inbox,
+        command_ids: Iterable[UUID],
+        ignored_row_ids: Iterable[int] = (),
     ) -> set[UUID]:
         """Return which of these keys have a wait list. The same query loads inbox entries."""
         query = select_keys_with_wait_list(self._transaction.is_postgresql)
         parameters = wait_list_query_parameters(self._component_name, keys, now)
+        # No row has the id 0. With an empty list, PostgreSQL would plan the query each time.
+        parameters["ignored"] = list(ignored_row_ids) or [0]
         return inbox.read_together_with(command_ids, query, parameters)
 
     def _unwritten_row(self, command_id: UUID, attempt: int) -> RowValues | None:
@@ -252,18 +275,11 @@ class WaitingCommandStore(InsertBuffer):
             self._transaction.execute(_POSTPONE_WAITING_COMMAND, self._postponements)
 
     def advance_wait_lists(self) -> None:
-        """Make the next command of each shortened wait list due; notify who has work now."""
-        transaction = self._transaction
+        """Make the next command of each shortened wait list due, and notify the consumer."""
         if self._shortened_lines:
+            transaction = self._transaction
             make_wait_list_heads_due(transaction, self._component_name, self._shortened_lines)
-        due_at = self.next_due_at
-        if due_at is None:
-            return
-        soon = transaction.database.now() + NOTIFY_IF_DUE_WITHIN
-        if due_at <= soon:
             notify_consumer_of_due_command(transaction.connection, self._component_name)
-        if self._earliest_task_due_at <= soon:
-            notify_task_processes(transaction.connection, self._component_name)
 
 
 def notify_consumer_of_due_command(connection: sa.Connection, component_name: str) -> None:

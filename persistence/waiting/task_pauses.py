@@ -50,7 +50,8 @@ def resume_type(database: Database, component_name: str, task_type: str) -> bool
 def read_paused_types(database: Database, component_name: str) -> dict[str, datetime]:
     """Return the types that are paused, each with the start of its pause."""
     query = sa.select(task_pauses.c.type, task_pauses.c.paused_at)
-    rows = database.read(query.where(task_pauses.c.component == component_name, _IS_OPEN))
+    query = query.where(task_pauses.c.component == component_name, _IS_OPEN)
+    rows = database.read_without_transaction(query)
     return {row.type: row.paused_at for row in rows}
 
 

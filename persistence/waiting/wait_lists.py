@@ -80,6 +80,17 @@ def select_ids_ahead_of_clock(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     return latest_first.correlate_except(_retries_table_alias)
 
 
+def _without_ignored(part: SelectWaitListPartFunction) -> SelectWaitListPartFunction:
+    """Leave out the rows whose ids are in the bind parameter `ignored`."""
+    return lambda key: part(key).where(~ColumnInListCondition(_retries_table_alias.c.id, "ignored"))
+
+
+_PARTS_WITHOUT_IGNORED = [
+    _without_ignored(part)
+    for part in (select_ids_in_wait_list, select_due_scheduled_ids, select_ids_ahead_of_clock)
+]
+
+
 def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
     """Build a scalar subquery for the first id that a query finds after `skip` rows, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
@@ -101,13 +112,9 @@ def _wait_list_keys_as_sql_table(
 
 @cache
 def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
-    """Build a SELECT of those of the given aggregate ids that have commands in a wait list."""
+    """Build a SELECT of the given aggregate ids whose wait list has rows besides `ignored`."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)
-    first = sa.func.coalesce(
-        first_id_subquery(select_ids_in_wait_list(key)),
-        first_id_subquery(select_due_scheduled_ids(key)),
-        first_id_subquery(select_ids_ahead_of_clock(key)),
-    )
+    first = sa.func.coalesce(*(first_id_subquery(part(key)) for part in _PARTS_WITHOUT_IGNORED))
     return sa.select(key).select_from(table).where(first.is_not(None))
 
 
@@ -219,17 +226,8 @@ def read_wait_list_heads(
 
 @cache
 def _select_wait_list_heads(is_postgresql: bool) -> sa.Executable:
-    def first_of(part: SelectWaitListPartFunction) -> sa.Select[Any]:
-        def not_ignored(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
-            rows = part(key)
-            return rows.where(~ColumnInListCondition(rows.selected_columns.id, "ignored"))
-
-        return select_first_rows_per_wait_list(
-            not_ignored, WAITING_COMMAND_COLUMNS, is_postgresql=is_postgresql
-        )
-
-    return sa.union_all(
-        first_of(select_ids_in_wait_list),
-        first_of(select_due_scheduled_ids),
-        first_of(select_ids_ahead_of_clock),
+    firsts = (
+        select_first_rows_per_wait_list(part, WAITING_COMMAND_COLUMNS, is_postgresql=is_postgresql)
+        for part in _PARTS_WITHOUT_IGNORED
     )
+    return sa.union_all(*firsts)

@@ -252,10 +252,10 @@ class Processor:
                 settled.append((item, result))
                 if is_logged:
                     self._log_settled(item, result)
-        settlement.check_follow_up_ids()
 
         # 4. Write the aggregates, the inbox, the outbox, waiting commands and dead letters.
-        unit.write()
+        with settlement.checking_follow_up_ids():
+            unit.write()
         if settlement.met_lock:
             self._activity.note_lock_wait(started_at)
 
@@ -337,13 +337,11 @@ class Processor:
         """Read a batch's inbox entries, and return the wait lists of its aggregates."""
         command_ids = {item.command_id for item in batch if item.command_id}
         keys = {key for item in batch if (key := wait_list_key(self._component, item))}
-        rows = [item.row for item in batch if item.row]
-        keys_with_list = {row.list_key for row in rows if row.list_key}
-        # One round trip finds the other lists, and loads the entries into `unit.inbox`.
-        other_keys = keys - keys_with_list
-        found = unit.waiting.find_lists_and_read_inbox(other_keys, now, unit.inbox, command_ids)
-        keys_with_list |= found
-        row_ids = [row.id for row in rows]
+        row_ids = [item.row.id for item in batch if item.row]
+        # One round trip finds the lists that have other rows, and loads `unit.inbox`.
+        keys_with_list = unit.waiting.find_lists_and_read_inbox(
+            keys, now, unit.inbox, command_ids, ignored_row_ids=row_ids
+        )
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
         return WaitLists(self._component, unit.waiting, heads, locked_by_others, now)
 
@@ -420,10 +418,15 @@ class Processor:
                     postpone_command_in_case_of_crash(database, row.id, database.now() + delay)
             if rows:
                 self._activity.crash_counts.raise_counts(database, [row.id for row in rows])
-            yield [self._decode_row(item) for item in batch] if rows else batch
+            yield self._decode_rows(batch) if rows else batch
         finally:
             with suppress(PersistenceError):  # They are lowered before the next batch then.
                 self.lower_crash_counts()
+
+    def _decode_rows(self, batch: MessageBatch) -> MessageBatch:
+        # The watchdog names the command if its class hangs.
+        with self._activity.running_commands(partial(self._describe_running_command, batch)):
+            return [self._decode_row(item) for item in batch]
 
     def _decode_row(self, item: DecodedMessage) -> DecodedMessage:
         """Decode a waiting command, unless that may be what has ended too many processes."""
@@ -431,10 +434,8 @@ class Processor:
         if is_given_up or not isinstance(item.error, NotDecoded):
             return item
         self._heartbeat()
-        # The watchdog names the command if its class hangs.
-        with self._activity.running_commands(partial(self._describe_running_command, [item])):
-            self._activity.begin_command(item.command_id)
-            return self._decoder.finish_decoding(item)
+        self._activity.begin_command(item.command_id)
+        return self._decoder.finish_decoding(item)
 
     def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
         """Begin a unit of work, after running the garbage collector if many bytes have passed.

@@ -1,9 +1,9 @@
 """Chooses the waiting commands that go into the next batch.
 
-The scheduler keeps only the first row of each wait list due: if dated rows become
-due in a list that has other rows, it gives them places at its end. It takes the lists in the order
-of their due times, a few rows from each. When a list has had its turn, its next row is due from
-that moment, so the list goes to the back: all lists that are ready take turns.
+The scheduler keeps only the first row of each line due. If dated rows become due in a list that has
+a line, or many become due, it gives them places at its end. It takes the lists in the order of
+their due times, a few rows from each. When a list has had its turn, its next row is due from that
+moment, so the list goes to the back: all lists that are ready take turns.
 
 Lists must empty even while new commands keep joining them. So for each command that joins a ready
 list, the scheduler owes that list two rows, which are applied before more is taken from the queue.
@@ -23,7 +23,7 @@ from persistence.engine.database import Database
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.inbox.results import RETRYING
 from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
-from persistence.waiting.kinds import InList, Reason, WaitingCommand
+from persistence.waiting.kinds import InList, Reason
 from worker.processing.decoding import DecodedMessage, undecoded_row
 from worker.processing.processor import BatchResult
 from worker.runtime.logger import log
@@ -108,11 +108,11 @@ class Scheduler:
         if not due:
             self._schedule_next_poll(now)
             return []
-        shared_keys = {each.row.list_key for each in due if each.shares_list and each.row.list_key}
-        if shared_keys:
-            placed = self._place_dated_rows(shared_keys, now)
+        to_place = {each.row.list_key for each in due if each.needs_place and each.row.list_key}
+        if to_place:
+            placed = self._place_dated_rows(to_place, now)
             now = self._database.now()  # The first row of each of these lists is due from now on.
-            due = with_list_heads(due, self._commands.first_in_lines(shared_keys, 1, now), now)
+            due = with_list_heads(due, self._commands.first_in_lines(to_place, 1, now), now)
             if placed >= DATED_ROWS_PLACED_PER_STEP // 2:
                 # More lists may be hidden behind these rows, so each gets only a short turn.
                 return self._load_messages(due, limit)
@@ -198,15 +198,20 @@ class Scheduler:
         self, chosen: Sequence[BatchCandidateRow], limit: int
     ) -> list[DecodedMessage]:
         """Load the messages of waiting commands, up to `limit` and a total byte size."""
-        rows: list[WaitingCommand] = []
+        fitting: list[BatchCandidateRow] = []
         total_bytes = 0
         for candidate in chosen[:limit]:
             if total_bytes >= MAX_QUERY_PAGE_BYTES:
                 break
-            rows.append(candidate.row)
+            fitting.append(candidate)
             total_bytes += candidate.body_bytes
-        messages = self._commands.messages(row.id for row in rows) if rows else {}
-        return [undecoded_row(row, messages[row.id]) for row in rows if row.id in messages]
+        unread_ids = [each.row.id for each in fitting if each.message is None]
+        messages = self._commands.messages(unread_ids) if unread_ids else {}
+        return [
+            undecoded_row(each.row, message)
+            for each in fitting
+            if (message := each.message or messages.get(each.row.id))
+        ]
 
 
 class SchedulerObserver:
@@ -239,11 +244,11 @@ def with_list_heads(
     lines: Mapping[UUID, Sequence[BatchCandidateRow]],
     now: datetime,
 ) -> list[BatchCandidateRow]:
-    """Replace the dated rows that share a list by the first row of that list, if it is due."""
+    """Replace the dated rows that needed a place by the first row of their list, if it is due."""
     chosen: dict[int, BatchCandidateRow] = {}
     for candidate in due:
         key = candidate.row.list_key
-        for each in lines.get(key, ()) if key and candidate.shares_list else [candidate]:
+        for each in lines.get(key, ()) if key and candidate.needs_place else [candidate]:
             due_at = each.row.wait.due_at
             if due_at and due_at <= now:
                 chosen.setdefault(each.row.id, each)

@@ -1,7 +1,8 @@
 """Carries out the decision about each command of a batch; `decisions.py` makes them."""
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import datetime
 from typing import Protocol
 from uuid import UUID
@@ -13,7 +14,7 @@ from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
-from persistence.engine.errors import PersistenceError, SavepointsRequired
+from persistence.engine.errors import ConcurrentWrite, PersistenceError, SavepointsRequired
 from persistence.inbox import results
 from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
@@ -122,7 +123,7 @@ class Settlement:
         self._handler_timeouts = activity.handler_timeouts
         self._recorder = Recorder(unit, component)
         self._guard = ProjectCodeGuard()
-        self._unchecked_follow_up_ids: list[UUID] = []
+        self._has_unchecked_follow_ups = False
         self.failures = log_lines.FailureLog(component)
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
@@ -157,16 +158,20 @@ class Settlement:
             case Ignore():
                 return results.IGNORED
 
-    def check_follow_up_ids(self) -> None:
-        """Check with one query that the inbox does not have the id of any follow-up of the batch.
+    @contextmanager
+    def checking_follow_up_ids(self) -> Iterator[None]:
+        """Enclose the batch's write, in which the inbox's primary key refuses a known id.
 
         Raises:
-            SavepointsRequired: It has one. In a batch with savepoints, each command checks its own
-                follow-ups, so that only their cause fails.
+            SavepointsRequired: That may have been a follow-up's. In a batch with savepoints, each
+                command looks up its own follow-ups, so that only their cause fails.
         """
-        ids = self._unchecked_follow_up_ids
-        if ids and self._unit.inbox.stored_ids_among(ids):
-            raise SavepointsRequired("The inbox knows the id of a follow-up.")
+        try:
+            yield
+        except ConcurrentWrite as error:
+            if self._has_unchecked_follow_ups:
+                raise SavepointsRequired("The inbox may know the id of a follow-up.") from error
+            raise
 
     # Running a command
 
@@ -303,7 +308,7 @@ class Settlement:
         if unit.uses_savepoints:
             known_ids |= unit.inbox.stored_ids_among(ids)
         else:
-            self._unchecked_follow_up_ids += ids
+            self._has_unchecked_follow_ups = True
         if known_ids:
             raise InvalidFollowUp(
                 f"The inbox already has the follow-up {min(known_ids)}. This command was applied"

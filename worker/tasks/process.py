@@ -211,4 +211,5 @@ class TaskProcess:
         """Wait until a thread finishes or times out, or a task becomes due."""
         self._health.tick()
         waits = (deadline - monotonic() for pool in self._pools for deadline in pool.deadlines)
-        self._wakeup.wait(max(0.0, min([max_seconds, *waits])))
+        notified_types = self._wakeup.wait(max(0.0, min([max_seconds, *waits])))
+        self._starter.expect(notified_types)

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Sequence
+from logging import DEBUG
 from math import inf
 from time import monotonic
 
@@ -44,7 +45,8 @@ class AttemptLog:
                 event = "a task succeeded after it had ended; its result is dropped"
                 log.warning(**self._line(attempt, event))
             case Succeeded():
-                log.debug(**self._line(attempt, "task settled", ending=state))
+                if log.is_enabled_for(DEBUG):
+                    log.debug(**self._line(attempt, "task settled", ending=state))
             case _ if state == results.DUPLICATE:
                 event = "a task attempt failed after it had lost its lease; this does not count"
                 log.info(**self._line(attempt, event))

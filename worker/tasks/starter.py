@@ -1,7 +1,7 @@
 """Claims as many due tasks as threads and rate limits allow, and hands them to the threads."""
 
-from collections.abc import Mapping, Sequence
-from datetime import timedelta
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime, timedelta
 from math import inf
 from time import monotonic
 from uuid import UUID, uuid4
@@ -57,6 +57,8 @@ class TaskStarter:
         self._result_buffer = result_buffer
         self._pace_by_type = _pace_by_type(component)
         self._paused_types: set[str] = set()
+        # The earliest due time of each type, as the last look or a notification has told it.
+        self._due_times: dict[str, datetime] = {}
         # These times are those of `monotonic`.
         self._throttled_until = dict.fromkeys(self._pace_by_type.values(), -inf)
         self._pauses_read_at = -inf
@@ -79,6 +81,11 @@ class TaskStarter:
         waits = (until - monotonic() for until in self._throttled_until.values() if until > now)
         return min([seconds, *waits])
 
+    def expect(self, task_types: Iterable[str]) -> None:
+        """Note that tasks of these types are probably due, so that their claim needs no look."""
+        for task_type in self._pool_by_type.keys() & task_types:
+            self._due_times.setdefault(task_type, self._database.last_known_time())
+
     def is_throttled(self, task_type: str) -> bool:
         """Tell whether a rate limit allows no claim of a type now. Other threads may call this."""
         pace = self._pace_by_type.get(task_type)
@@ -99,14 +106,26 @@ class TaskStarter:
         return self._pool_by_type[task_type].free_threads > 0 and not is_held_back
 
     def _start_due_tasks_of(self, types: Sequence[str]) -> float:
+        """Claim what is known to be due. Then look for more, unless that would tell nothing new."""
+        self._claim_by_due_times(types)
         is_busy = monotonic() - self._looked_at < BUSY_LOOK_AHEAD_SECONDS
+        if is_busy and not any(map(self._can_claim, types)):
+            return inf
+        seconds_ahead = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
+        self._read_due_times(types, timedelta(seconds=seconds_ahead))
+        return min(seconds_ahead, self._claim_by_due_times(types))
+
+    def _read_due_times(self, types: Sequence[str], within: timedelta) -> None:
         self._looked_at = monotonic()
-        seconds_until_due = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
-        due_times = self._claimer.next_due_times(
-            types, timedelta(seconds=seconds_until_due), with_suspects=not self._runs_suspect()
-        )
-        for task_type in sorted(due_times, key=due_times.__getitem__):
-            seconds = (due_times[task_type] - self._database.now()).total_seconds()
+        found = self._claimer.next_due_times(types, within, with_suspects=not self._runs_suspect())
+        others = {name: time for name, time in self._due_times.items() if name not in types}
+        self._due_times = others | found
+
+    def _claim_by_due_times(self, types: Sequence[str]) -> float:
+        """Claim the types that are due, the oldest first. Return the seconds until the next."""
+        seconds_until_due = inf
+        for task_type in sorted(self._due_times.keys() & types, key=self._due_times.__getitem__):
+            seconds = (self._due_times[task_type] - self._database.now()).total_seconds()
             if seconds <= 0:
                 seconds = self._claim_and_start(task_type)
             seconds_until_due = min(seconds_until_due, seconds)
@@ -127,9 +146,10 @@ class TaskStarter:
                 self._result_buffer.add([FinishedAttempt(task, failure)])
             else:
                 pool.start(task)
-        if not tasks:
-            return LOCKED_TASK_RETRY_SECONDS
-        return 0.0 if self._can_claim(task_type) else inf
+        if not self._can_claim(task_type):
+            return inf
+        del self._due_times[task_type]
+        return 0.0 if tasks else LOCKED_TASK_RETRY_SECONDS
 
     def _claim(self, task_type: str, limit: int, lease: Lease) -> list[ClaimedTask]:
         with_suspects = not self._runs_suspect()

@@ -32,19 +32,24 @@ class Wakeup:
         os.set_blocking(self._write_descriptor, False)
         self._session: LockSession | None = None
         self._next_check_at = 0.0
+        self._is_signalled = False
 
     def signal(self) -> None:
         """End the present or the next wait. Any thread may call this."""
+        if self._is_signalled:  # A write would hand the interpreter to another thread.
+            return
+        self._is_signalled = True
         with suppress(BlockingIOError):  # The pipe is full, so the wait ends anyway.
             os.write(self._write_descriptor, b".")
 
-    def wait(self, seconds: float) -> None:
-        """Wait for a signal, a notification or the timeout."""
+    def wait(self, seconds: float) -> list[str]:
+        """Wait for a signal, a notification or the timeout. Return the notifications' payloads."""
         try:
-            self._wait_and_read(seconds)
+            return self._wait_and_read(seconds)
         except PersistenceError as error:
             log.debug("cannot listen for tasks", error=str(error))
             self.stop_listening()
+            return []
 
     def stop_listening(self) -> None:
         """Close the listening session. A later wait opens a new one."""
@@ -54,11 +59,11 @@ class Wakeup:
             with suppress(PersistenceError):  # The session is lost already.
                 session.close()
 
-    def _wait_and_read(self, seconds: float) -> None:
+    def _wait_and_read(self, seconds: float) -> list[str]:
         if self._database.is_postgresql and monotonic() >= self._next_check_at:
             self._next_check_at = monotonic() + SESSION_CHECK_INTERVAL_SECONDS
             self._check_or_open_session()
-            return  # A notification may have been missed, or have come with a query's answer.
+            return []  # A notification may have been missed, or have come with a query's answer.
         session = self._session
         descriptor = session.fileno() if session else None
         with selectors.DefaultSelector() as selector:
@@ -68,8 +73,8 @@ class Wakeup:
             readable = {key.fd for key, _ in selector.select(seconds)}
         if self._read_descriptor in readable:
             os.read(self._read_descriptor, _PIPE_READ_BYTES)
-        if session and descriptor in readable:
-            session.notifications()
+            self._is_signalled = False
+        return session.notifications() if session and descriptor in readable else []
 
     def _check_or_open_session(self) -> None:
         if self._session is None:
