@@ -50,6 +50,19 @@ def test_the_result_of_each_task_is_applied_once(either_system):
     assert system.count("retries") == 0
 
 
+def test_a_backlog_of_two_types_that_share_threads_is_claimed_oldest_first(errands):
+    errands.request(*["wait+ok"] * 8)
+    errands.request("mail")
+    errands.request(*["wait+ok"] * 8)
+    errands.start(ONE_CLASS="1")
+    for errand_id in range(1, 9):
+        errands.wait_for_attempt(errand_id)
+        hold(0.1)  # longer than the due times are trusted
+        errands.open_gate(errand_id)
+
+    assert 9 in errands.wait_for_results(9)
+
+
 # Failures
 
 

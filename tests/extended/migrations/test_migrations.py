@@ -351,6 +351,11 @@ def test_the_outbox_has_autovacuum_settings_of_its_own(postgresql):
     assert "autovacuum_vacuum_scale_factor=0" in options
 
 
+def test_the_pages_of_waiting_commands_have_room_for_crash_counts(postgresql):
+    query = text("SELECT reloptions FROM pg_class WHERE relname = 'retries'")
+    assert "fillfactor=50" in postgresql.read(query)[0][0]
+
+
 def test_migrating_makes_the_schema_that_the_program_needs(empty):
     migrate(empty)
     assert check_migrations_applied(empty) is True

@@ -1,4 +1,4 @@
-"""Inbox and outbox get many rows by a binary COPY, which a column of another type refuses."""
+"""Our own tables get many rows by a binary COPY, which a column of another type refuses."""
 
 from uuid import uuid4
 

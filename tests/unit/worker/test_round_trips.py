@@ -16,8 +16,10 @@ from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.engine.errors import TransactionConflict
 from persistence.relay_session import RelaySession
+from persistence.waiting.task_pauses import read_paused_types
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
+from tests.support.notes import Notes
 from worker.amqp.publisher import PublishStatus
 from worker.processing.processor import Processor
 from worker.relay.outbox_source import EventSource
@@ -72,6 +74,35 @@ def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Datab
 
     assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "COMMIT"]
     assert postgresql.read(text("SELECT value, version FROM sample_things")) == [("blue", 2)]
+
+
+def test_a_new_aggregate_and_its_follow_up_take_five_and_seven_round_trips(postgresql: Database):
+    notes = Notes(postgresql)
+    notes.apply(notes.sent("first"))
+    notes.parts.scheduler.take_due(100)  # Only the first look sweeps the wait lists.
+    notes.note_id = uuid4()
+    with postgresql.engine.connect() as connection:
+        driver = driver_of(connection)
+        driver.prepare_threshold = None
+
+    with round_trips(driver) as verbs:
+        notes.apply(notes.cause(notes.remind()))
+    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "COMMIT"]
+
+    (due,) = notes.parts.scheduler.take_due(100)
+    with round_trips(driver) as verbs:
+        assert notes.apply(due) == {"applied": 1}
+    assert verbs == ["UPDATE", "BEGIN", "SELECT", "SELECT", "SELECT", "WITH", "COMMIT"]
+
+
+def test_the_poll_for_pauses_has_no_rollback_that_would_discard_statements(postgresql: Database):
+    with postgresql.engine.connect() as connection:
+        driver = driver_of(connection)
+
+    with round_trips(driver) as verbs:
+        read_paused_types(postgresql, "tests")
+
+    assert verbs == ["SELECT"]
 
 
 def test_the_relay_reads_and_deletes_an_event_in_two_round_trips(postgresql: Database):

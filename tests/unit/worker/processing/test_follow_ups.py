@@ -433,7 +433,7 @@ def test_a_batch_without_follow_ups_has_no_statement_for_them(notes):
     assert not any("SAVEPOINT" in statement for statement in statements)
 
 
-def test_the_ids_of_all_follow_ups_of_a_batch_are_checked_by_one_statement(notes):
+def test_the_ids_of_follow_ups_are_checked_without_a_query(notes):
     causes = [notes.cause(notes.remind(), when={"after": HOUR}) for _ in range(20)]
     statements = statements_of(notes, *causes)
-    assert sum("FROM inbox" in statement for statement in statements) == 2
+    assert sum("FROM inbox" in statement for statement in statements) == 1
