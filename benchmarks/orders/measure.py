@@ -15,7 +15,7 @@ import psycopg
 
 from benchmarks.broker import Delivered
 from benchmarks.orders.systems import OrderSystem
-from benchmarks.orders.workload import CREATE_TABLE, DEADLINE_SECONDS, Order, orders
+from benchmarks.orders.workload import CHARGE_SECONDS, CREATE_TABLE, DEADLINE_SECONDS, Order, orders
 from benchmarks.processes import Process, wait_until
 from benchmarks.servers import Servers
 from benchmarks.stage import Stage, stage
@@ -58,6 +58,7 @@ def measure_backlog(system: OrderSystem, count: int, servers: Servers) -> Measur
             for process in run.processes:
                 stack.enter_context(process.suspended())
             _send(system, run, count, pause_seconds=0)
+            run.session.execute("ANALYZE")
             run.session.execute("CHECKPOINT")
             before = cpu_by_role(run.processes, servers)
             started_at = monotonic()
@@ -83,6 +84,8 @@ def measure_latency(system: OrderSystem, seconds: float, servers: Servers) -> fl
         sent_at = sending.result()
         _wait_until_done(system, run, count)
     latencies = [paid_at[order_id] - sent_at[order_id] for order_id in paid_ids]
+    if min(latencies) < CHARGE_SECONDS:
+        raise NotDone(f"{system.name}: an order was paid without a charge")
     return median(latencies[LIGHT_ORDERS_PER_SECOND * DEADLINE_SECONDS :])
 
 
@@ -107,6 +110,7 @@ def _running(system: OrderSystem, count: int, servers: Servers) -> Iterator[_Run
         )
         if not system.peer:
             verify_events(orders(count), list(here.broker.received(here.broker.events)))
+            _verify_inbox(here, orders(count))
 
 
 def _send(system: OrderSystem, run: _Run, count: int, pause_seconds: float) -> dict[str, float]:
@@ -124,6 +128,17 @@ def _wait_until_done(system: OrderSystem, run: _Run, count: int) -> None:
         return run.session.execute(query).fetchone() == (True,)
 
     wait_until(is_done, "the orders to end", TIMEOUT_SECONDS + count / SLOWEST, POLL_SECONDS)
+
+
+def _verify_inbox(here: Stage, sent: Sequence[Order]) -> None:
+    """Raise `NotDone` unless the deadlines of paid orders were applied too, and each charge."""
+    paid_count = sum(order.has_card for order in sent)
+    expected = dict.fromkeys(("order.Place", "order.Expire"), len(sent))
+    expected |= dict.fromkeys(("task.Charge", "order.Pay"), paid_count)
+    query = "SELECT type, count(*) FROM inbox WHERE status = 'applied' GROUP BY type"
+    counts = dict(here.database.rows(query))
+    if counts != expected:
+        raise NotDone(f"the inbox has {counts}")
 
 
 def verify_orders(sent: Sequence[Order], rows: Sequence[tuple[Any, ...]]) -> None:

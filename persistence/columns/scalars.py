@@ -86,7 +86,10 @@ Example:
 
 
 class OrjsonColumnType(sa.TypeDecorator[Any]):
-    """A JSON column that is encoded with orjson, for the component's own strings and integers."""
+    """A JSON column that is encoded with orjson, for values that the component has made storable.
+
+    They must have no NaN and no infinity, which orjson would write as null.
+    """
 
     impl = sa.JSON(none_as_null=True)
     cache_ok = True

@@ -2,7 +2,7 @@
 
 import os
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from datetime import UTC, datetime, timedelta
 from math import inf
@@ -130,7 +130,7 @@ class Database(AbstractContextManager["Database"]):
 
     def read(self, query: sa.Executable, values: Mapping[str, Any] | None = None) -> Sequence[Any]:
         """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""
-        with self._reading() as connection:
+        with self._reading(self.engine.connect) as connection:
             return connection.execute(query, values).all()
 
     def read_without_transaction(
@@ -141,7 +141,7 @@ class Database(AbstractContextManager["Database"]):
         This saves two round trips, and the rollback after which psycopg forgets every statement
         that it has prepared.
         """
-        with translate_driver_errors(), self.autocommit_connection() as connection:
+        with self._reading(self.autocommit_connection) as connection:
             return connection.execute(query, values).all()
 
     def read_by_index(
@@ -152,15 +152,15 @@ class Database(AbstractContextManager["Database"]):
         PostgreSQL has no statistics of our partial indexes, and outdated ones after a burst. It
         would then read a large table whole to find a few rows.
         """
-        with self._reading() as connection:
+        with self._reading(self.engine.connect) as connection:
             if self.is_postgresql:
                 connection.execute(_PREFER_INDEX_SCANS)
             return connection.execute(query, values).all()
 
     @contextmanager
-    def _reading(self) -> Iterator[sa.Connection]:
+    def _reading(self, connect: Callable[[], sa.Connection]) -> Iterator[sa.Connection]:
         with translate_driver_errors():
-            connection = self.engine.connect()
+            connection = connect()
         try:
             with translate_driver_errors(), connection:
                 yield connection

@@ -185,10 +185,12 @@ def _decode_due_rows(results: Sequence[Any]) -> list[BatchCandidateRow]:
     crashed_row_ids = _ids_in_crashed_lists(rows)
     candidates = []
     for row, result in zip(rows, results, strict=True):
-        body_bytes, first_dated_id, body, properties = result[-4:]
-        # The results have a short list from its beginning if they have its first row.
-        runs_unplaced = first_dated_id in row_ids and row.id not in crashed_row_ids
-        needs_place = first_dated_id is not None and not runs_unplaced
+        body_bytes, has_line_or_is_long, first_dated_id, body, properties = result[-5:]
+        needs_place = False
+        if first_dated_id is not None:
+            # The scan may have started behind the first row of the list.
+            lacks_first_row = first_dated_id not in row_ids
+            needs_place = bool(has_line_or_is_long) or lacks_first_row or row.id in crashed_row_ids
         message = None if body is None else StoredCommand(body, properties)
         candidates.append(BatchCandidateRow(row, body_bytes, needs_place, message))
     return candidates
@@ -197,7 +199,7 @@ def _decode_due_rows(results: Sequence[Any]) -> list[BatchCandidateRow]:
 def _ids_in_crashed_lists(rows: Sequence[WaitingCommand]) -> set[int]:
     """Return the rows of each list that has several of these, and a crash count among them.
 
-    Before a row with a crash count runs, it gets a place. It must not pass a dated row by that.
+    A row with a crash count gets a place before it runs, and so would overtake earlier dated rows.
     """
     crashed_keys = {row.list_key for row in rows if row.crash_count}
     if not crashed_keys:
@@ -236,19 +238,18 @@ def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
 
 
 _dated_ids_of_list = select_due_scheduled_ids(retries.c.joins)
-_id_in_line_or_long_list = sa.func.coalesce(
+_id_in_line_or_beyond_limit = sa.func.coalesce(
     first_id_subquery(select_ids_in_wait_list(retries.c.joins)),
     first_id_subquery(_dated_ids_of_list, skip=MAX_UNPLACED_ROWS),
 )
-# For a dated row, the id of its list's first row; but 0 if that list has a line, or is long.
-_first_dated_id = sa.case(
-    (retries.c.joins.is_(None), sa.null()),
-    (_id_in_line_or_long_list.is_not(None), 0),
-    else_=first_id_subquery(_dated_ids_of_list),
-)
+# These two describe the wait list of a dated row, and are NULL for any other.
+_joins_a_list = retries.c.joins.is_not(None)
+_has_line_or_is_long = sa.case((_joins_a_list, _id_in_line_or_beyond_limit.is_not(None)))
+_first_dated_id = sa.case((_joins_a_list, first_id_subquery(_dated_ids_of_list)))
 _is_small = sa.func.length(retries.c.body) <= MAX_BODY_BYTES_READ_AHEAD
 _SELECT_DUE_COMMANDS = (
-    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS, _first_dated_id)
+    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS)
+    .add_columns(_has_line_or_is_long, _first_dated_id)
     .add_columns(sa.case((_is_small, retries.c.body)), sa.case((_is_small, retries.c.properties)))
     .where(
         starts_at(retries.c.due_at),

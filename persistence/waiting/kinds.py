@@ -189,6 +189,12 @@ class WaitingCommand(NamedTuple):
             return 0, self.wait.place, self.id
         return 1, self.wait.due_at, self.id
 
+    def was_moved(self, stored_due_at: datetime) -> bool:
+        """Tell whether an operator has changed its date since it was read."""
+        # A command with a crash count is postponed by the consumer itself, just before it runs.
+        is_movable = isinstance(self.wait, Dated) and not self.crash_count
+        return is_movable and stored_due_at != self.wait.due_at
+
     def is_ready(self, now: datetime) -> bool:
         """Tell whether it may run as soon as it is first in its wait list."""
         if self.wait.due_at is None or self.wait.due_at <= now:

@@ -61,9 +61,9 @@ def due_task_notify_channel(component_name: str) -> str:
 
 
 class RowLockResult(NamedTuple):
-    """The ids of the rows that were locked, and of those that other transactions hold."""
+    """The due time of each locked row by its id, and the ids that other transactions hold."""
 
-    locked: set[int]
+    locked: dict[int, datetime]
     held_by_others: set[int]
 
 
@@ -197,11 +197,11 @@ class WaitingCommandStore(InsertBuffer):
 
     def lock(self, row_ids: Collection[int]) -> RowLockResult:
         """Lock waiting commands by row id without blocking, and report those that others hold."""
-        locked = set()
-        for row_id, askers in self._transaction.read(
+        locked = {}
+        for row_id, askers, due_at in self._transaction.read(
             _LOCK_WAITING_COMMAND_ROWS, {"ids": list(row_ids)}
         ):
-            locked.add(row_id)
+            locked[row_id] = due_at
             self._reply_addresses[row_id] = decode_reply_addresses(askers)
         missing = [row_id for row_id in row_ids if row_id not in locked]
         if not missing:
@@ -310,9 +310,9 @@ _SELECT_WAITING_ATTEMPT = (
 _SELECT_WAITING_ATTEMPT_FOR_UPDATE = _SELECT_WAITING_ATTEMPT.with_for_update()
 # Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
 _SELECT_EXISTING_ROW_IDS = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id))
-_LOCK_WAITING_COMMAND_ROWS = _SELECT_EXISTING_ROW_IDS.add_columns(retries.c.askers).with_for_update(
-    skip_locked=True
-)
+_LOCK_WAITING_COMMAND_ROWS = _SELECT_EXISTING_ROW_IDS.add_columns(
+    retries.c.askers, retries.c.due_at
+).with_for_update(skip_locked=True)
 _SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
     retries.c.component == sa.bindparam("own"), ColumnInListCondition(retries.c.command_id)
 )

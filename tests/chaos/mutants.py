@@ -168,8 +168,8 @@ def rows_without_locks() -> None:
     inbox_without_condition()
 
     def read_without_locking(self: Any, row_ids: Any) -> RowLockResult:
-        query = select(retries.c.id).where(retries.c.id.in_(row_ids))
-        return RowLockResult(set(self._transaction.execute(query).scalars()), held_by_others=set())
+        query = select(retries.c.id, retries.c.due_at).where(retries.c.id.in_(row_ids))
+        return RowLockResult(dict(self._transaction.execute(query).all()), held_by_others=set())
 
     mutate(WaitingCommandStore, "lock", read_without_locking)
 

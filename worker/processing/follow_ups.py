@@ -184,7 +184,7 @@ class FollowUpEncoder:
                 raise too_large_error(len(body), self._settings.max_message_bytes)
             content, read_back = codec.read_back(command, command_id, body)
             digest = command_digest(type_, content)
-        except BaseException as error:  # So can its classes, and they may try to exit.
+        except BaseException as error:  # A project's classes can raise anything, or try to exit.
             failure = as_failure(error)
             raise InvalidFollowUp(f"{name} cannot be read back: {failure}") from failure
         _require_unchanged(command, command_id, read_back, name)

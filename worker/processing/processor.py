@@ -19,6 +19,7 @@ from persistence.inbox.results import RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
+from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
@@ -301,13 +302,17 @@ class Processor:
     ) -> tuple[MessageBatch, MessageBatch]:
         """Lock the rows of waiting commands; return the commands to settle, and the skipped ones.
 
-        A command whose row is gone is in neither: it has been cancelled or settled elsewhere.
+        A command is in neither if it has been moved, cancelled or settled since its row was read.
         """
         row_ids = [item.row.id for item in batch if item.row]
         if not row_ids:
             return batch, ()
         locks = unit.waiting.lock(row_ids)
-        to_settle = [item for item in batch if item.row is None or item.row.id in locks.locked]
+
+        def is_locked_as_read(row: WaitingCommand) -> bool:
+            return row.id in locks.locked and not row.was_moved(locks.locked[row.id])
+
+        to_settle = [item for item in batch if item.row is None or is_locked_as_read(item.row)]
         skipped = [item for item in batch if item.row and item.row.id in locks.held_by_others]
         return to_settle, skipped
 

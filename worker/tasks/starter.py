@@ -62,7 +62,7 @@ class TaskStarter:
         # These times are those of `monotonic`.
         self._throttled_until = dict.fromkeys(self._pace_by_type.values(), -inf)
         self._pauses_read_at = -inf
-        self._looked_at = -inf
+        self._looked_at = dict.fromkeys(pool_by_type, -inf)
 
     def start_due_tasks(self, ending_before: float) -> float:
         """Claim and start due tasks, the oldest first. Return the seconds until the next look.
@@ -107,8 +107,12 @@ class TaskStarter:
 
     def _start_due_tasks_of(self, types: Sequence[str]) -> float:
         """Claim what is known to be due. Then look for more, unless that would tell nothing new."""
-        self._claim_by_due_times(types)
-        is_busy = monotonic() - self._looked_at < BUSY_LOOK_AHEAD_SECONDS
+        is_busy = all(
+            monotonic() - self._looked_at[each] < BUSY_LOOK_AHEAD_SECONDS for each in types
+        )
+        # Older due times still show that a type has tasks, but not which type has the oldest.
+        if is_busy or len(self._due_times.keys() & types) == 1:
+            self._claim_by_due_times(types)
         if is_busy and not any(map(self._can_claim, types)):
             return inf
         seconds_ahead = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
@@ -116,7 +120,7 @@ class TaskStarter:
         return min(seconds_ahead, self._claim_by_due_times(types))
 
     def _read_due_times(self, types: Sequence[str], within: timedelta) -> None:
-        self._looked_at = monotonic()
+        self._looked_at |= dict.fromkeys(types, monotonic())
         found = self._claimer.next_due_times(types, within, with_suspects=not self._runs_suspect())
         others = {name: time for name, time in self._due_times.items() if name not in types}
         self._due_times = others | found
@@ -147,7 +151,7 @@ class TaskStarter:
             else:
                 pool.start(task)
         if not self._can_claim(task_type):
-            return inf
+            return inf  # It probably has more due tasks, so its due time stays known.
         del self._due_times[task_type]
         return 0.0 if tasks else LOCKED_TASK_RETRY_SECONDS
 

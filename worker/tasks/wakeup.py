@@ -36,7 +36,7 @@ class Wakeup:
 
     def signal(self) -> None:
         """End the present or the next wait. Any thread may call this."""
-        if self._is_signalled:  # A write would hand the interpreter to another thread.
+        if self._is_signalled:  # A write releases the GIL, which costs a switch of threads.
             return
         self._is_signalled = True
         with suppress(BlockingIOError):  # The pipe is full, so the wait ends anyway.

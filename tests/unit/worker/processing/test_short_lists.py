@@ -78,6 +78,17 @@ def test_a_row_with_a_crash_count_does_not_pass_a_locked_one(postgresql):
     assert notes.state() == ("cause first second", 3)
 
 
+def test_a_row_that_is_moved_after_it_was_read_waits_for_its_new_date(notes):
+    _, moved_id, _ = store(notes, "first", "moved", "last")
+    batch = notes.parts.scheduler.take_due(100)
+    change_row(notes, moved_id, due_at=notes.database.now() + HOUR)
+
+    assert notes.apply(*batch) == {"applied": 2}
+
+    assert notes.state() == ("cause first last", 3)
+    assert [(row["id"], row["starts"]) for row in notes.waiting()] == [(moved_id, 0)]
+
+
 def test_a_large_message_keeps_its_place_among_small_ones(notes):
     large = "x" * MAX_BODY_BYTES_READ_AHEAD
     store(notes, "first", large, "last")
