@@ -81,7 +81,7 @@ def select_ids_ahead_of_clock(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
 
 
 def _without_ignored(part: SelectWaitListPartFunction) -> SelectWaitListPartFunction:
-    """Leave out the rows whose ids are in the bind parameter `ignored`."""
+    """Leave out the rows that the bind parameter `ignored` lists."""
     return lambda key: part(key).where(~ColumnInListCondition(_retries_table_alias.c.id, "ignored"))
 
 
@@ -112,7 +112,7 @@ def _wait_list_keys_as_sql_table(
 
 @cache
 def select_keys_with_wait_list(is_postgresql: bool) -> sa.Select[Any]:
-    """Build a SELECT of the given aggregate ids whose wait list has rows besides `ignored`."""
+    """Build a SELECT of the given aggregate ids that have waiting rows besides `ignored`."""
     table, key = _wait_list_keys_as_sql_table(is_postgresql)
     first = sa.func.coalesce(*(first_id_subquery(part(key)) for part in _PARTS_WITHOUT_IGNORED))
     return sa.select(key).select_from(table).where(first.is_not(None))

@@ -20,7 +20,7 @@ _FIELD_METHODS_SKIPPED_BY_FAST_PATH = (
     "_serialize",
     "get_value",
 )
-# The fields whose values need not be parsed to learn how they are read, each with its type.
+# These fields read a value of the given type back unchanged, so it need not be parsed.
 _VALUE_TYPE_BY_PLAIN_FIELD: dict[type, type] = {
     Uuid: UUID,
     Timestamp: datetime,
@@ -143,7 +143,7 @@ class FastSchema(Schema):
 
 
 def plain_values(schema: FastSchema, message: object) -> dict[str, Any] | None:
-    """Return what `read` would make of a written message, if that is certain without parsing it."""
+    """Return the result of `read` for a written message, if that is certain without parsing."""
     if not schema._is_plain:
         return None
     values = {}

@@ -106,7 +106,7 @@ class TaskStarter:
         return self._pool_by_type[task_type].free_threads > 0 and not is_held_back
 
     def _start_due_tasks_of(self, types: Sequence[str]) -> float:
-        """Claim what is known to be due. Then look for more, unless that would tell nothing new."""
+        """Claim the tasks that are known to be due. Then look for more, if that can be of use."""
         is_busy = all(
             monotonic() - self._looked_at[each] < BUSY_LOOK_AHEAD_SECONDS for each in types
         )
