@@ -58,7 +58,8 @@ def measure_backlog(system: OrderSystem, count: int, servers: Servers) -> Measur
             for process in run.processes:
                 stack.enter_context(process.suspended())
             _send(system, run, count, pause_seconds=0)
-            run.session.execute("ANALYZE")
+            if system.peer:  # Its backlog is in the database, and ours in the broker.
+                run.session.execute("ANALYZE")
             run.session.execute("CHECKPOINT")
             before = cpu_by_role(run.processes, servers)
             started_at = monotonic()
