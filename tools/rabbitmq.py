@@ -81,6 +81,13 @@ class RabbitMQNode(IsolatedRabbitMQNode):
         program = str(self._scripts / "rabbitmqctl")
         return run_program([program, "--quiet", *arguments], self._environment(), timeout=60)
 
+    def save_queue_names(self) -> None:
+        """Write the register of quorum queues to disk, so that new ones survive a `kill`.
+
+        RabbitMQ does that by itself only about a second after it has declared a queue.
+        """
+        self.ctl("eval", "[ok = dets:sync(Table) || Table <- dets:all()].")
+
     def start(self, timeout: float = 180) -> None:
         """Start the node, or start it again on its old data; return when AMQP answers."""
         start_on_a_free_port(lambda: self._start(timeout), self._change_ports)

@@ -11,7 +11,7 @@ from rich.console import Console
 from rich.table import Table
 
 from tests.chaos.deadlines import part as deadlines
-from tests.chaos.faults import CLUSTER_FAULTS, LONG_FAULTS, RELEASE_FAULTS
+from tests.chaos.faults import CLUSTER_FAULTS, FAULTS, RELEASE_FAULTS
 from tests.chaos.run import Outcome, Plan, run
 from tests.chaos.scene import staged_on_clusters
 from tests.chaos.subscriptions import part as subscriptions
@@ -116,7 +116,7 @@ def _run_subscriptions(console: Console) -> bool:
 
 
 def _run_on_single_servers(console: Console, minutes: float, beside: Path) -> bool:
-    faults = LONG_FAULTS if beside == ROOT else LONG_FAULTS + RELEASE_FAULTS
+    faults = FAULTS if beside == ROOT else FAULTS + RELEASE_FAULTS
     with _progress(console) as say:
         outcome = run(Plan.of(minutes), say, faults, beside=beside)
     console.rule(f"RabbitMQ {_rabbitmq_version()} and PostgreSQL, one server each")

@@ -66,6 +66,8 @@ def run(
     noticed: Counter[str] = Counter()
     with stage(beside=beside, rate=plan.rate) as scene:
         wait_for(lambda: scene.subscriber.distinct() > 100, "the traffic", 60)
+        for node in scene.nodes:
+            node.save_queue_names()
         possible = [f for f in faults if scene.disk or f.inject is not fill_the_disk]
         for fault in _schedule(plan, possible, injected, scene.done):
             say(f"{fault.name} ({len(scene.sender.sent)} commands so far)")

@@ -113,6 +113,7 @@ def test_a_restart_of_the_broker_loses_no_event_of_a_transient_exchange(node, gu
     relay = guest.start("relay", EVENT_EXCHANGE=shared)
     consumer = guest.start("consume", EVENT_EXCHANGE=shared, BATCH_SIZE="5", PREFETCH_COUNT="20")
     wait_for(lambda: is_heard(1) and not outbox_ids(), "the first binding")
+    node.save_queue_names()
     commands = [create() for _ in range(1500)]
     consumer.signal(signal.SIGSTOP)
     with closing(Sender(node.url, guest.queue)) as sender:

@@ -3,7 +3,7 @@
 from tests.chaos.faults import clusters, network, processes, servers
 from tests.chaos.faults.fault import Fault
 
-__all__ = ["CLUSTER_FAULTS", "FAULTS", "LONG_FAULTS", "RELEASE_FAULTS", "Fault"]
+__all__ = ["CLUSTER_FAULTS", "FAULTS", "RELEASE_FAULTS", "Fault"]
 
 # Some of the cheap ones come more often, as they do in life.
 FAULTS: tuple[Fault, ...] = (
@@ -29,6 +29,7 @@ FAULTS: tuple[Fault, ...] = (
     Fault(servers.restart_the_broker),
     Fault(servers.take_the_broker_away_for_three_seconds),
     Fault(servers.block_publishers),
+    Fault(servers.delete_the_queue),
     Fault(network.cut_off_the_broker),
     Fault(network.cut_off_the_database),
     Fault(network.silence_the_broker),
@@ -38,9 +39,6 @@ FAULTS: tuple[Fault, ...] = (
     Fault(network.lose_the_answers_to_commits),
     Fault(network.slow_both_servers_down),
 )
-# By hand only: after a quorum queue was deleted under load, commands did not flow again within 90
-# seconds once; why is not known yet.
-LONG_FAULTS = (*FAULTS, Fault(servers.delete_the_queue))
 CLUSTER_FAULTS = (
     Fault(clusters.kill_the_leader_of_the_queue),
     Fault(clusters.leave_a_node_down_across_a_deployment),

@@ -110,6 +110,7 @@ def delete_the_queue(scene: Scene) -> None:
         scene.system.delete_queue()
     noticed()
     wait_for(scene.system.queue_exists, "the queue to be declared again", 60)
+    scene.broker.save_queue_names()  # The next fault may kill the broker.
     known = {str(UUID(str(row[0]))) for row in rows}
     scene.sender.send_again([x for x in list(scene.sender.sent) if x.command_id not in known])
 

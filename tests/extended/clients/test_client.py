@@ -328,6 +328,7 @@ def test_threads_survive_a_restart_of_the_broker_and_idle_heartbeats(
         callers = Callers(client)
         with callers.running():
             callers.wait_until_each_has_advanced()
+            node.save_queue_names()
             connections_before_restart = proxy.accepted
             node.kill()
             node.start()
