@@ -87,6 +87,7 @@ class DueCommands:
     ) -> list[BatchCandidateRow]:
         """Return the waiting commands that have been due longest, except skipped lists and rows."""
         parameters = {"own": self._component_name, "now": now, "limit": limit}
+        parameters |= {"probed": MAX_UNPLACED_ROWS + 1}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
         parameters |= self._scan.begin(now).as_parameters()
         results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
@@ -238,13 +239,14 @@ def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
 
 
 _dated_ids_of_list = select_due_scheduled_ids(retries.c.joins)
-_id_in_line_or_beyond_limit = sa.func.coalesce(
-    first_id_subquery(select_ids_in_wait_list(retries.c.joins)),
-    first_id_subquery(_dated_ids_of_list, skip=MAX_UNPLACED_ROWS),
-)
+_has_line = first_id_subquery(select_ids_in_wait_list(retries.c.joins)).is_not(None)
+# Not an OFFSET: the planner would see it, and could read and sort the whole list for each row.
+_first_dated_ids = _dated_ids_of_list.limit(limit_hidden_from_planner("probed")).subquery()
+_dated_count = sa.select(sa.func.count()).select_from(_first_dated_ids).scalar_subquery()
+_is_long = _dated_count > MAX_UNPLACED_ROWS
 # These two describe the wait list of a dated row, and are NULL for any other.
 _joins_a_list = retries.c.joins.is_not(None)
-_has_line_or_is_long = sa.case((_joins_a_list, _id_in_line_or_beyond_limit.is_not(None)))
+_has_line_or_is_long = sa.case((_joins_a_list, sa.or_(_has_line, _is_long)))
 _first_dated_id = sa.case((_joins_a_list, first_id_subquery(_dated_ids_of_list)))
 _is_small = sa.func.length(retries.c.body) <= MAX_BODY_BYTES_READ_AHEAD
 _SELECT_DUE_COMMANDS = (

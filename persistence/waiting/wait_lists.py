@@ -91,10 +91,10 @@ _PARTS_WITHOUT_IGNORED = [
 ]
 
 
-def first_id_subquery(rows: sa.Select[Any], *, skip: int = 0) -> sa.ColumnElement[Any]:
-    """Build a scalar subquery for the first id that a query finds after `skip` rows, or NULL."""
+def first_id_subquery(rows: sa.Select[Any]) -> sa.ColumnElement[Any]:
+    """Build a scalar subquery for the first id that a query finds, or NULL."""
     # Not EXISTS: PostgreSQL may turn that into a join that reads the whole table.
-    return rows.limit(_SQL_LITERAL_ONE).offset(sa.literal_column(str(skip))).scalar_subquery()
+    return rows.limit(_SQL_LITERAL_ONE).scalar_subquery()
 
 
 def _wait_list_keys_as_sql_table(

@@ -1,4 +1,4 @@
-"""Neither a batch nor the scheduler reads a deadline that is not due, however many are stored."""
+"""Neither a batch nor the scheduler reads more deadlines than it needs, however many are stored."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import event, text
 
 from persistence.engine.database import Database
+from persistence.waiting.due_commands import MAX_UNPLACED_ROWS, DueCommands
 from tests.support.notes import Notes
 
 FEW_DEADLINES = 20_000
@@ -31,6 +32,13 @@ STORE_DEADLINES_ON_SQLITE = """
     SELECT 'tests', '2100-01-01 00:00:00.000000', x'', '{}', printf('%032x', n), 1, 'date',
         printf('%032x', CASE WHEN n % 10 = 0 THEN 0 ELSE n END)
     FROM numbers
+"""
+# With only some hundred rows, PostgreSQL may prefer to read them all.
+STORE_DUE_COMMANDS_OF_ONE_AGGREGATE = """
+    INSERT INTO retries (component, due_at, body, properties, command_id, attempt, reason, joins)
+    SELECT 'tests', now() - interval '1 second', convert_to(repeat('x', 400), 'UTF8'), '{}',
+        gen_random_uuid(), 1, 'date', lpad('', 32, 'f')::uuid
+    FROM generate_series(1, 1500)
 """
 SIZES = [FEW_DEADLINES, pytest.param(1_000_000, marks=pytest.mark.long)]
 # A few rows are due in these tests, and a statement may look at each more than once.
@@ -114,6 +122,30 @@ def test_postgresql_reads_no_deadline_that_is_not_due(postgresql_copies, postgre
             assert [each for each in idle + busy if each.pages > MAX_PAGES_PER_STATEMENT] == []
             with database.autocommit_connection() as connection:
                 connection.execute(text("ANALYZE retries, inbox"))
+
+
+@pytest.mark.parametrize("statistics", ["missing", "outdated", "fresh"])
+@pytest.mark.parametrize("other_count", [0, FEW_DEADLINES])
+def test_postgresql_reads_only_the_start_of_a_long_due_list(
+    postgresql_copies, postgresql_url, other_count, statistics
+):
+    limit = 100
+    with Database(postgresql_copies().url) as database:
+        with database.autocommit_connection() as connection:
+            connection.execute(text("ALTER TABLE retries SET (autovacuum_enabled = false)"))
+            others = {"first": 1, "last": other_count}
+            connection.execute(text(STORE_DEADLINES_ON_POSTGRESQL), others)
+            if statistics == "outdated":
+                connection.execute(text("ANALYZE retries"))
+            connection.execute(text(STORE_DUE_COMMANDS_OF_ONE_AGGREGATE))
+            if statistics == "fresh":
+                connection.execute(text("ANALYZE retries"))
+
+        with explaining_statements(database) as explained:
+            due = DueCommands(database, "tests").due_rows(database.now(), limit)
+
+    assert [each.needs_place for each in due] == [True] * limit
+    assert limit <= sum(each.rows for each in explained) <= 2 * MAX_UNPLACED_ROWS * limit
 
 
 @pytest.mark.parametrize("count", SIZES)
