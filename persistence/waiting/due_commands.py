@@ -87,7 +87,7 @@ class DueCommands:
     ) -> list[BatchCandidateRow]:
         """Return the waiting commands that have been due longest, except skipped lists and rows."""
         parameters = {"own": self._component_name, "now": now, "limit": limit}
-        parameters |= {"probed": MAX_UNPLACED_ROWS + 1}
+        parameters |= {"count_up_to": MAX_UNPLACED_ROWS + 1}
         parameters |= {"skipped_keys": list(skipped_keys), "skipped_ids": list(skipped_row_ids)}
         parameters |= self._scan.begin(now).as_parameters()
         results = self._query_outside_transaction(_SELECT_DUE_COMMANDS, **parameters)
@@ -186,7 +186,7 @@ def _decode_due_rows(results: Sequence[Any]) -> list[BatchCandidateRow]:
     crashed_row_ids = _ids_in_crashed_lists(rows)
     candidates = []
     for row, result in zip(rows, results, strict=True):
-        body_bytes, has_line_or_is_long, first_dated_id, body, properties = result[-5:]
+        body_bytes, body, properties, has_line_or_is_long, first_dated_id = result[-5:]
         needs_place = False
         if first_dated_id is not None:
             # The scan may have started behind the first row of the list.
@@ -238,29 +238,39 @@ def _select_first_due_scheduled_ids(is_postgresql: bool) -> sa.Executable:
     return query.order_by(retries.c.due_at, retries.c.id)
 
 
-_dated_ids_of_list = select_due_scheduled_ids(retries.c.joins)
-_has_line = first_id_subquery(select_ids_in_wait_list(retries.c.joins)).is_not(None)
-# Not an OFFSET: the planner would see it, and could read and sort the whole list for each row.
-_first_dated_ids = _dated_ids_of_list.limit(limit_hidden_from_planner("probed")).subquery()
-_dated_count = sa.select(sa.func.count()).select_from(_first_dated_ids).scalar_subquery()
-_is_long = _dated_count > MAX_UNPLACED_ROWS
-# These two describe the wait list of a dated row, and are NULL for any other.
-_joins_a_list = retries.c.joins.is_not(None)
-_has_line_or_is_long = sa.case((_joins_a_list, sa.or_(_has_line, _is_long)))
-_first_dated_id = sa.case((_joins_a_list, first_id_subquery(_dated_ids_of_list)))
-_is_small = sa.func.length(retries.c.body) <= MAX_BODY_BYTES_READ_AHEAD
-_SELECT_DUE_COMMANDS = (
-    select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS)
-    .add_columns(_has_line_or_is_long, _first_dated_id)
-    .add_columns(sa.case((_is_small, retries.c.body)), sa.case((_is_small, retries.c.properties)))
-    .where(
-        starts_at(retries.c.due_at),
-        retries.c.due_at <= NOW_BIND_PARAMETER,
+def _select_longest_due_rows() -> sa.Select[Any]:
+    """Build a SELECT of the rows that have been due longest, with their messages if small."""
+    is_small = sa.func.length(retries.c.body) <= MAX_BODY_BYTES_READ_AHEAD
+    return (
+        select_filtered_by_component(retries, *_BATCH_CANDIDATE_COLUMNS)
+        .add_columns(sa.case((is_small, retries.c.body)), sa.case((is_small, retries.c.properties)))
+        .where(starts_at(retries.c.due_at), retries.c.due_at <= NOW_BIND_PARAMETER)
+        .where(sa.or_(LIST_KEY.is_(None), ~ColumnInListCondition(LIST_KEY, "skipped_keys")))
+        .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
+        .order_by(retries.c.due_at, retries.c.id)
+        .limit(limit_hidden_from_planner("limit"))
     )
-    .where(sa.or_(LIST_KEY.is_(None), ~ColumnInListCondition(LIST_KEY, "skipped_keys")))
-    .where(~ColumnInListCondition(retries.c.id, "skipped_ids"))
-    .order_by(retries.c.due_at, retries.c.id)
-    .limit(limit_hidden_from_planner("limit"))
+
+
+def _describe_wait_list(key: sa.ColumnElement[Any]) -> list[sa.ColumnElement[Any]]:
+    """Build two columns: whether a list has a line or is long, and its first due dated row.
+
+    Both are NULL if the key is.
+    """
+    has_line = first_id_subquery(select_ids_in_wait_list(key)).is_not(None)
+    dated_ids = select_due_scheduled_ids(key)
+    # Not an OFFSET: the planner would see it, and could read and sort the whole list for each row.
+    first_dated_ids = dated_ids.limit(limit_hidden_from_planner("count_up_to")).subquery()
+    dated_count = sa.select(sa.func.count()).select_from(first_dated_ids).scalar_subquery()
+    has_line_or_is_long = sa.or_(has_line, dated_count > MAX_UNPLACED_ROWS)
+    columns = [has_line_or_is_long, first_id_subquery(dated_ids)]
+    return [sa.case((key.is_not(None), column)) for column in columns]
+
+
+# The limit applies first. Else a plan that sorts would examine the list of every due row.
+_due = _select_longest_due_rows().subquery("due")
+_SELECT_DUE_COMMANDS = sa.select(_due, *_describe_wait_list(_due.c.joins)).order_by(
+    _due.c.due_at, _due.c.id
 )
 _SELECT_NEXT_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at)).where(
     retries.c.due_at > NOW_BIND_PARAMETER,

@@ -38,6 +38,8 @@ def test_senders_the_component_and_followers_agree_whatever_is_killed(
             component = start(system)
             for sender in senders:
                 sender.wait_until_done()
+            broker.save_queue_names()
+            for sender in senders:
                 sender.start(*VALUES)
             entities = system.count("entities")
             wait_for(lambda before=entities: system.count("entities") > before, "a new one")

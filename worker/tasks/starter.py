@@ -67,6 +67,7 @@ class TaskStarter:
     def start_due_tasks(self, ending_before: float) -> float:
         """Claim and start due tasks, the oldest first. Return the seconds until the next look.
 
+        A busy process compares the types only every `BUSY_LOOK_AHEAD_SECONDS`.
         Only tasks whose timeout ends before the monotonic time `ending_before` are claimed.
         """
         self._release_unanswered_claims()

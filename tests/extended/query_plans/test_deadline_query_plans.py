@@ -8,11 +8,14 @@ from uuid import UUID
 import pytest
 from sqlalchemy import event, text
 
+from persistence.engine import sessions
 from persistence.engine.database import Database
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS, DueCommands
 from tests.support.notes import Notes
 
 FEW_DEADLINES = 20_000
+# PostgreSQL may prefer to read all rows of a list that has only some hundred.
+LONG_LIST_ROWS = 1500
 # Each deadline has an aggregate of its own, but a tenth of them share that with the id 0.
 STORE_DEADLINES_ON_POSTGRESQL = """
     WITH known AS (
@@ -33,12 +36,11 @@ STORE_DEADLINES_ON_SQLITE = """
         printf('%032x', CASE WHEN n % 10 = 0 THEN 0 ELSE n END)
     FROM numbers
 """
-# With only some hundred rows, PostgreSQL may prefer to read them all.
-STORE_DUE_COMMANDS_OF_ONE_AGGREGATE = """
+STORE_LONG_DUE_LIST = f"""
     INSERT INTO retries (component, due_at, body, properties, command_id, attempt, reason, joins)
-    SELECT 'tests', now() - interval '1 second', convert_to(repeat('x', 400), 'UTF8'), '{}',
+    SELECT 'tests', now() - interval '1 second', convert_to(repeat('x', 400), 'UTF8'), '{{}}',
         gen_random_uuid(), 1, 'date', lpad('', 32, 'f')::uuid
-    FROM generate_series(1, 1500)
+    FROM generate_series(1, {LONG_LIST_ROWS})
 """
 SIZES = [FEW_DEADLINES, pytest.param(1_000_000, marks=pytest.mark.long)]
 # A few rows are due in these tests, and a statement may look at each more than once.
@@ -137,7 +139,7 @@ def test_postgresql_reads_only_the_start_of_a_long_due_list(
             connection.execute(text(STORE_DEADLINES_ON_POSTGRESQL), others)
             if statistics == "outdated":
                 connection.execute(text("ANALYZE retries"))
-            connection.execute(text(STORE_DUE_COMMANDS_OF_ONE_AGGREGATE))
+            connection.execute(text(STORE_LONG_DUE_LIST))
             if statistics == "fresh":
                 connection.execute(text("ANALYZE retries"))
 
@@ -146,6 +148,35 @@ def test_postgresql_reads_only_the_start_of_a_long_due_list(
 
     assert [each.needs_place for each in due] == [True] * limit
     assert limit <= sum(each.rows for each in explained) <= 2 * MAX_UNPLACED_ROWS * limit
+
+
+def count_rows_scanned_without_index(database: Database) -> int:
+    with database.autocommit_connection() as connection:
+        connection.execute(text("SELECT pg_stat_force_next_flush()"))
+        return connection.scalar(
+            text("SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'retries'")
+        )
+
+
+def test_a_plan_made_for_an_empty_table_examines_only_the_lists_of_returned_rows(
+    postgresql_copies, postgresql_url, monkeypatch
+):
+    monkeypatch.setattr(sessions, "PLAN_LIFETIME_SECONDS", 600)
+    limit = 10
+    with Database(postgresql_copies().url) as database:
+        with database.autocommit_connection() as connection:
+            connection.execute(text("ALTER TABLE retries SET (autovacuum_enabled = false)"))
+            connection.execute(text("VACUUM ANALYZE retries"))
+        for _ in range(15):  # until psycopg has prepared the query, and the server keeps its plan
+            assert DueCommands(database, "tests").due_rows(database.now(), limit) == []
+        with database.autocommit_connection() as connection:
+            connection.execute(text(STORE_LONG_DUE_LIST))
+
+        assert len(DueCommands(database, "tests").due_rows(database.now(), limit)) == limit
+        table_scans = count_rows_scanned_without_index(database) / LONG_LIST_ROWS
+
+    assert table_scans > limit, "the old plan was not used"
+    assert table_scans <= 1 + 3 * limit
 
 
 @pytest.mark.parametrize("count", SIZES)
