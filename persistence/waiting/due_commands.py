@@ -268,7 +268,8 @@ def _describe_wait_list(key: sa.ColumnElement[Any]) -> list[sa.ColumnElement[Any
 
 
 # The limit applies first. Else a plan that sorts would examine the list of every due row.
-_due = _select_longest_due_rows().subquery("due")
+# MATERIALIZED keeps the estimated cost of those examinations from steering that plan.
+_due = _select_longest_due_rows().cte("due").prefix_with("MATERIALIZED")
 _SELECT_DUE_COMMANDS = sa.select(_due, *_describe_wait_list(_due.c.joins)).order_by(
     _due.c.due_at, _due.c.id
 )
