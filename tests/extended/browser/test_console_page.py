@@ -407,6 +407,7 @@ def test_a_list_renews_itself_and_keeps_what_was_chosen(page: Page, world: Repla
 @pytest.mark.parametrize("page", [(1440, "light")], ids=["screen"], indirect=True)
 def test_a_plot_tells_the_values_under_the_pointer(page: Page, state: ConsoleState) -> None:
     page.goto("/")
+    wait_for(lambda: state.sampler.latest, "the first sample")
     work = state.sampler.last_hour[-1].work
     seen = [
         MetricsSample(datetime.now(UTC), {"applied": 31.5}, work) for _ in range(POINTS_PER_PLOT)
