@@ -28,7 +28,7 @@ from persistence.waiting.encoding import (
     WAITING_COMMAND_COLUMNS,
     decode_row,
 )
-from persistence.waiting.kinds import Reason, WaitingCommand
+from persistence.waiting.kinds import Dated, Reason, WaitingCommand
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     first_id_subquery,
@@ -182,23 +182,29 @@ class DueCommands:
 
 def _decode_due_rows(results: Sequence[Any]) -> list[BatchCandidateRow]:
     rows = [decode_row(result) for result in results]
-    row_ids = {row.id for row in rows}
-    crashed_row_ids = _ids_in_crashed_lists(rows)
+    keys_to_place = _keys_of_lists_with_more_rows(results) | _keys_of_crashed_lists(rows)
     candidates = []
     for row, result in zip(rows, results, strict=True):
-        body_bytes, body, properties, has_line_or_is_long, first_dated_id = result[-5:]
-        needs_place = False
-        if first_dated_id is not None:
-            # The scan may have started behind the first row of the list.
-            lacks_first_row = first_dated_id not in row_ids
-            needs_place = bool(has_line_or_is_long) or lacks_first_row or row.id in crashed_row_ids
+        body_bytes, body, properties = result[-5:-2]
+        needs_place = isinstance(row.wait, Dated) and row.wait.key in keys_to_place
         message = None if body is None else StoredCommand(body, properties)
         candidates.append(BatchCandidateRow(row, body_bytes, needs_place, message))
     return candidates
 
 
-def _ids_in_crashed_lists(rows: Sequence[WaitingCommand]) -> set[int]:
-    """Return the rows of each list that has several of these, and a crash count among them.
+def _keys_of_lists_with_more_rows(results: Sequence[Any]) -> set[UUID]:
+    """Return the lists that have a line, are long, or begin before the start of the scan."""
+    row_ids = {result[0] for result in results}
+    keys = set()
+    for result in results:
+        has_line_or_is_long, first_dated_id = result[-2:]
+        if first_dated_id is not None and (has_line_or_is_long or first_dated_id not in row_ids):
+            keys.add(result.joins)
+    return keys
+
+
+def _keys_of_crashed_lists(rows: Sequence[WaitingCommand]) -> set[UUID]:
+    """Return the lists that have several of these rows, and a crash count among them.
 
     A row with a crash count gets a place before it runs, and so would overtake earlier dated rows.
     """
@@ -206,7 +212,7 @@ def _ids_in_crashed_lists(rows: Sequence[WaitingCommand]) -> set[int]:
     if not crashed_keys:
         return set()
     counts = Counter(row.list_key for row in rows)
-    return {row.id for row in rows if row.list_key in crashed_keys and counts[row.list_key] > 1}
+    return {key for key in crashed_keys if key and counts[key] > 1}
 
 
 def _group_candidates_by_wait_list(results: Iterable[Any]) -> dict[UUID, list[BatchCandidateRow]]:
@@ -255,7 +261,7 @@ def _select_longest_due_rows() -> sa.Select[Any]:
 def _describe_wait_list(key: sa.ColumnElement[Any]) -> list[sa.ColumnElement[Any]]:
     """Build two columns: whether a list has a line or is long, and its first due dated row.
 
-    Both are NULL if the key is.
+    Only one row of each list has them: in the others, and without a key, both are NULL.
     """
     has_line = first_id_subquery(select_ids_in_wait_list(key)).is_not(None)
     dated_ids = select_due_scheduled_ids(key)
@@ -264,7 +270,9 @@ def _describe_wait_list(key: sa.ColumnElement[Any]) -> list[sa.ColumnElement[Any
     dated_count = sa.select(sa.func.count()).select_from(first_dated_ids).scalar_subquery()
     has_line_or_is_long = sa.or_(has_line, dated_count > MAX_UNPLACED_ROWS)
     columns = [has_line_or_is_long, first_id_subquery(dated_ids)]
-    return [sa.case((key.is_not(None), column)) for column in columns]
+    # Once for each list: under a held snapshot, each examination passes all its deleted rows.
+    is_examined = sa.and_(key.is_not(None), sa.func.row_number().over(partition_by=key) == 1)
+    return [sa.case((is_examined, column)) for column in columns]
 
 
 # The limit applies first. Else a plan that sorts would examine the list of every due row.

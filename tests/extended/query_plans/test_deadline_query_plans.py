@@ -15,7 +15,7 @@ from tests.support.notes import Notes
 
 FEW_DEADLINES = 20_000
 # PostgreSQL may prefer to read all rows of a list that has only some hundred.
-LONG_LIST_ROWS = 1500
+DUE_ROWS = 1500
 # Each deadline has an aggregate of its own, but a tenth of them share that with the id 0.
 STORE_DEADLINES_ON_POSTGRESQL = """
     WITH known AS (
@@ -36,11 +36,11 @@ STORE_DEADLINES_ON_SQLITE = """
         printf('%032x', CASE WHEN n % 10 = 0 THEN 0 ELSE n END)
     FROM numbers
 """
-STORE_LONG_DUE_LIST = f"""
+STORE_DUE_LISTS = f"""
     INSERT INTO retries (component, due_at, body, properties, command_id, attempt, reason, joins)
     SELECT 'tests', now() - interval '1 second', convert_to(repeat('x', 400), 'UTF8'), '{{}}',
-        gen_random_uuid(), 1, 'date', lpad('', 32, 'f')::uuid
-    FROM generate_series(1, {LONG_LIST_ROWS})
+        gen_random_uuid(), 1, 'date', lpad(to_hex(n % :list_count), 32, 'f')::uuid
+    FROM generate_series(1, {DUE_ROWS}) AS n
 """
 SIZES = [FEW_DEADLINES, pytest.param(1_000_000, marks=pytest.mark.long)]
 # A few rows are due in these tests, and a statement may look at each more than once.
@@ -128,7 +128,7 @@ def test_postgresql_reads_no_deadline_that_is_not_due(postgresql_copies, postgre
 
 @pytest.mark.parametrize("statistics", ["missing", "outdated", "fresh"])
 @pytest.mark.parametrize("other_count", [0, FEW_DEADLINES])
-def test_postgresql_reads_only_the_start_of_a_long_due_list(
+def test_postgresql_reads_the_start_of_a_long_due_list_only_once(
     postgresql_copies, postgresql_url, other_count, statistics
 ):
     limit = 100
@@ -139,7 +139,7 @@ def test_postgresql_reads_only_the_start_of_a_long_due_list(
             connection.execute(text(STORE_DEADLINES_ON_POSTGRESQL), others)
             if statistics == "outdated":
                 connection.execute(text("ANALYZE retries"))
-            connection.execute(text(STORE_LONG_DUE_LIST))
+            connection.execute(text(STORE_DUE_LISTS), {"list_count": 1})
             if statistics == "fresh":
                 connection.execute(text("ANALYZE retries"))
 
@@ -147,7 +147,7 @@ def test_postgresql_reads_only_the_start_of_a_long_due_list(
             due = DueCommands(database, "tests").due_rows(database.now(), limit)
 
     assert [each.needs_place for each in due] == [True] * limit
-    assert limit <= sum(each.rows for each in explained) <= 2 * MAX_UNPLACED_ROWS * limit
+    assert limit <= sum(each.rows for each in explained) <= limit + 2 * MAX_UNPLACED_ROWS
 
 
 def count_rows_scanned_without_index(database: Database) -> int:
@@ -170,10 +170,10 @@ def test_a_plan_made_for_an_empty_table_examines_only_the_lists_of_returned_rows
         for _ in range(15):  # until psycopg has prepared the query, and the server keeps its plan
             assert DueCommands(database, "tests").due_rows(database.now(), limit) == []
         with database.autocommit_connection() as connection:
-            connection.execute(text(STORE_LONG_DUE_LIST))
+            connection.execute(text(STORE_DUE_LISTS), {"list_count": DUE_ROWS})
 
         assert len(DueCommands(database, "tests").due_rows(database.now(), limit)) == limit
-        table_scans = count_rows_scanned_without_index(database) / LONG_LIST_ROWS
+        table_scans = count_rows_scanned_without_index(database) / DUE_ROWS
 
     assert table_scans > limit, "the old plan was not used"
     assert table_scans <= 1 + 3 * limit
