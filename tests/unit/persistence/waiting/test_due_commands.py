@@ -13,7 +13,7 @@ from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
-from persistence.waiting.due_commands import DueCommands
+from persistence.waiting.due_commands import MAX_UNPLACED_ROWS, DueCommands
 from persistence.waiting.kinds import (
     InList,
     NewWaitingCommand,
@@ -98,6 +98,24 @@ def test_a_command_comes_with_what_its_row_knows(database, commands):
     ((row, *_),) = commands.due_rows(database.now(), 10)
     wait = InList(line, 7, LONG_AGO)
     assert row == WaitingCommand(row.id, command_id, 3, wait, Reason.LOCK, "Oops", 2, addresses)
+
+
+def test_each_list_of_a_page_is_examined_by_itself(database, commands):
+    short_list, long_list, list_with_line = uuid4(), uuid4(), uuid4()
+    long_count = MAX_UNPLACED_ROWS + 1
+    new = NewWaitingCommand(StoredCommand(b""))
+    with UnitOfWork(database, COMPONENT) as unit:
+        unit.waiting.put_first(new, list_with_line, LONG_AGO, Reason.LOCK)
+        keys = [short_list, *[long_list] * long_count, short_list, list_with_line]
+        for seconds, key in enumerate(keys, start=1):
+            due_at = LONG_AGO + timedelta(seconds=seconds)
+            unit.waiting.append_at(new, key, due_at, Reason.ATTEMPT)
+        unit.commit()
+
+    first_in_line, *dated = commands.due_rows(database.now(), 100)
+
+    assert not first_in_line.needs_place
+    assert [each.needs_place for each in dated] == [key != short_list for key in keys]
 
 
 def test_the_time_to_the_next_one_is_known(database, commands):
