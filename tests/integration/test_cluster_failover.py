@@ -1,22 +1,27 @@
-"""The next consumer takes over, in order, when a node of a RabbitMQ cluster dies or freezes."""
+"""Consumers, relays and clients go on when a node of a RabbitMQ cluster dies or freezes."""
 
 import os
 import signal
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from uuid import uuid4
 
+import pika
 import pytest
 
 from persistence.engine.database import Database
 from tests.sample import with_subscriptions
+from tests.sample.thing import Create
+from tests.support.foreign import create
 from tests.support.health import get
-from tests.support.system import Process, System, running_system
+from tests.support.system import DEFAULT_AGGREGATES, Process, System, running_system
 from tests.support.traffic import Traffic, batches
 from tests.support.waiting import hold, wait_for
 from tools.packages import in_silence, install_rabbitmq
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
 from tools.servers import server_folder
+from worker import Client
 from worker.tooling.dev.ports import find_free_port
 
 pytestmark = [pytest.mark.server, pytest.mark.long, pytest.mark.timeout(900)]
@@ -150,3 +155,56 @@ def test_order_is_kept_while_the_leader_of_the_queue_is_frozen(
     active.signal(signal.SIGKILL)
     standby.wait_for_log("consuming", seconds=180)
     traffic.settle(seconds=120)
+
+
+@contextmanager
+def long_election(nodes: list[RabbitMQNode]) -> Iterator[None]:
+    """Kill the last node, and keep the others from electing new leaders for its queues."""
+    if rabbitmq_version() >= [4]:
+        pytest.skip("Only RabbitMQ 3 is known to refuse messages during an election.")
+    _, second, last = nodes
+    os.kill(second.pid, signal.SIGSTOP)
+    try:
+        last.kill()
+        yield
+    finally:
+        os.kill(second.pid, signal.SIGCONT)
+
+
+def test_a_relay_whose_first_event_meets_a_dead_leader_goes_on(
+    system: System, nodes: list[RabbitMQNode]
+) -> None:
+    with pika.BlockingConnection(pika.URLParameters(nodes[-1].url)) as connection:
+        channel = connection.channel()
+        channel.queue_declare("subscriber", durable=True, arguments={"x-queue-type": "quorum"})
+        channel.queue_bind("subscriber", system.exchange)
+    relay = system.start("relay")
+    relay.wait_for_log("relaying")
+    relay.signal(signal.SIGSTOP)
+    system.start("consume")
+    system.sender().send([create(str(uuid4()))])
+    wait_for(lambda: system.count("outbox") == 1, "an event")
+
+    with long_election(nodes):
+        relay.signal(signal.SIGCONT)
+        relay.wait_for_log("the broker refuses messages")
+
+    wait_for(lambda: system.count("outbox") == 0, "an empty outbox", 30)
+    assert system.waiting("subscriber") == 1
+
+
+def test_a_client_whose_first_command_meets_a_dead_leader_goes_on(
+    system: System, nodes: list[RabbitMQNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("AGGREGATES", DEFAULT_AGGREGATES)
+    monkeypatch.setenv("AMQP_URL", system.amqp_url)
+    monkeypatch.setenv("DATABASE_URL", system.database_url)
+    monkeypatch.setenv("COMPONENT_NAME", system.name)
+    command = Create()
+    with Client() as client:
+        with long_election(nodes), pytest.raises(TimeoutError, match="refused"):
+            client.send(command, timeout=3)
+
+        client.send(command, timeout=30)
+
+    assert system.waiting() == 1

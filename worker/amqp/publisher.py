@@ -45,12 +45,16 @@ class Publisher:
     Attributes:
         ready: Whether the channel has opened and is in confirm mode.
         error: The reason why the channel has closed, or None.
+        was_refused: Whether the broker has nacked a message. Replace such a publisher: if a
+            channel's first message for a quorum queue meets a dead leader, RabbitMQ 3.10 also
+            nacks its later ones, although there is a new leader.
     """
 
     def __init__(self, broker: Broker) -> None:
         """Create a publisher, and start opening its AMQP channel without waiting for the broker."""
         self.ready = False
         self.error: BrokerUnavailable | None = None
+        self.was_refused = False
         self._broker = broker
         self._last_sequence_number = 0
         self._unconfirmed: dict[int, PublishStatus] = {}  # by sequence number, in publishing order
@@ -111,6 +115,11 @@ class Publisher:
             if self.error:
                 raise self.error
 
+    def close(self) -> None:
+        """Start closing the channel. Messages that are still pending get no answer."""
+        if self._channel.is_open:
+            self._channel.close()
+
     def _on_channel_opened(self, channel: Channel) -> None:
         channel.add_on_return_callback(self._mark_returned_message_unroutable)
         channel.confirm_delivery(
@@ -129,6 +138,7 @@ class Publisher:
         else:
             sequence_numbers = [tag]
         is_ack = isinstance(method, Basic.Ack)
+        self.was_refused |= not is_ack
         for status in map(self._unconfirmed.pop, sequence_numbers):
             status.confirmed = is_ack
             status.nacked = not is_ack

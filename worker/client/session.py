@@ -43,6 +43,7 @@ class Session:
     ) -> None:
         self._broker = broker
         self._destination = destination
+        self._user_id = user_id
         self._requests = requests
         self._publications: dict[Request, PublishStatus] = {}
         self._retry_times: dict[Request, float] = {}
@@ -50,7 +51,7 @@ class Session:
         # after its caller has left. So on one reply address, an id must stand for one content.
         self._content_hash_by_id: dict[str, int] = {}
         self.needs_new_reply_address = False
-        self._channel = CommandChannel(broker, destination, user_id, self._receive_outcome)
+        self._channel = self._open_channel()
 
     def step(self) -> None:
         """Publish the requests that are due, poll the connection once, and process its answers.
@@ -68,6 +69,14 @@ class Session:
             raise publisher.error
         if publisher.pending and publisher.is_overdue():
             raise BrokerUnavailable(f"no answer within {CONFIRM_TIMEOUT_SECONDS:g} s")
+        # Confirms and outcomes arrive only on the channel that has sent the command.
+        is_in_use = publisher.pending or self._publications
+        if publisher.was_refused and not is_in_use and not self._broker.blocked:
+            publisher.close()
+            self._channel = self._open_channel()
+
+    def _open_channel(self) -> CommandChannel:
+        return CommandChannel(self._broker, self._destination, self._user_id, self._receive_outcome)
 
     def _publish_due_requests(self) -> None:
         now = monotonic()

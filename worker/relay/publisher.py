@@ -243,6 +243,7 @@ class BatchPublisher(Generic[Item]):
         if not self._sent:
             return False
         self._finish_batch(session)
+        self._replace_channel_if_refused()
         return True
 
     def end_term(self, session: RelaySession) -> None:
@@ -275,6 +276,11 @@ class BatchPublisher(Generic[Item]):
             return self._main
         name = f"{self._settings.component_name} relay {self.kind}"
         return Broker(self._main.node_url, name, self._settings.heartbeat, primary=self._main)
+
+    def _replace_channel_if_refused(self) -> None:
+        if self._broker and self._channel and self._channel.was_refused:
+            self._channel.close()
+            self._channel = Publisher(self._broker)
 
     def _close_own_connection(self) -> None:
         if self._broker is not None and self._broker is not self._main:  # The relay closes that.

@@ -98,6 +98,7 @@ class FakeChannel:
     def __init__(self, broker: FakeBroker) -> None:
         FakeChannel.latest = self
         self.ready, self.error, self.overdue = True, None, False
+        self.was_refused = self.is_closed = False
         self.sent: list[PublishStatus] = []
 
     @property
@@ -113,8 +114,12 @@ class FakeChannel:
     def is_overdue(self) -> bool:
         return self.overdue
 
+    def close(self) -> None:
+        self.is_closed = True
+
     def answer(self, nacks: int = 0, returns: int = 0) -> None:
         """Nack the first few of what was sent; return the last few."""
+        self.was_refused |= nacks > 0
         for place, sending in enumerate(self.sent):
             sending.nacked = place < nacks
             sending.confirmed = not sending.nacked
@@ -305,6 +310,22 @@ def test_a_refused_event_stays_and_is_tried_again_later(events):
     events.send(nacks=1)
     assert events.session.left == [1]
     assert 0 < events.pause < 1
+
+
+@pytest.mark.parametrize(("kind", "row"), [("events", event), ("replies", reply)])
+def test_only_a_refusal_replaces_the_channel(request, kind, row):
+    harness = request.getfixturevalue(kind)
+    harness.store(row(1))
+    harness.send()
+    first = FakeChannel.latest
+    harness.store(row(2))
+    harness.send()
+    assert FakeChannel.latest is first
+
+    harness.store(row(3))
+    harness.send(nacks=1)
+    assert first.is_closed
+    assert FakeChannel.latest is not first
 
 
 def test_a_refusal_is_said_once_and_its_end_too(events):
