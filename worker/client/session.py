@@ -72,8 +72,15 @@ class Session:
         # Confirms and outcomes arrive only on the channel that has sent the command.
         is_in_use = publisher.pending or self._publications
         if publisher.was_refused and not is_in_use and not self._broker.blocked:
-            publisher.close()
+            self._close_channel()
             self._channel = self._open_channel()
+
+    def _close_channel(self) -> None:
+        """Close the channel, and wait for that: the connection may allow only one."""
+        publisher = self._channel.publisher
+        publisher.close()
+        while not (publisher.error or publisher.is_overdue()):
+            self._broker.step(POLL_SECONDS)
 
     def _open_channel(self) -> CommandChannel:
         return CommandChannel(self._broker, self._destination, self._user_id, self._receive_outcome)

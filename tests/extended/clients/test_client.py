@@ -226,8 +226,9 @@ def test_a_missing_queue_is_an_error_and_the_client_stays_usable(system, make_cl
     assert system.waiting() == 1
 
 
-def test_a_full_queue_is_tried_until_it_has_room(system, make_client):
-    client = make_client(system)
+@pytest.mark.parametrize("options", ["", "?channel_max=1"])
+def test_a_full_queue_is_tried_until_it_has_room(system, make_client, options):
+    client = make_client(system, system.amqp_url + options)
     with system.command_queue_full(), ThreadPoolExecutor() as pool:
         with pytest.raises(TimeoutError, match="the queue may be full"):
             client.send(Create(), timeout=SHORT_TIMEOUT_SECONDS)
