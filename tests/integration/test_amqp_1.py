@@ -1,14 +1,19 @@
 """Senders that speak AMQP 1.0: their commands are applied, or they are told what to set."""
 
 import json
+import re
+import shlex
+from collections.abc import Iterator
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
 
-from tests.support import foreign
+from tests.support import foreign, pages
 from tests.support.amqp_1 import create, need_amqp_1, send
-from tests.support.system import System
+from tests.support.doctor import only_finding, problems_mentioning
+from tests.support.journeys import journeys_of
+from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
 
 NAMED = UUID("c1b6f7de-2f11-4f0c-8b43-6f6f7b9d2e01")
@@ -113,8 +118,7 @@ def test_what_the_broker_cannot_deliver_from_the_backstop_queue_costs_commands_n
 ) -> None:
     system.call("declare")
     subscriber, backstop = system.subscriber(), f"{system.queue}.dead"
-    properties = {"type": "thing.Create", "order": ["uuid", str(NAMED)]}
-    send(system, [create(uuid4(), application_properties=properties)], backstop)
+    send(system, [undeliverable()], backstop)
     consumer = system.work()
     consumer.wait_for_log("cannot take from the backstop queue")
     assert "INTERNAL_ERROR" in consumer.log()
@@ -127,3 +131,66 @@ def test_what_the_broker_cannot_deliver_from_the_backstop_queue_costs_commands_n
     assert consumer.log().count('"consuming"') == 1
     assert "the broker is away" not in consumer.log()
     assert consumer.log().count("cannot take from the backstop queue") == 1
+
+
+def undeliverable() -> dict[str, Any]:
+    properties = {"type": "thing.Create", "order": ["uuid", str(NAMED)]}
+    return create(uuid4(), application_properties=properties)
+
+
+@pytest.fixture
+def managed_system(managed_broker, migrated_sqlite_url, tmp_path) -> Iterator[System]:
+    """A component on a broker whose policies a test may set."""
+    url = managed_broker.node.url
+    settings = {"MANAGEMENT_URL": managed_broker.management}
+    with running_system(url, migrated_sqlite_url, tmp_path, **settings) as system:
+        need_amqp_1(system)
+        yield system
+
+
+@pytest.mark.long
+def test_the_doctor_frees_commands_that_lie_behind_an_undeliverable_message(
+    managed_system, managed_broker
+):
+    system = managed_system
+    subscriber = system.subscriber()
+    send(system, [undeliverable(), create(uuid4()), undeliverable(), create(uuid4())])
+    system.work().wait_for_log("cannot take from the backstop queue", 120)
+    wait_for(lambda: system.waiting(f"{system.queue}.dead") == 4, "the delivery limit")
+    who = managed_broker.component(
+        system.database_url, component_name=system.name, command_queue=system.queue
+    )
+    advice = only_finding(problems_mentioning(who, "dead-letter queue is not empty")).remedy
+    set_policy, clear_policy = re.findall("`rabbitmqctl (.+?)`", advice)
+
+    managed_broker.node.ctl(*shlex.split(set_policy))
+    wait_for(lambda: len(subscriber.of_type("CommandFailed")) == 2, "the outcomes", 200)
+    managed_broker.node.ctl(*shlex.split(clear_policy))
+    for (letter_id,) in system.query("SELECT id FROM dead_letters"):
+        system.call("dead", "replay", str(letter_id))
+    wait_for(lambda: len(subscriber.of_type("thing.Created")) == 2, "the commands")
+    assert system.waiting(f"{system.queue}.dead") == 0
+
+
+@pytest.mark.long
+def test_the_page_frees_events_that_lie_behind_an_undeliverable_message(
+    managed_system, managed_broker
+):
+    system = managed_system
+    with journeys_of(system) as sample:
+        sample.declare_and_bind_queue()
+        send(system, [undeliverable()], sample.queue)
+        for place in ("Brno", "Graz", "Linz"):
+            sample.arrive(place)
+        consumer = sample.consume()
+        consumer.wait_for_log("INTERNAL_ERROR")
+        assert consumer.stop() == 0
+        assert sample.places() == []
+
+        sample.consume(PREFETCH_COUNT="1", BATCH_SIZE="1")
+        command = pages.example("how-to/replace-a-queue.md", "discard-undeliverable-events")
+        managed_broker.node.ctl(*shlex.split(command.replace("shop", system.name))[1:])
+        sample.arrive("Wien")
+        sample.wait_for_place("Wien")
+        managed_broker.node.ctl("clear_policy", "undeliverable")
+        assert sample.places() == ["Brno", "Graz", "Linz", "Wien"]

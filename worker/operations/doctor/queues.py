@@ -1,5 +1,8 @@
 """Checks that the queues and the exchange exist as they were declared, and are consumed."""
 
+import re
+import shlex
+
 from persistence.config.project import cli_program_name
 from worker.amqp import topology
 from worker.amqp.broker import Broker
@@ -11,6 +14,7 @@ from worker.amqp.declarations import (
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED
 from worker.amqp.topology import DeclarationStatus, DeclaredArgumentsComparison
+from worker.amqp.url import parse_first_amqp_url
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -36,8 +40,23 @@ def check_queue_existence_and_usage(
         yield BACKLOG_CHECK_SUBJECT.warning(
             f"The dead-letter queue is not empty. Ready in {name!r}: {state.messages:,}. RabbitMQ"
             " moves commands there that exceed the delivery limit or expire.",
-            "Check that a consumer is active. It stores these messages as dead letters.",
+            "Check that a consumer is active. It stores these messages as dead letters."
+            f" {_advise_on_undeliverable_message(name, settings)}",
         )
+
+
+def _advise_on_undeliverable_message(queue: str, settings: Settings) -> str:
+    # The consumer takes this queue's messages one at a time, so only that one reaches the limit.
+    vhost = parse_first_amqp_url(settings.amqp_url).vhost
+    policy = ["--vhost", vhost, f"{queue}.undeliverable"]
+    rule = [f"^{re.escape(queue)}$", '{"delivery-limit":2}', "--priority", "1001"]
+    return (
+        "If it logs `cannot take from the backstop queue` with INTERNAL_ERROR, RabbitMQ cannot"
+        " deliver the first message, as one of AMQP 1.0 with a `uuid` property. To discard such"
+        f" messages, run `rabbitmqctl set_policy {shlex.join([*policy, *rule])}`. When the queue"
+        f" is empty, run `rabbitmqctl clear_policy {shlex.join(policy)}`, and replay the new dead"
+        " letters."
+    )
 
 
 def explain_missing_queue_or_exchange(declaration: Declaration, settings: Settings) -> CheckFinding:
