@@ -184,20 +184,25 @@ class LockSession:
 
     def acquire(self, name: str | None = None) -> bool:
         """Try to take a named lock, by default the connection's own; return False if held."""
-        name = name or self._name
         with self._translating_errors():
-            if self._database.is_postgresql and self._session_id is None:
-                self._session_id = require_own_session(self._database, self._connection)
-            if name not in self._locks:
-                self._locks[name] = create_inter_process_lock(
-                    self._database, self._connection, name
-                )
-            if not self._locks[name].acquire(wait=False):
+            if not self._lock(name or self._name).acquire(wait=False):
                 return False
             if self._database.is_postgresql:
                 self._require_same_session()
                 self._configure_session()
             return True
+
+    def is_held_by_another(self) -> bool:
+        """Tell whether another session holds the connection's own lock."""
+        with self._translating_errors():
+            return self._lock(self._name).is_held()
+
+    def _lock(self, name: str) -> InterProcessLock:
+        if self._database.is_postgresql and self._session_id is None:
+            self._session_id = require_own_session(self._database, self._connection)
+        if name not in self._locks:
+            self._locks[name] = create_inter_process_lock(self._database, self._connection, name)
+        return self._locks[name]
 
     def _require_same_session(self) -> None:
         """Raise if a pooler has replaced the session that has the locks: its mode can change."""

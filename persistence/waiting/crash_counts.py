@@ -32,16 +32,20 @@ class CommandCrashCounts:
 
     def raise_counts(self, database: Database, row_ids: Iterable[int]) -> None:
         """Increment the crash counts of these waiting commands, skipping locked rows."""
-        row_ids = set(row_ids)
+        row_ids = set(row_ids) - self._raised
         self._raised |= row_ids  # Before the statement: its answer may get lost.
         self._raised -= row_ids - _add_to_counts(database, row_ids, 1)
 
     def lower_counts(self, database: Database) -> None:
-        """Undo this process's increments of commands' crash counts, because it did not crash."""
-        row_ids = set(self._raised)
-        if row_ids:
-            _add_to_counts(database, row_ids, -1)
-            self._raised -= row_ids
+        """Undo this process's increments of commands' crash counts, because it did not crash.
+
+        A locked row is left to the next call. After an outage, the server may not yet have noticed
+        the loss of our own session, which holds such locks.
+        """
+        if self._raised:
+            self._raised -= _add_to_counts(database, self._raised, -1)
+        if self._raised:
+            self._raised &= _find_rows(database, self._raised)
 
     def forget(self, row_ids: Iterable[int]) -> None:
         """Stop tracking the crash counts of waiting commands whose rows were deleted."""
@@ -62,6 +66,13 @@ def _add_to_counts(database: Database, row_ids: Iterable[int], addend: int) -> s
         return set(
             connection.scalars(_build_crash_count_update(database.is_postgresql), parameters)
         )
+
+
+def _find_rows(database: Database, row_ids: Iterable[int]) -> set[int]:
+    """Return those of the row ids that still exist."""
+    query = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id))
+    with translate_driver_errors(), database.autocommit_connection() as connection:
+        return set(connection.scalars(query, {"ids": list(row_ids)}))
 
 
 def _build_update_of_unlocked_rows(is_postgresql: bool) -> sa.Update:

@@ -10,6 +10,7 @@ import click
 from rich.console import Console
 from rich.table import Table
 
+from tests.chaos import flapping
 from tests.chaos.deadlines import part as deadlines
 from tests.chaos.faults import CLUSTER_FAULTS, FAULTS, RELEASE_FAULTS
 from tests.chaos.run import Outcome, Plan, run
@@ -39,6 +40,12 @@ from worker.tooling.dev.processes import ServerFailed
     is_flag=True,
     help="Run only the part on subscriptions.",
 )
+@click.option(
+    "--flapping",
+    "only_flapping",
+    is_flag=True,
+    help="Run only the part in which the database comes and goes.",
+)
 @click.option("--beside", metavar="COMMIT", help="A release that runs some of the processes.")
 @click.option("--rabbitmq", metavar="VERSION", help="A version that `make compat` has (as root).")
 def main(
@@ -47,18 +54,17 @@ def main(
     only_deadlines: bool,
     only_tasks: bool,
     only_subscriptions: bool,
+    only_flapping: bool,
     beside: str | None,
     rabbitmq: str | None,
 ) -> None:
     """Break things for some minutes, then count what was lost, doubled, overtaken, dead."""
-    only_orders = only_deadlines or only_tasks or only_subscriptions
-    if only_orders and on_clusters is not None:
-        raise click.UsageError(
-            "--deadlines, --tasks and --subscriptions exclude --cluster and --no-cluster."
-        )
+    has_named_part = only_deadlines or only_tasks or only_subscriptions or only_flapping
+    if has_named_part and on_clusters is not None:
+        raise click.UsageError("The option of another part excludes --cluster and --no-cluster.")
     if beside and only_subscriptions:
         raise click.UsageError("--subscriptions excludes --beside: it installs only this release.")
-    runs_all_parts = not only_orders and on_clusters is None
+    runs_all_parts = not has_named_part and on_clusters is None
     console = Console()
     try:
         if rabbitmq and not compat.is_installed(rabbitmq):
@@ -66,7 +72,7 @@ def main(
             sys.exit(compat.run_on(rabbitmq, [sys.executable, "-m", "tests.chaos", *sys.argv[1:]]))
         with TemporaryDirectory() as folder:
             root = Release(beside).check_out(Path(folder)) if beside else ROOT
-            if (runs_all_parts or only_orders) and not (root / "tests/chaos/tasks").exists():
+            if (runs_all_parts or has_named_part) and not (root / "tests/chaos/tasks").exists():
                 raise click.UsageError(
                     f"{beside} has no deadlines or tasks. Use --cluster or --no-cluster with it."
                 )
@@ -77,9 +83,11 @@ def main(
                 results += [_run_tasks(console, root), _give_up_tasks(console)]
             if (runs_all_parts and not beside) or only_subscriptions:
                 results.append(_run_subscriptions(console))
-            if on_clusters is not True and not only_orders:
+            if runs_all_parts or only_flapping:
+                results.append(_run_flapping(console, root))
+            if on_clusters is not True and not has_named_part:
                 results.append(_run_on_single_servers(console, minutes, root))
-            if on_clusters is not False and not only_orders:
+            if on_clusters is not False and not has_named_part:
                 results.append(_run_on_clusters(console, minutes, root))
     except ServerFailed as failure:
         console.print(f"[bold red]Not done:[/] {failure}", highlight=False)
@@ -113,6 +121,13 @@ def _run_subscriptions(console: Console) -> bool:
         outcome = subscriptions.run_on_private_servers(say)
     subscriptions.print_outcome(console, outcome)
     return not outcome.harm
+
+
+def _run_flapping(console: Console, beside: Path) -> bool:
+    with _progress(console) as say:
+        outcome = flapping.run_on_private_servers(say, beside)
+    flapping.print_outcome(console, outcome)
+    return not outcome.report.problems
 
 
 def _run_on_single_servers(console: Console, minutes: float, beside: Path) -> bool:

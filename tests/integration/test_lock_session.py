@@ -25,7 +25,7 @@ def test_a_standby_keeps_one_session_and_takes_over_after_losing_it(system: Syst
     wait_for(lambda: get(port, "/readyz")[0] == 200, "the end of its checks at the start")
 
     def asking_for_the_lock() -> set[object]:
-        return session_ids(system, standby, "%pg_try_advisory_lock%")
+        return session_ids(system, standby, "%pg_try_advisory%")
 
     wait_for(asking_for_the_lock, "a standby that asks for the lock")
     seen: set[object] = set()

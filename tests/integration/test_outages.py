@@ -430,3 +430,23 @@ def test_a_relay_reports_one_outage_while_a_pooler_shares_sessions(system: Syste
         hold(3, lambda: "the database is back" not in relay.log())
         configure_pooler(url, "pool_mode = 'session'")
         wait_for(lambda: relay.log().count('"relaying"') == 2, "the relay's return", 60)
+
+
+def test_a_consumer_that_was_replaced_in_an_outage_leaves_no_crash_count(
+    proxied: ProxiedSystem,
+) -> None:
+    system = proxied.system
+    system.execute(
+        "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS"
+        " $$ BEGIN PERFORM pg_sleep(1); RAISE 'no' USING ERRCODE = 'insufficient_privilege';"
+        " END $$; CREATE TRIGGER slow BEFORE INSERT ON sample_things EXECUTE FUNCTION slow()"
+    )
+    system.sender().send([create(headers={"x-delay": 500})])
+    is_running = "wait_event = 'PgSleep' AND datname = current_database()"
+    wait_for(lambda: system.count("pg_stat_activity", is_running), "the waiting command's batch")
+    proxied.database.down()
+    system.execute("UPDATE retries SET due_at = now() + interval '1 day'")
+    assert system.query("SELECT starts FROM retries") == [(1,)]
+    system.start("consume").wait_for_log('"consuming"')
+    proxied.database.up()
+    wait_for(lambda: system.query("SELECT starts FROM retries") == [(0,)], "the lowered count")

@@ -22,11 +22,19 @@ _CONSUMER_LOCK_QUEUE_ARGUMENTS = {"x-queue-type": "classic", "x-max-length": 0}
 
 
 class Token(Enum):
-    """The result of trying to declare the exclusive queue that marks the active consumer."""
+    """What is known of the exclusive queue that marks the active consumer."""
 
     OURS = auto()
+    FREE = auto()
     TAKEN = auto()
     REFUSED = auto()  # for a missing permission, or a limit on the number of queues
+
+
+_TOKEN_BY_REPLY_CODE = {
+    AMQP_NOT_FOUND: Token.FREE,
+    AMQP_RESOURCE_LOCKED: Token.TAKEN,
+    AMQP_ACCESS_REFUSED: Token.REFUSED,
+}
 
 
 def claim_token(broker: Broker, queue: str) -> Token:
@@ -52,6 +60,22 @@ def claim_token(broker: Broker, queue: str) -> Token:
             raise
         _log_lock_queue_refusal(queue, str(error))
         return Token.REFUSED
+    return Token.OURS
+
+
+def inspect_token(broker: Broker, queue: str) -> Token:
+    """Ask who has the exclusive queue that marks the active consumer, without declaring it.
+
+    Raises `BrokerUnavailable` if the connection is lost.
+    """
+    if exceeds_amqp_name_limit(queue):
+        return Token.REFUSED
+    try:
+        broker.call_on_temporary_channel("queue_declare", queue=queue, passive=True)
+    except BrokerUnavailable as error:
+        if error.code not in _TOKEN_BY_REPLY_CODE:
+            raise
+        return _TOKEN_BY_REPLY_CODE[error.code]
     return Token.OURS
 
 

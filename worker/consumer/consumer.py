@@ -93,7 +93,7 @@ class Consumer:
         self._dead_letter_queue = DeadLetterQueue(
             settings, self._processor, connect_for_dead_letters, self._new_deliveries
         )
-        self._database_outage = DatabaseOutage(database, self._processor, health, pause, self._lock)
+        self._database_outage = DatabaseOutage(database, self._processor, health, pause)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)
         monitor = SubscriptionMonitor(component, self._translator.counts, self._refused_bindings)
         monitor.register(health)
@@ -140,9 +140,12 @@ class Consumer:
         """Wait for the active consumer's lock, then until the last one's messages are requeued."""
         self._health.set_standby(connected=True)
         with self._pause.polling_connection(broker.step, holds_messages=False):
-            self._database_outage.wait_until_active()
+            self._database_outage.wait_until_active(partial(self._takeover.take_lock, broker))
             self._takeover.wait_for_queue(broker, after_outage=self._is_after_broker_outage)
             self._mark_previous_consumer_inactive()
+            # Messages that came without the lock would go back, nearer to their delivery limit.
+            self._lock.request_check()
+            self._lock.ensure_held()
 
     def _mark_previous_consumer_inactive(self) -> None:
         """Mark the previous consumer as inactive, and read which commands made consumers hang."""

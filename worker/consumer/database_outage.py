@@ -1,7 +1,7 @@
 """Waits out a database outage: retries with a backoff until the failed operation works again."""
 
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
 from persistence.engine import errors
@@ -9,7 +9,7 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.processes.states import ProcessState
 from persistence.write_probe import check_database_writable
-from worker.consumer.lock import LOCK_POLL_SECONDS, ConsumerLock
+from worker.consumer.lock import LOCK_POLL_SECONDS
 from worker.processing.decoding import MessageBatch
 from worker.processing.processor import Processor
 from worker.runtime.health import Health, require_schema
@@ -34,7 +34,6 @@ class DatabaseOutage(OutageRetrier):
         processor: Processor,
         health: Health,
         pause: Pause,
-        active: ConsumerLock,
     ) -> None:
         handled = (
             errors.DatabaseUnavailable,
@@ -46,7 +45,6 @@ class DatabaseOutage(OutageRetrier):
         self._database = database
         self._processor = processor
         self._health = health
-        self._active = active
         self._failing_loops: set[object] = set()
         self._batches_for_dry_runs: deque[MessageBatch] = deque(
             maxlen=MAX_FAILED_BATCHES_KEPT_FOR_DRY_RUN
@@ -56,9 +54,9 @@ class DatabaseOutage(OutageRetrier):
         """Wait until the database has the schema and is writable, or raise `UnsuitableDatabase`."""
         self(lambda: self._require_usable(mappings))
 
-    def wait_until_active(self) -> None:
-        """Wait until this process holds the active consumer's lock and the database is writable."""
-        self(self._become_active)
+    def wait_until_active(self, take_lock: Callable[[], bool]) -> None:
+        """Wait until `take_lock` gets the active consumer's lock, and the database is writable."""
+        self(lambda: self._become_active(take_lock))
 
     def note_failure(
         self, error: errors.PersistenceError, loop: object, dry_run: MessageBatch = ()
@@ -93,9 +91,11 @@ class DatabaseOutage(OutageRetrier):
         require_schema(self._database, mappings)
         check_database_writable(self._database)
 
-    def _become_active(self) -> None:
+    def _become_active(self, take_lock: Callable[[], bool]) -> None:
         try:
-            while not self._active.acquire():
+            while not take_lock():
+                # To the active consumer, a count that an outage has left would look like a crash.
+                self._processor.lower_crash_counts()
                 self.record_recovery()
                 self._sleep(LOCK_POLL_SECONDS)
             check_database_writable(self._database)

@@ -16,6 +16,8 @@ LOCK_POLL_SECONDS = 0.2
 WAITING_COMMANDS_LOCK_POLL_SECONDS = 2.0
 # The server ends a session that holds a lock and is idle for too long.
 LOCK_CHECKS_PER_IDLE_TIMEOUT = 3
+# One refusal proves no successor: a standby tests the lock, and our own lost session may have it.
+REFUSALS_UNTIL_GIVING_UP = 5
 
 
 class NotActive(Exception):
@@ -49,6 +51,23 @@ class ConsumerLock:
     def listening_session(self) -> LockSession | None:
         """The database session that listens for due commands; None without the lock for them."""
         return self._session if self._has_waiting_lock else None
+
+    @property
+    def is_ours(self) -> bool:
+        """Whether this consumer had the lock of the queue when it last asked."""
+        return self._has_queue_lock
+
+    def is_held_by_another(self) -> bool:
+        """Tell whether another consumer has the lock of the queue, without taking it.
+
+        Raises:
+            PersistenceError: The session is lost.
+        """
+        try:
+            return self._open_session().is_held_by_another()
+        except PersistenceError:
+            self.release()
+            raise
 
     def acquire(self) -> bool:
         """Take the database lock that makes this the active consumer, or check that it is held.
@@ -93,8 +112,8 @@ class ConsumerLock:
     def ensure_held(self) -> None:
         """Verify, at intervals, that the active consumer's lock is held. Call before each batch.
 
-        After a short outage the lock is usually free. So a lost lock is requested again for one
-        heartbeat, during which the consumer keeps its deliveries.
+        A lost lock is requested again for one heartbeat, during which the consumer keeps its
+        deliveries. Standbys leave the lock free while this consumer is on the queue.
 
         Raises:
             NotActive: Another consumer has the lock, or the database stays away.
@@ -103,11 +122,12 @@ class ConsumerLock:
             return
         give_up_at = monotonic() + self._settings.heartbeat
         is_loss_logged = False
-        while True:
+        refusals = 0
+        while refusals < REFUSALS_UNTIL_GIVING_UP:
             try:
                 if self.acquire():
                     return
-                raise NotActive("another consumer is active")
+                refusals += 1
             except PersistenceError as error:
                 if not is_loss_logged:
                     log.warning("lost the lock of the active consumer", error=str(error))
@@ -115,6 +135,7 @@ class ConsumerLock:
                 if monotonic() > give_up_at:
                     raise NotActive("the database is away") from error
             self._pause(LOCK_POLL_SECONDS)
+        raise NotActive("another consumer is active")
 
     def request_check(self) -> None:
         """Make the next `ensure_held` verify the consumer lock at once, after a database error."""

@@ -1,7 +1,11 @@
-"""Decides when the consumer that has won the lock may subscribe to a queue.
+"""Decides when a consumer may take the lock of the active one, and subscribe to a queue.
 
-It must wait until RabbitMQ has requeued the deliveries of the previous consumer. Otherwise later
-commands overtake them. The queue's count of consumers alone does not tell when that is:
+An outage of the database frees the lock, although its holder is well and still has messages. Each
+return of those to the queue would count towards their delivery limit. So a standby leaves the lock
+free while that consumer is on the queue.
+
+With the lock, it waits until RabbitMQ has requeued the previous consumer's deliveries. Otherwise
+later commands overtake them. The queue's count of consumers alone does not tell when that is:
 
 - While a node of a cluster is down, the count may still include that node's consumers.
 - While the queue has no leader that answers, the broker reports no consumers and no messages.
@@ -15,6 +19,8 @@ minute. The next consumer waits that out, takes a spare token, and records its n
 Its successors wait only for the recorded token.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import Enum, auto
 from time import monotonic
@@ -25,7 +31,7 @@ from persistence.processes import reports
 from persistence.processes.states import ProcessState
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import Declaration, consumer_lock_queue_names
-from worker.amqp.token import Token, claim_token
+from worker.amqp.token import Token, claim_token, inspect_token
 from worker.amqp.topology import inspect_declaration
 from worker.consumer.lock import ConsumerLock
 from worker.runtime.health import Health
@@ -87,9 +93,18 @@ def judge_occupancy(seen: QueueState) -> Occupancy:
         if seen.ready_messages or seen.predecessors is Predecessors.NONE:
             return Occupancy.FREE
         return Occupancy.PROBABLY_FREE
-    if seen.token is Token.OURS and seen.predecessors is not Predecessors.SOME_WITHOUT_TOKEN:
-        return Occupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
-    return Occupancy.HAS_CONSUMER
+    if seen.token is Token.REFUSED or seen.predecessors is Predecessors.SOME_WITHOUT_TOKEN:
+        return Occupancy.HAS_CONSUMER
+    return Occupancy.PROBABLY_FREE  # The connection of the counted consumer has ended.
+
+
+def max_wait_seconds(verdict: Occupancy, heartbeat: int) -> float:
+    """Return how long an occupied queue is waited for, from the time that the lock became free."""
+    # A foreign program, or the token of a lost node, may stay for ever.
+    drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * heartbeat
+    if verdict is Occupancy.TOKEN_IS_TAKEN:
+        return max(drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
+    return drop_seconds
 
 
 class QueueWait:
@@ -100,14 +115,22 @@ class QueueWait:
         queue: The queue that is taken over.
         token_name: The name of the exclusive queue that serves as its token.
         heartbeat: The AMQP heartbeat in seconds.
+        started_at: The monotonic time at which the wait began, if that was earlier.
     """
 
-    def __init__(self, broker: Broker, queue: Declaration, token_name: str, heartbeat: int) -> None:
+    def __init__(
+        self,
+        broker: Broker,
+        queue: Declaration,
+        token_name: str,
+        heartbeat: int,
+        started_at: float | None = None,
+    ) -> None:
         self._broker = broker
         self._queue = queue
         self._token_name = token_name
-        self._drop_seconds = MISSED_HEARTBEATS_UNTIL_DISCONNECT * heartbeat
-        self._started_at = monotonic()
+        self._heartbeat = heartbeat
+        self._started_at = monotonic() if started_at is None else started_at
         self._probably_free_since: float | None = None
         self._token = Token.TAKEN
 
@@ -137,18 +160,12 @@ class QueueWait:
                 self._probably_free_since = monotonic()
             return monotonic() - self._probably_free_since >= BROKER_REQUEUE_WAIT_SECONDS
         self._probably_free_since = None
-        if self.seconds <= self._max_seconds(verdict):
+        if self.seconds <= max_wait_seconds(verdict, self._heartbeat):
             return False
         log.warning(
             "another consumer stays on the queue: the order is not certain", queue=self._queue.name
         )
         return True
-
-    def _max_seconds(self, verdict: Occupancy) -> float:
-        # A foreign program, or the token of a lost node, may stay for ever.
-        if verdict is Occupancy.TOKEN_IS_TAKEN:
-            return max(self._drop_seconds, LOST_BROKER_NODE_TIMEOUT_SECONDS)
-        return self._drop_seconds
 
 
 class Takeover:
@@ -157,7 +174,7 @@ class Takeover:
     Args:
         settings: The component's settings.
         database: Has the table of processes.
-        lock: The lock of the active consumer, which is kept during the wait.
+        lock: The lock of the active consumer.
         health: Gets the reason for a long wait, and whether this consumer uses the token.
         pause: Waits, and keeps the connection alive.
     """
@@ -178,8 +195,33 @@ class Takeover:
         self._queue = Declaration("queue", settings.command_queue, {})
         self._token_names = consumer_lock_queue_names(settings)
         self._has_subscribed = False
+        self._lock_free_since: float | None = None
         self._logged = LoggedErrors()
         health.activity.note_token_use(settings.keeps_order)  # until the broker refuses it
+
+    def take_lock(self, broker: Broker) -> bool:
+        """Take the lock of the active consumer; return False if another one has it.
+
+        While the lock is free and its last holder is on the queue, this waits for that consumer to
+        take it back or to leave.
+
+        Raises:
+            PersistenceError: The session of the lock is lost.
+        """
+        if self._lock.is_ours or not self._settings.keeps_order:
+            return self._lock.acquire()
+        free_since = monotonic()
+        with self._reporting_wait():
+            while not self._lock.is_held_by_another():
+                verdict = self._inspect_predecessor(broker)
+                has_left = verdict in (Occupancy.FREE, Occupancy.PROBABLY_FREE)
+                seconds = monotonic() - free_since
+                if has_left or seconds > max_wait_seconds(verdict, self._settings.heartbeat):
+                    self._lock_free_since = free_since
+                    return self._lock.acquire()
+                self._report_long_wait(verdict, seconds)
+                self._pause(POLL_INTERVAL_SECONDS)
+        return False
 
     def wait_for_queue(self, broker: Broker, *, after_outage: bool) -> None:
         """Block until the previous consumer has left the queue and its messages are requeued.
@@ -195,28 +237,42 @@ class Takeover:
             return
         if after_outage:  # A broker that has just started shows its queues before it requeues.
             self._pause(BROKER_REQUEUE_WAIT_SECONDS)
-        try:
+        with self._reporting_wait():
             token_name = self._read_token_name()
+            if token_name is None:
+                self._health.activity.note_token_use(False)  # The predecessor may have another one.
+                token_name = self._token_names[0]
             token = self._wait_for_predecessor(broker, token_name)
             if token is Token.TAKEN:
                 token_name, token = self._claim_any_token(broker)
             uses_token = token is Token.OURS and self._record_token(token_name)
             self._health.activity.note_token_use(uses_token)
-        finally:
-            self._health.clear_problem()
-            self._logged.clear()
         self._has_subscribed = True
+
+    def _inspect_predecessor(self, broker: Broker) -> Occupancy:
+        """Judge whether the previous consumer is still subscribed, without claiming the token."""
+        status = inspect_declaration(broker, self._queue)
+        if not status.consumers:
+            return Occupancy.PROBABLY_FREE
+        token_name = self._read_token_name()
+        seen = QueueState(
+            token=inspect_token(broker, token_name) if token_name else Token.REFUSED,
+            consumers=status.consumers,
+            ready_messages=status.messages,
+            predecessors=self._read_predecessors(),
+        )
+        return judge_occupancy(seen)
 
     def _wait_for_predecessor(self, broker: Broker, token_name: str) -> Token:
         """Poll until the wait is over, and return the result of claiming the token."""
-        wait = QueueWait(broker, self._queue, token_name, self._settings.heartbeat)
+        heartbeat = self._settings.heartbeat
+        wait = QueueWait(broker, self._queue, token_name, heartbeat, self._lock_free_since)
         while True:
             seen = wait.observe(self._read_predecessors())
             verdict = judge_occupancy(seen)
             if wait.is_over(verdict):
                 return seen.token
-            if wait.seconds > REPORT_LONG_WAIT_AFTER_SECONDS:
-                self._report_wait_reason(verdict)
+            self._report_long_wait(verdict, wait.seconds)
             self._lock.ensure_held()
             self._pause(POLL_INTERVAL_SECONDS)
 
@@ -246,7 +302,8 @@ class Takeover:
             return Predecessors.ALL_USE_TOKENS
         return Predecessors.SOME_WITHOUT_TOKEN
 
-    def _read_token_name(self) -> str:
+    def _read_token_name(self) -> str | None:
+        """Return the name of the last consumer's token, or None if the database does not say."""
         names = self._token_names
         try:
             recorded = reports.read_last_taken_queue_token(
@@ -254,8 +311,7 @@ class Takeover:
             )
         except PersistenceError as error:
             self._log_database_error(error)
-            self._health.activity.note_token_use(False)  # The predecessor may have another token.
-            recorded = None
+            return None
         return recorded or names[0]
 
     def _record_token(self, token_name: str) -> bool:
@@ -275,7 +331,19 @@ class Takeover:
         if self._logged.add_if_new(str(error)):
             log.warning("the table of processes cannot be used", error=str(error))
 
-    def _report_wait_reason(self, verdict: Occupancy) -> None:
+    @contextmanager
+    def _reporting_wait(self) -> Iterator[None]:
+        """Withdraw, at the end of the block, what was reported of a long wait in it."""
+        try:
+            yield
+        finally:
+            if self._logged:  # Otherwise the problem is that of an outage, which may go on.
+                self._health.clear_problem()
+                self._logged.clear()
+
+    def _report_long_wait(self, verdict: Occupancy, seconds: float) -> None:
+        if seconds <= REPORT_LONG_WAIT_AFTER_SECONDS:
+            return
         self._health.report_problem(ProcessState.WAITING_FOR_TAKEOVER, verdict.value)
         if self._logged.add_if_new(verdict.value):
             queue = self._settings.command_queue

@@ -210,7 +210,7 @@ def decide_dead_lettered(
             return Fail("expired", "It waited longer than its sender allowed.")
     return Fail(
         FAILURE_KIND_CRASH,
-        "The command reached the queue's delivery limit: each consumer that received it exited.",
+        "The command reached the queue's delivery limit before a consumer could store it.",
     )
 
 

@@ -43,7 +43,7 @@ def report_unknown_queue_consumers(
     """Report if the command queue has more consumers than this component's processes explain."""
     if not queue or queue.consumers <= _count_possible_own_consumers(processes, settings):
         return []
-    if _lock_holders_waiting_for_queue(processes):
+    if _consumers_waiting_for_queue(processes):
         return []  # The extra consumer may be the previous one, which another check reports.
     name = settings.command_queue
     if queue.nodes_down:
@@ -82,8 +82,8 @@ def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: 
     return count
 
 
-def _lock_holders_waiting_for_queue(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
-    """Return consumers that hold the active-consumer lock while the previous one still consumes."""
+def _consumers_waiting_for_queue(processes: Sequence[ProcessStatus]) -> list[ProcessStatus]:
+    """Return the consumers that wait for the previous one to leave the queue."""
     return [
         process
         for process in processes
@@ -131,7 +131,7 @@ def check_consumer_processes(
     crashed = [process for process in processes if process.state is ProcessState.GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
-    for consumer in _lock_holders_waiting_for_queue(consumers):
+    for consumer in _consumers_waiting_for_queue(consumers):
         yield PROCESSES_CHECK_SUBJECT.wrong(
             f"Commands are not being applied. {describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"

@@ -23,10 +23,11 @@ MakeLock = Callable[..., ConsumerLock]
 def make_lock() -> Iterator[MakeLock]:
     with ExitStack() as stack:
 
-        def make(database: Database, *, keeps_order: bool = True) -> ConsumerLock:
+        def make(
+            database: Database, *, keeps_order: bool = True, pause: Any = lambda _: None
+        ) -> ConsumerLock:
             url = database.url.render_as_string(hide_password=False)
-            no_pause: Any = lambda seconds: None  # noqa: E731
-            lock = ConsumerLock(settings(url, single_active_consumer=keeps_order), no_pause)
+            lock = ConsumerLock(settings(url, single_active_consumer=keeps_order), pause)
             stack.callback(lock.release)
             return lock
 
@@ -77,6 +78,26 @@ def test_a_lost_lock_is_taken_again_unless_another_consumer_has_it(postgresql, m
     active.request_check()
     with pytest.raises(NotActive):
         active.ensure_held()
+
+
+def test_a_lock_that_another_session_has_for_a_moment_is_taken_again(postgresql, make_lock):
+    other = make_lock(postgresql)
+    active = make_lock(postgresql, pause=lambda _: wait_until_released(other))
+    assert active.acquire()
+    end_lock_session(postgresql)
+    assert other.acquire()
+    refused = []
+
+    def wait_until_released(lock: ConsumerLock) -> None:
+        refused.append(active.is_held_by_another())
+        if len(refused) == 2:  # The first pause follows the loss, and the second a refusal.
+            lock.release()
+            wait_for(lambda: not lock_holders(postgresql), "the free lock")
+
+    active.request_check()
+    active.ensure_held()
+    assert refused == [True, True]
+    assert other.is_held_by_another()
 
 
 class Listener:

@@ -238,7 +238,7 @@ def test_nothing_is_taken_again_before_the_work_that_failed_would_pass(harness, 
 
     harness.consumer._database_outage.record_failure(GONE)
     monkeypatch.setattr(
-        harness.consumer._database_outage, "_become_active", lambda: order.append("dry run")
+        harness.consumer._database_outage, "_become_active", lambda _: order.append("dry run")
     )
     monkeypatch.setattr(harness.consumer._takeover, "wait_for_queue", lambda *_, **__: None)
     monkeypatch.setattr(module, "Intake", subscribe)

@@ -44,7 +44,6 @@ class OutageHarness:
             Processor(component(database)),
             self.health,
             lambda _: self.pauses.append(self.health.not_ready_reason),
-            SimpleNamespace(acquire=lambda: True),  # type: ignore[arg-type]  # always active
         )
         self.dry_run_sizes: list[int] = []
 
@@ -96,7 +95,7 @@ def test_work_does_not_begin_while_it_takes_no_writes(harness, monkeypatch, ques
 )
 def test_it_is_away_while_it_takes_no_writes(harness, monkeypatch, error):
     monkeypatch.setattr(module, "check_database_writable", failing(3, error))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert len(harness.pauses) == 3
     assert harness.outage.seconds == 0
 
@@ -110,20 +109,20 @@ def test_a_schema_that_is_behind_is_not_waited_for(harness, monkeypatch):
 def test_in_an_outage_the_question_of_the_start_is_not_asked(harness, monkeypatch):
     monkeypatch.setattr(module, "require_schema", failing(1, SchemaOutdated("disk I/O error")))
     harness.outage.note_failure(GONE, "worker")
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert harness.outage.seconds == 0
 
 
 def test_it_is_away_while_what_failed_would_fail_again(harness):
     harness.fail_dry_runs_with(GONE, TransactionConflict("locked"), DatabaseTimeout("no answer"))
     harness.outage.note_failure(GONE, "worker", commands(1))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert harness.dry_run_sizes == [1, 1, 1, 1]
 
 
 def test_a_dry_run_is_rolled_back(harness, sqlite):
     harness.outage.note_failure(GONE, "worker", commands(3))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert rows(sqlite, inbox) == []
 
 
@@ -131,7 +130,7 @@ def test_the_failed_batches_take_turns_in_dry_runs(harness):
     harness.fail_dry_runs_with(*[TransactionConflict("locked")] * 3)
     for count in (1, 2):
         harness.outage.note_failure(GONE, "worker", commands(count))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert harness.dry_run_sizes == [1, 2, 1, 2]
 
 
@@ -141,13 +140,13 @@ def test_the_failed_batches_take_turns_in_dry_runs(harness):
 def test_an_answer_to_one_command_ends_the_outage(harness, error):
     harness.fail_dry_runs_with(error)
     harness.outage.note_failure(GONE, "worker", commands(1))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert harness.dry_run_sizes == [1]
 
 
 def test_who_is_asked_meanwhile_hears_why(harness, monkeypatch):
     monkeypatch.setattr(module, "check_database_writable", failing(1, GONE))
-    harness.outage.wait_until_active()
+    harness.outage.wait_until_active(lambda: True)
     assert harness.pauses == ["cannot write to the database: gone"]
     assert harness.health.not_ready_reason is None
 
@@ -158,7 +157,7 @@ def test_an_outage_is_told_once_and_so_is_its_end(harness):
     with capture_logs() as logs:
         harness.outage.note_failure(GONE, *someone)
         harness.outage.note_failure(DatabaseUnavailable(str(GONE)), *someone)
-        harness.outage.wait_until_active()
+        harness.outage.wait_until_active(lambda: True)
     told = [log["event"] for log in logs if log["log_level"] != "debug"]
     assert told == ["the database is away", "the database is back"]
 

@@ -1,4 +1,4 @@
-"""A consumer that has won the lock subscribes when its predecessor's messages are requeued."""
+"""A consumer takes over when its predecessor has left, and that one's messages are requeued."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -94,7 +94,8 @@ class Simulation:
         self.consumers: Callable[[], int] = lambda: 0
         self.taken_until: dict[str, float] = {}
         self.may_declare = True
-        self.lock = create_autospec(ConsumerLock, instance=True)
+        self.lock = create_autospec(ConsumerLock, instance=True, is_ours=False)
+        self.lock.is_held_by_another.return_value = False
         self.health = Health(database, HEARTBEAT_SECONDS)
         self.health.set_standby()
         pause: Any = self._pause
@@ -105,9 +106,14 @@ class Simulation:
             monkeypatch.setattr(part, "monotonic", lambda: self.now)
         monkeypatch.setattr(module, "inspect_declaration", self._see)
         monkeypatch.setattr(module, "claim_token", self._claim_token)
+        monkeypatch.setattr(module, "inspect_token", self._inspect_token)
 
     def add_predecessor(self, **fields: Any) -> None:
         store_status_report(self.database, "tests", replace(SIGN, **fields))
+
+    def take_lock(self) -> bool:
+        broker: Any = None
+        return self.takeover.take_lock(broker)
 
     def wait(self, *, after_outage: bool = False) -> list[str]:
         """Take over, and return the events that were logged."""
@@ -138,6 +144,9 @@ class Simulation:
 
     def _see(self, broker: object, queue: Declaration) -> DeclarationStatus:
         return DeclarationStatus(queue, True, self.ready, self.consumers())
+
+    def _inspect_token(self, broker: object, name: str) -> Token:
+        return Token.TAKEN if self.now < self.taken_until.get(name, 0) else Token.FREE
 
     def _claim_token(self, broker: object, name: str) -> Token:
         if not self.may_declare:
@@ -281,3 +290,41 @@ def test_recording_a_token_replaces_only_that_of_the_same_queue(database):
     assert read_last_taken_queue_token(database, "tests", TOKENS[:1]) is None
     assert read_last_taken_queue_token(database, "tests", TOKENS) == TOKENS[1]
     assert read_last_taken_queue_token(database, "tests", ["other.lock1"]) == "other.lock1"
+
+
+@pytest.mark.parametrize(
+    ("token_until", "consumer_until", "uses_token", "seconds"),
+    [
+        pytest.param(0, 0, True, 0, id="killed"),
+        pytest.param(0, inf, True, 0, id="its node is down"),
+        pytest.param(20, 20, True, 20, id="leaves later"),
+        pytest.param(0, 20, False, 20, id="leaves later, and has no token"),
+        pytest.param(inf, inf, True, LOST_BROKER_NODE_TIMEOUT_SECONDS, id="stays"),
+    ],
+)
+def test_a_free_lock_is_taken_when_its_last_holder_has_left_the_queue(
+    simulation, token_until, consumer_until, uses_token, seconds
+):
+    simulation.add_predecessor(uses_token=uses_token)
+    simulation.taken_until[TOKENS[0]] = token_until
+    simulation.consumers = lambda: int(simulation.now < consumer_until)
+    assert simulation.take_lock()
+    assert simulation.has_waited(seconds)
+
+
+def test_the_wait_for_the_lock_counts_towards_that_for_the_queue(simulation):
+    simulation.taken_until[TOKENS[0]] = inf
+    simulation.consumers = lambda: 1
+    assert simulation.take_lock()
+    assert simulation.wait() == [GAVE_UP]
+    assert simulation.has_waited(LOST_BROKER_NODE_TIMEOUT_SECONDS)
+
+
+def test_a_standby_is_ready_again_when_the_last_holder_has_its_lock_back(simulation):
+    simulation.taken_until[TOKENS[0]] = inf
+    simulation.consumers = lambda: 1
+    simulation.lock.is_held_by_another.side_effect = lambda: simulation.now > 5
+    assert not simulation.take_lock()
+    simulation.lock.acquire.assert_not_called()
+    assert simulation.states == {"waiting to take over the queue"}
+    assert simulation.health.not_ready_reason is None

@@ -116,3 +116,18 @@ def test_a_start_that_an_outage_has_left_is_taken_for_no_death(harness, monkeypa
     harness.make_all_due(starts=harness.component.settings.max_attempts)  # as it is, but due
     harness.connect()
     assert harness.go_on(fine)["applied"] == 1
+
+
+def test_a_count_is_lowered_when_a_lost_session_no_longer_locks_its_row(postgresql):
+    harness = FailingBatchLoop(postgresql)
+    harness.settle(1, objecting(REFUSED, 1))
+    (row,) = rows(postgresql, retries)
+    counts = crash_counts.CommandCrashCounts()
+    counts.raise_counts(postgresql, [row["id"]])
+    with postgresql.engine.begin() as lost_session:
+        lost_session.execute(retries.select().with_for_update())
+        counts.lower_counts(postgresql)
+    counts.raise_counts(postgresql, [row["id"]])
+    assert rows(postgresql, retries)[0]["starts"] == 1
+    counts.lower_counts(postgresql)
+    assert rows(postgresql, retries)[0]["starts"] == 0
