@@ -12,6 +12,7 @@ _CRON_FIELD_COUNT = 5  # without the optional first field, which has the seconds
 _ONE_SECOND = timedelta(seconds=1)
 _LONGEST_CLOCK_CHANGE = timedelta(hours=2)
 _ANY_FULL_MINUTE = datetime(2000, 1, 1, tzinfo=UTC)
+_SUNDAY_PATTERN = re.compile("SUN|0+")
 
 
 class _Field(NamedTuple):
@@ -48,7 +49,9 @@ class CronTimes:
             raise ValueError("Wrong number of fields")
         # cronsim adjusts for clock changes only with five fields, so the seconds are added here.
         seconds_field = fields[0] if len(fields) > _CRON_FIELD_COUNT else "0"
-        self._minutes_expression = " ".join(fields[-_CRON_FIELD_COUNT:])
+        *other_fields, weekdays = fields[-_CRON_FIELD_COUNT:]
+        weekdays = ",".join(map(_with_last_sunday_as_seven, weekdays.split(",")))
+        self._minutes_expression = " ".join([*other_fields, weekdays])
         self._zone = zone
         try:
             CronSim(self._minutes_expression, _ANY_FULL_MINUTE)
@@ -79,6 +82,15 @@ class CronTimes:
                 minute.astimezone(UTC) + offset for offset in reversed(self._offsets_in_minute)
             )
             yield from (time for time in times if time <= end)
+
+
+def _with_last_sunday_as_seven(term: str) -> str:
+    """Rewrite a range such as `SAT-SUN`, since cronsim reads `SUN` as 0, the first day."""
+    days, slash, step = term.upper().partition("/")
+    first, _, last = days.partition("-")
+    if _SUNDAY_PATTERN.fullmatch(last) and not _SUNDAY_PATTERN.fullmatch(first):
+        return f"{first}-7{slash}{step}"
+    return term
 
 
 def _offsets_in_minute(seconds_field: str) -> list[timedelta]:

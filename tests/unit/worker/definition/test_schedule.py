@@ -154,6 +154,24 @@ def test_the_next_time(cron, after, expected):
     assert not schedule.is_planned_at(planned_at + timedelta(seconds=1))
 
 
+@pytest.mark.parametrize(
+    ("weekdays", "expected"),
+    [
+        ("SAT-SUN", "Sat Sun"),
+        ("6-0", "Sat Sun"),
+        ("fri-sun", "Fri Sat Sun"),
+        ("MON,SAT-SUN,WED", "Mon Wed Sat Sun"),
+        ("MON-SUN/2", "Mon Wed Fri Sun"),
+        ("SUN-SUN", "Sun"),
+        ("0-0,5-0/2", "Fri Sun"),
+    ],
+)
+def test_a_range_of_days_may_end_with_sunday(weekdays, expected):
+    schedule = Schedule("job", f"0 9 * * {weekdays}", nothing)
+    week = [datetime(2027, 2, day, 9, tzinfo=UTC) for day in range(1, 8)]
+    assert [f"{time:%a}" for time in week if schedule.is_planned_at(time)] == expected.split()
+
+
 def test_a_time_without_a_zone_is_refused():
     for method in (VALID.next_time, VALID.is_planned_at, VALID.follow_ups):
         with pytest.raises(ValueError, match="needs a time zone"):
