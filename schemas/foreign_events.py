@@ -44,7 +44,7 @@ from schemas.fields.parts import (
     make_schema_class,
 )
 from schemas.fields.text import Text
-from schemas.json_body import parse_foreign_json_body
+from schemas.json_body import AMBIGUOUS, parse_foreign_json_body
 
 EventT = TypeVar("EventT")
 
@@ -122,6 +122,9 @@ class ForeignObjectSchema(PartSchema):
                 continue
             if value is missing:
                 errors[key] = [_describe_missing_field(key, content)]
+                continue
+            if value is AMBIGUOUS:
+                errors[key] = ["The name occurs twice in one object."]
                 continue
             try:
                 values[name] = field.deserialize(value)

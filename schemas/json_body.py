@@ -2,6 +2,7 @@
 
 import json
 from codecs import BOM_UTF8
+from collections import Counter
 from collections.abc import Callable
 from json import JSONDecodeError
 from types import NoneType
@@ -32,6 +33,9 @@ _PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
 }
 _JSON_TYPE_NAMES = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
 
+# In a foreign event, this stands for the values of a name that occurs twice in one object.
+AMBIGUOUS = object()
+
 
 def to_compact_json(content: dict[str, Any]) -> str:
     """Serialize the output of a schema to JSON text without whitespace.
@@ -61,7 +65,8 @@ def parse_json_body(body: bytes) -> dict[str, Any]:
 def parse_foreign_json_body(body: bytes) -> dict[str, Any]:
     """Parse a body like `parse_json_body`, but keep the written digits of every number.
 
-    NaN and Infinity are parsed too, so that they matter only in a field that is read.
+    NaN and Infinity are parsed too, and a repeated name gets the value `AMBIGUOUS`, so that they
+    matter only in a field that is read.
     """
     return _parse_json_object(body, _decode_foreign_json)
 
@@ -111,6 +116,14 @@ def _dict_without_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]
     return result
 
 
+def _dict_marking_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    result = dict(pairs)
+    if len(result) != len(pairs):
+        counts = Counter(name for name, _ in pairs)
+        result.update((name, AMBIGUOUS) for name, count in counts.items() if count > 1)
+    return result
+
+
 _encode_json_with_stdlib = json.JSONEncoder(
     default=_serialize_uuid, separators=(",", ":"), ensure_ascii=False, allow_nan=False
 ).encode
@@ -120,5 +133,5 @@ _decode_strict_json = json.JSONDecoder(
     object_pairs_hook=_dict_without_duplicate_keys,
 ).decode
 _decode_foreign_json = json.JSONDecoder(
-    parse_float=parse_json_float_keeping_digits, object_pairs_hook=_dict_without_duplicate_keys
+    parse_float=parse_json_float_keeping_digits, object_pairs_hook=_dict_marking_duplicate_keys
 ).decode

@@ -38,8 +38,11 @@ class ForeignTimestamp(Timestamp):
         if not isinstance(value, str):
             raise self.refusal()
         try:
-            return super().from_wire(self._to_rfc_3339(value))
-        except (ValueError, OverflowError) as error:
+            # .NET writes an unset time as the year 1 in the local zone, which UTC cannot express.
+            return self._parse(self._to_rfc_3339(value))
+        except OverflowError as error:
+            raise self.refusal(self._out_of_range) from error
+        except ValueError as error:
             raise self.refusal() from error
 
     def _to_rfc_3339(self, text: str) -> str:

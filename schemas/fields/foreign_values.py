@@ -20,6 +20,7 @@ from schemas.fields.json_numbers import (
 )
 from schemas.fields.numbers import Boolean, Float, Integer
 from schemas.fields.text import Uuid
+from schemas.json_body import AMBIGUOUS
 
 # On each side of the point. Without a limit, the few bytes of 1E+999999999 would fill the memory.
 MAX_FOREIGN_DECIMAL_DIGITS = 1000
@@ -78,7 +79,9 @@ class ForeignMapping(Mapping):
     """A field for a `dict`, from a JSON object or an empty array."""
 
     def from_wire(self, value: Any) -> dict[str, Any]:
-        """Read each value of an object."""
+        """Read each value of an object; raise if it has a name twice."""
+        if isinstance(value, dict) and AMBIGUOUS in value.values():
+            raise self.refusal("Has the same name twice.")
         return super().from_wire(to_object_if_empty(value))
 
 

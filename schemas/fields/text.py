@@ -270,6 +270,7 @@ class Timestamp(Field[datetime]):
     """
 
     invalid = "Not a valid RFC 3339 date-time, such as 2026-01-31T12:00:00Z."
+    _out_of_range = "In UTC, this time is outside the years 1 to 9999."
 
     def json_schema(self) -> dict[str, Any]:
         """Return the JSON Schema of an RFC 3339 date-time string."""
@@ -287,13 +288,22 @@ class Timestamp(Field[datetime]):
         try:
             in_utc = value.astimezone(UTC)
         except OverflowError as error:
-            raise self.unwritable() from error
+            raise ValueError(f"{self.name} cannot be written: {self._out_of_range}") from error
         if offset % timedelta(minutes=1):  # RFC 3339 allows only offsets of whole minutes
             return in_utc.isoformat()
         return value.isoformat()
 
     def from_wire(self, value: Any) -> datetime:
         """Parse an RFC 3339 date and time, keeping its offset."""
+        try:
+            moment = self._parse(value)
+            moment.astimezone(UTC)
+        except OverflowError as error:
+            raise self.refusal(self._out_of_range) from error
+        return moment
+
+    def _parse(self, value: Any) -> datetime:
+        """Parse a time that may have no equivalent in UTC. A leap second can overflow."""
         if not isinstance(value, str) or not _RFC_3339_PATTERN.fullmatch(value):
             raise self.refusal()
         # `datetime` cannot represent a leap second, so use the second after it.
@@ -301,11 +311,10 @@ class Timestamp(Field[datetime]):
         text = f"{value[:17]}59{value[19:]}" if is_leap_second else value
         try:
             moment = datetime.fromisoformat(text.upper())
-            if is_leap_second:
-                moment += timedelta(seconds=1)
-            in_utc = moment.astimezone(UTC)  # this may overflow into the year 10000
-        except (ValueError, OverflowError) as error:
+        except ValueError as error:
             raise self.refusal() from error
-        if is_leap_second and in_utc.time().replace(microsecond=0) != time():
-            raise self.refusal()  # leap seconds come at the end of a day in UTC
+        if is_leap_second:
+            moment += timedelta(seconds=1)
+            if moment.astimezone(UTC).time().replace(microsecond=0) != time():
+                raise self.refusal()  # leap seconds come at the end of a day in UTC
         return moment

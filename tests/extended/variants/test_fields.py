@@ -269,7 +269,7 @@ def test_what_is_wrong_inside_is_told_with_its_place(field, value, errors):
     ],
 )
 def test_an_event_with_a_value_that_no_subscriber_could_read_is_not_written(field, value):
-    with pytest.raises(ValueError, match=r"^field cannot be written: Not "):
+    with pytest.raises(ValueError, match=r"^field cannot be written: (Not |In UTC)"):
         schema_of(field).write(SimpleNamespace(field=value))
 
 
@@ -304,7 +304,7 @@ def test_an_offset_that_rfc_3339_cannot_write_becomes_utc():
 
 @pytest.mark.parametrize("sent", ["9999-12-31T23:59:59-05:00", "0001-01-01T00:00:00+01:00"])
 def test_a_moment_that_no_database_could_hold_in_utc_is_refused(sent):
-    with pytest.raises(ValidationError, match="Not a valid RFC 3339 date-time"):
+    with pytest.raises(ValidationError, match="outside the years 1 to 9999"):
         schema_of(fields.Timestamp()).read({"field": sent})
 
 

@@ -8,9 +8,11 @@ from typing import Annotated, Any, Literal
 from uuid import UUID
 
 import pytest
+from marshmallow import ValidationError
 
 from domain import Meta
 from schemas.errors import Undecodable
+from schemas.fields import Timestamp
 from schemas.foreign_events import ForeignEventReader
 from worker import Envelope
 
@@ -173,7 +175,12 @@ def test_the_spellings_of_other_platforms_are_read(
         (datetime, '"2026-01-31T12:00:00[Europe/Paris]"', "Has no time zone"),
         (datetime, '"Sat, 31 Jan 2026 12:00:00 CST"', "Not a valid"),
         (datetime, '"Sat, 32 Jan 2026 12:00:00 GMT"', "Not a valid"),
-        (datetime, '"/Date(999999999999999)/"', "Not a valid"),
+        (datetime, '"/Date(999999999999999)/"', "outside the years 1 to 9999"),
+        (datetime, '"/Date(-62135600400000+0100)/"', "outside the years 1 to 9999"),
+        (datetime, '"9999-12-31T23:59:60Z"', "outside the years 1 to 9999"),
+        (Remark, '{"text": "a", "text": "b"}', "occurs twice"),
+        (dict[str, int], '{"a": 1, "a": 2}', "twice"),
+        (int | None, '1, "value": null', "occurs twice"),
         (datetime, php_time("Europe/Paris"), "Not a valid"),
         (date, '"2026-01-31T23:00:00Z"', "Not a valid date"),
         (date, "[2026, 2, 30]", "Not a valid date"),
@@ -193,7 +200,7 @@ def test_the_spellings_of_other_platforms_are_read(
     ],
 )
 def test_a_value_is_never_rounded_or_guessed(hint: Any, json_text: str, reason: str) -> None:
-    with pytest.raises(Undecodable, match=f"value: .*{reason}"):
+    with pytest.raises(Undecodable, match=f"value[:.].*{reason}"):
         read_value(hint, json_text)
 
 
@@ -204,6 +211,21 @@ def test_unknown_fields_nulls_and_a_byte_order_mark_are_accepted_at_every_depth(
     )
     event = ForeignEventReader(Paid).read(body.encode())
     assert event == Paid(7, {"a": [Line(Decimal("1.10"))]}, None)
+
+
+def test_a_name_may_be_repeated_wherever_it_is_ignored() -> None:
+    body = b'{"OrderId": 7, "x": 1, "x": 2, "Tags": [{"OrderId": 1, "OrderId": 2}]}'
+    assert ForeignEventReader(Paid).read(body) == Paid(7)
+
+
+@pytest.mark.parametrize("text", ["0001-01-01T00:00:00+01:00", "9999-12-31T23:59:59.999999-05:00"])
+def test_a_time_at_an_end_of_the_calendar_is_read_but_fits_no_command(text: str) -> None:
+    moment = read_value(datetime, f'"{text}"')
+    assert moment.isoformat() == text
+    with pytest.raises(ValueError, match="outside the years 1 to 9999"):
+        Timestamp().to_wire(moment)
+    with pytest.raises(ValidationError, match="outside the years 1 to 9999"):
+        Timestamp().from_wire(text)
 
 
 def test_a_missing_field_is_named_by_its_path_with_the_key_that_resembles_it() -> None:
