@@ -33,7 +33,7 @@ from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import reschedule
 from persistence.waiting.task_pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
-from schemas.json_body import parse_json_body
+from schemas.json_body import parse_foreign_json_body
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations.aggregate_lookup import (
@@ -390,12 +390,12 @@ def audit_if_database_reachable(
 def _changed_field_names(old_body: bytes, new_body: bytes) -> list[str]:
     """Return the JSON keys that a corrected body adds or changes, except `command_id`."""
     try:
-        old_fields = parse_json_body(old_body)
+        old_fields = parse_foreign_json_body(old_body)
     except Undecodable:
         old_fields = {}
     changed = {
         name
-        for name, value in parse_json_body(new_body).items()
+        for name, value in parse_foreign_json_body(new_body).items()
         if name not in old_fields or old_fields[name] != value
     }
     return sorted(changed - {"command_id"})
