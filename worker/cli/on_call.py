@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import asdict
-from datetime import datetime, timedelta
 
 import click
 from rich.table import Column, Table
@@ -20,7 +19,7 @@ from worker.operations import handover, processes
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import FINDING_OK
 from worker.runtime.showing import format_with_secrets_masked, json_text
-from worker.runtime.units import format_duration, resolve_past_time
+from worker.runtime.units import PastTime, format_duration, resolve_past_time
 
 _PROCESS_COLUMNS = ("name", "activity", "for", "held", "busy", "pid", "host", "began_at", "release")
 _ENDED_STATES = (ProcessState.STOPPED, ProcessState.GONE)
@@ -49,7 +48,7 @@ def show_processes() -> None:
     )
 
 
-def show_handover(since: timedelta | datetime | None) -> None:
+def show_handover(since: PastTime | None) -> None:
     """Print the incidents and operator actions since a time, by default of the last shift."""
     with open_read_only_database() as (database, component_name):
         period = handover.DEFAULT_HANDOVER_REPORT_PERIOD if since is None else since
@@ -96,7 +95,7 @@ def _import_schedules() -> Sequence[Schedule]:
 def list_audit_entries(
     by: str | None,
     action: str | None,
-    since: timedelta | datetime | None,
+    since: PastTime | None,
     before: int | None,
     limit: int,
 ) -> None:

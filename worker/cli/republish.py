@@ -1,6 +1,6 @@
 """`republish`: publishes the stored events of a period again."""
 
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 import click
 
@@ -18,9 +18,11 @@ from worker.operations.actions import OperatorActions
 from worker.operations.republishing import EventSelection, Republication, require_subscriber_queue
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import (
+    PastTime,
     format_count_with_noun,
     format_period_options,
     format_utc_time,
+    resolve_end_of_period,
     resolve_past_time,
 )
 
@@ -33,12 +35,10 @@ SUBSCRIPTION_WARNING = (
     " subscriptions accept events only from the exchange. Leave out --to then."
 )
 
-_PastTime = datetime | timedelta
-
 
 def republish(
-    since: _PastTime | None,
-    until: _PastTime | None,
+    since: PastTime | None,
+    until: PastTime | None,
     types: tuple[str, ...],
     queue: str | None,
     dry_run: bool,
@@ -55,7 +55,7 @@ def republish(
     with open_operator_actions(is_audited=not dry_run) as actions:
         now = actions.reader.now()
         start = resolve_past_time(now, since)
-        end = min(now, resolve_past_time(now, until or timedelta(0)))
+        end = resolve_end_of_period(now, start, until or timedelta(0))
         if start > end:
             raise click.UsageError("--since must be in the past, and before --until.")
         if queue is not None:

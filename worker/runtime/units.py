@@ -10,6 +10,10 @@ _SECONDS_PER_UNIT = {"days": 86400, "h": 3600, "min": 60}
 
 _DURATION_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days"}
 _MAX_DURATION_DIGITS = 5
+_ONE_DAY = timedelta(days=1)
+
+# An age, a time of day in UTC, or a date and time.
+PastTime = timedelta | time | datetime
 
 
 def format_estimate(count: int, *, is_estimate: bool) -> str:
@@ -50,7 +54,7 @@ class _DurationParamType(click.ParamType[Any]):
 
     def convert(
         self, value: Any, parameter: click.Parameter | None, context: click.Context | None
-    ) -> timedelta | datetime:
+    ) -> PastTime:
         number = value[:-1]
         unit = value[-1:]
         if unit in _DURATION_UNITS and number.isdecimal() and len(number) <= _MAX_DURATION_DIGITS:
@@ -62,7 +66,7 @@ class _DurationParamType(click.ParamType[Any]):
         except OverflowError:
             self.fail(f"{value} is out of the range of times.", parameter, context)
 
-    def _parse_time(self, text: str) -> datetime:
+    def _parse_time(self, text: str) -> datetime | time:
         """Reject an absolute time with `ValueError`. Subclasses override this to parse one."""
         raise ValueError(text)
 
@@ -73,7 +77,7 @@ class _DurationOrTimeParamType(_DurationParamType):
     name = "TIME"
     examples = "90s, 30m, 1h, 7d, or 2026-12-24T18:00 in UTC"
 
-    def _parse_time(self, text: str) -> datetime:
+    def _parse_time(self, text: str) -> datetime | time:
         parsed = datetime.fromisoformat(text)
         if parsed.tzinfo is None:
             return parsed.replace(tzinfo=UTC)
@@ -81,17 +85,15 @@ class _DurationOrTimeParamType(_DurationParamType):
 
 
 class _PastTimeParamType(_DurationOrTimeParamType):
-    """A Click parameter type that also takes a time of day, meaning its latest past occurrence."""
+    """A Click parameter type that also takes a time of day, for `resolve_past_time`."""
 
     examples = "90s, 30m, 1h, 7d, or 18:00 or 2026-12-24T18:00 in UTC"
 
-    def _parse_time(self, text: str) -> datetime:
+    def _parse_time(self, text: str) -> datetime | time:
         match = re.fullmatch(r"(\d\d?):(\d\d)", text)
         if not match:
             return super()._parse_time(text)
-        now = datetime.now(UTC)
-        today = datetime.combine(now, time(int(match[1]), int(match[2])), UTC)
-        return today - timedelta(days=1) if today > now else today
+        return time(int(match[1]), int(match[2]))
 
 
 DURATION_CLICK_TYPE = _DurationParamType()
@@ -99,6 +101,22 @@ DURATION_OR_TIME_CLICK_TYPE = _DurationOrTimeParamType()
 PAST_TIME_CLICK_TYPE = _PastTimeParamType()
 
 
-def resolve_past_time(now: datetime, when: timedelta | datetime) -> datetime:
-    """Convert a duration to the time that long before `now`. Return a time unchanged."""
-    return now - when if isinstance(when, timedelta) else when
+def resolve_past_time(now: datetime, when: PastTime) -> datetime:
+    """Count an age back from `now`, and take the latest occurrence of a time of day."""
+    if isinstance(when, timedelta):
+        return now - when
+    if isinstance(when, time):
+        today = datetime.combine(now, when, UTC)
+        return today - _ONE_DAY if today > now else today
+    return when
+
+
+def resolve_end_of_period(now: datetime, start: datetime, until: PastTime) -> datetime:
+    """Resolve the end of a period, at most `now`. A time of day may be one that is yet to come."""
+    end = resolve_past_time(now, until)
+    if isinstance(until, time) and end < start:
+        upcoming = end + _ONE_DAY
+        # A time late tomorrow is more likely a start and an end that were swapped.
+        if upcoming.date() == now.date() or upcoming - now < _ONE_DAY / 2:
+            end = upcoming
+    return min(now, end)

@@ -1,12 +1,13 @@
 """What `worker republish` puts into the outbox. No relay runs."""
 
 import json
-from datetime import timedelta
+from datetime import datetime, timedelta
 from operator import itemgetter
 from uuid import uuid4
 
 import pytest
 
+from persistence.engine.database import Database
 from persistence.outbox.reader import read_outbox_status
 from persistence.tables import inbox, outbox
 from tests.extended.cli.test_tasks_and_schedules import read_json, succeed
@@ -83,6 +84,25 @@ def test_the_period_and_the_type_select(apply, database, monkeypatch):
     assert count("--since", "1h", "--type", "thing.Created") == 3
     output = succeed(*LAST_HOUR, "--type", "thing.Created", "--type", "Typo", "--dry-run").output
     assert ("type 'Typo'" in output, "type 'thing.Created'" in output) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("now", "since", "until", "expected"),
+    [
+        ("03:26", "03:21", "03:28", "from 2027-01-02 03:21:00 to 2027-01-02 03:26:00"),
+        ("03:26", "5m", "18:00", "from 2027-01-02 03:21:00 to 2027-01-02 03:26:00"),
+        ("23:55", "23:50", "0:10", "from 2027-01-02 23:50:00 to 2027-01-02 23:55:00"),
+        ("03:26", "23:50", "00:10", "from 2027-01-01 23:50:00 to 2027-01-02 00:10:00"),
+        ("03:26", "18:00", "18:05", "from 2027-01-01 18:00:00 to 2027-01-01 18:05:00"),
+        ("03:30", "03:28", "03:21", "before --until"),
+    ],
+)
+@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
+def test_a_period_may_end_at_a_time_of_day_that_is_still_to_come(
+    apply, monkeypatch, now, since, until, expected
+):
+    monkeypatch.setattr(Database, "now", lambda _: datetime.fromisoformat(f"2027-01-02T{now}Z"))
+    assert expected in worker("republish", "--since", since, "--until", until, "--dry-run").output
 
 
 def test_a_purged_period_is_reported(apply):
