@@ -18,7 +18,7 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from worker.cli import printing
 from worker.cli.commands.dead import DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
-from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines
+from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines, require_json_lines
 from worker.cli.resources import open_operator_actions, open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
@@ -186,7 +186,7 @@ def _parse_dead_letters(
 ) -> Iterator[DeadLetterView]:
     """Yield the dead letter of each valid line, and add a message to `problems` for the others."""
     chunks = iter(partial(source.read, READ_CHUNK_BYTES), b"")
-    for line_number, line in numbered_lines(chunks, max_line_bytes):
+    for line_number, line in require_json_lines(numbered_lines(chunks, max_line_bytes)):
         try:
             if len(line) > max_line_bytes:
                 raise InvalidInput(

@@ -10,6 +10,8 @@ from typing import Any, get_type_hints
 from uuid import UUID
 
 from persistence.dead_letters.store import DeadLetterView
+from persistence.waiting.encoding import FOREIGN_EVENT_HEADER
+from schemas.fields.json_numbers import to_int_if_whole
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
 
@@ -54,7 +56,7 @@ def from_json_line(line: str) -> DeadLetterView:
         InvalidInput: The line is not JSON, or a field is missing or invalid.
     """
     try:
-        fields = json.loads(line)
+        fields = _parse_fields(line)
         plain_fields = _validate_plain_dead_letter_fields(fields)
         return DeadLetterView(
             died_at=_parse_died_at(fields["died_at"]),
@@ -66,6 +68,25 @@ def from_json_line(line: str) -> DeadLetterView:
         raise InvalidInput(f"it has no {error.args[0]}") from error
     except (ValueError, TypeError, AttributeError, RecursionError, OverflowError) as error:
         raise InvalidInput(str(error)) from error
+
+
+def _parse_fields(line: str) -> dict[str, Any]:
+    """Parse a line, in which another program may have rewritten whole numbers as in `1.0`."""
+    content = json.loads(line)
+    if not isinstance(content, dict):
+        raise TypeError("it is not a JSON object")
+    fields = _with_integers(content)
+    if isinstance(fields.get("properties"), dict):
+        properties = fields["properties"] = _with_integers(fields["properties"])
+        headers = properties.get("headers")
+        # Only a foreign event is stored with floats in its headers, and it keeps them.
+        if isinstance(headers, dict) and FOREIGN_EVENT_HEADER not in headers:
+            properties["headers"] = _with_integers(headers)
+    return fields
+
+
+def _with_integers(values: dict[str, Any]) -> dict[str, Any]:
+    return {name: to_int_if_whole(value) for name, value in values.items()}
 
 
 def _validate_plain_dead_letter_fields(fields: dict[str, Any]) -> dict[str, Any]:

@@ -26,6 +26,7 @@ from persistence.tables import dead_letters, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import PYTHON, ROOT, environment
+from tests.support.retrying import read_due
 from tests.support.triggers import refuse
 from worker.cli import cli, printing
 from worker.cli import dead as commands
@@ -411,6 +412,26 @@ def test_what_is_exported_can_be_imported(database, tmp_path):
     assert result.stdout == "Imported 3 dead letters; 0 of 3 already existed.\n"
     assert [UUID(item["command_id"]) for item in document("list")]
     assert audited(database)[0] == ("dead import", {"file": str(path)})
+
+
+@pytest.mark.parametrize("indent", [None, 2])
+def test_an_import_says_how_to_convert_a_json_array(database, tmp_path, indent):
+    path = tmp_path / "letters.json"
+    path.write_text(json.dumps(list(map(json.loads, said("export").splitlines())), indent=indent))
+    result = dead("import", str(path))
+    assert result.exit_code == 1
+    assert "jq -c '.[]'" in result.stderr
+
+
+def test_an_import_reads_whole_numbers_that_have_a_point(database, tmp_path):
+    letter = json.loads(said("export").splitlines()[0], parse_int=float)
+    letter["properties"]["headers"]["schema-version"] = 1.0
+    path = tmp_path / "letters.jsonl"
+    path.write_text(json.dumps(letter))
+    said("purge", "--all", "--yes")
+    said("import", str(path))
+    said("replay", *map(str, ids(database)))
+    assert Processor(component(database)).apply(read_due(database)).counts == {"applied": 1}
 
 
 def test_secrets_of_letters_from_elsewhere_are_masked(database, tmp_path):
