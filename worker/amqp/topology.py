@@ -37,6 +37,7 @@ _PERMISSION_PROBE_ARGUMENTS_BY_KIND: dict[str, dict[str, Any]] = {
     "exchange": {"alternate-exchange": 0},  # must be a string
 }
 _SINGLE_ACTIVE_CONSUMER_ARGUMENT = "x-single-active-consumer"
+_TOPIC_REFUSAL = "access to topic"  # in the broker's error, if a topic permission is missing
 
 
 class DeclarationStatus(NamedTuple):
@@ -301,14 +302,7 @@ def may_read(broker: Broker, queue: str) -> bool:
 
 def may_write(broker: Broker, exchange: str) -> bool:
     """Return whether the RabbitMQ user may publish to an exchange, by a rolled-back publish."""
-
-    def publish(channel: Channel) -> None:
-        channel.tx_select()
-        channel.basic_publish("" if exchange == DEFAULT_EXCHANGE_NAME else exchange, "", b"")
-
-    return _broker_permits_request(
-        lambda: broker.call_on_temporary_channel("tx_rollback", before=publish)
-    )
+    return _broker_permits_request(lambda: _publish_and_roll_back(broker, exchange, ""))
 
 
 def may_bind_to(broker: Broker, binding: Binding) -> bool:
@@ -318,17 +312,43 @@ def may_bind_to(broker: Broker, binding: Binding) -> bool:
     write permission on the default exchange.
     """
     return _broker_permits_request(
-        lambda: broker.call_on_temporary_channel(
-            "queue_bind",
-            queue=DEFAULT_EXCHANGE_NAME,
-            exchange=binding.exchange,
-            routing_key=binding.key,
-        )
+        lambda: _bind_impossible_queue(broker, binding.exchange, binding.key)
+    )
+
+
+def refuses_key_to_write(broker: Broker, exchange: str, key: str) -> bool:
+    """Return whether only a topic permission keeps the user from publishing with this key."""
+    return _TOPIC_REFUSAL in _find_refusal(lambda: _publish_and_roll_back(broker, exchange, key))
+
+
+def refuses_key_to_read(broker: Broker, exchange: str, key: str) -> bool:
+    """Return whether only a topic permission keeps the user from binding with this key."""
+    return _TOPIC_REFUSAL in _find_refusal(lambda: _bind_impossible_queue(broker, exchange, key))
+
+
+def _publish_and_roll_back(broker: Broker, exchange: str, key: str) -> None:
+    def publish(channel: Channel) -> None:
+        channel.tx_select()
+        channel.basic_publish("" if exchange == DEFAULT_EXCHANGE_NAME else exchange, key, b"")
+
+    broker.call_on_temporary_channel("tx_rollback", before=publish)
+
+
+def _bind_impossible_queue(broker: Broker, exchange: str, key: str) -> None:
+    broker.call_on_temporary_channel(
+        "queue_bind", queue=DEFAULT_EXCHANGE_NAME, exchange=exchange, routing_key=key
     )
 
 
 def _broker_permits_request(request: Callable[[], object]) -> bool:
-    """Make a request, and return False if the broker refuses it for lack of permission.
+    """Make a request, and return False if the user lacks a permission on its queue or exchange."""
+    refusal = _find_refusal(request)
+    # The broker checks the routing key only after it has granted access to the exchange.
+    return not refusal or _TOPIC_REFUSAL in refusal
+
+
+def _find_refusal(request: Callable[[], object]) -> str:
+    """Make a request, and return the broker's error if a permission is missing; else "".
 
     The broker checks permissions before arguments. So a request with an invalid argument has no
     effect, and its reply code shows whether the permission exists.
@@ -337,10 +357,10 @@ def _broker_permits_request(request: Callable[[], object]) -> bool:
         request()
     except BrokerUnavailable as error:
         if error.code == AMQP_ACCESS_REFUSED:
-            return False
+            return str(error)
         if error.code not in (AMQP_NOT_FOUND, AMQP_RESOURCE_LOCKED, AMQP_PRECONDITION_FAILED):
             raise
-    return True
+    return ""
 
 
 class BindingObstacle(StrEnum):
