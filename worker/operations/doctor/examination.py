@@ -65,6 +65,7 @@ from worker.operations.doctor.shards import check_command_exchange
 from worker.operations.doctor.subscription_status import add_permissions, read_subscription_status
 from worker.operations.doctor.subscriptions import check_ignored_events, check_subscriptions
 from worker.operations.doctor.tasks import check_schedule, check_tasks, find_throttled_handlers
+from worker.operations.doctor.topic_permissions import check_topic_permissions
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.exceptions import BrokerUnavailable, SettingsError
@@ -202,6 +203,7 @@ def run_broker_checks(
         return
     with broker:
         yield from check_broker_version_and_permissions(broker, settings, bindings)
+        yield from check_topic_permissions(broker, settings, _event_types(settings), bindings)
         management, management_finding = connect_to_management_api(settings)
         yield management_finding
         if management:
@@ -220,6 +222,14 @@ def run_broker_checks(
         yield from check_command_exchange(broker, management, settings, report)
         if bindings:
             yield from _inspect_subscriptions(broker, management, bindings, settings, report)
+
+
+def _event_types(settings: Settings) -> list[str]:
+    """Return the types of the project's events; none if it cannot be loaded."""
+    try:
+        return compose(settings).codec.event_types()
+    except Exception:  # A project's module can raise anything. `examine_settings` reports it.
+        return []
 
 
 def _inspect_subscriptions(

@@ -143,10 +143,10 @@ def rabbitmqctl_set_permissions_command(
             write.append(re.escape(queue.name))
             read += sorted({re.escape(binding.exchange) for binding in bindings})
     node = parse_first_amqp_url(settings.amqp_url)
-    patterns = shlex.join(map(_match_any, (configure, write, read)))
+    patterns = shlex.join(map(match_any, (configure, write, read)))
     return f"rabbitmqctl set_permissions -p '{node.vhost}' '{node.user}' {patterns}"
 
 
-def _match_any(patterns: Sequence[str]) -> str:
+def match_any(patterns: Sequence[str]) -> str:
     """Return a regular expression for the names that match one of the patterns entirely."""
     return f"^{patterns[0]}$" if len(patterns) == 1 else f"^({'|'.join(patterns)})$"
