@@ -104,6 +104,11 @@ class Inbox:
         self._recorded.add(entry.command_id)
         self._entries[entry.command_id] = entry
 
+    def discard(self, command_id: UUID) -> None:
+        """Treat a command as unknown in this transaction. Its next entry replaces the old row."""
+        del self._entries[command_id]
+        self._recorded.discard(command_id)
+
     def add_subjects(self, command_id: UUID, subjects: Iterable[Subject]) -> None:
         """Show an applied command in the histories of the further aggregates that it changed."""
         self._further_subjects += [(command_id, subject) for subject in subjects]
