@@ -87,7 +87,9 @@ def _read_for_replay(
     if event is not None:
         if not letter.is_whole:
             raise NotReplayable(
-                "Only the beginning of its event was kept; replay it with a corrected body."
+                "Only the beginning of its event was kept. Raise MAX_MESSAGE_BYTES, have its"
+                " publisher repeat it, and purge this dead letter; or replay it with a corrected"
+                " body."
             )
         return translate_for_replay(component, event)
     if not letter.is_whole:

@@ -80,15 +80,17 @@ def why_event_needs_no_replay(
     """
     if decoded.command is None:
         return NO_COMMAND_REASON
-    if entry is None or _is_entry_of_dead_event(entry, letter):
+    if entry is None or _is_entry_of_dead_event(entry, letter, decoded):
         return None
     state = _COMMAND_STATE_TEXT_BY_INBOX_STATUS[entry.status]
     return f"Its event is a duplicate. The command {entry.command_id} {state}."
 
 
-def _is_entry_of_dead_event(entry: InboxEntry, letter: DeadLetterView) -> bool:
-    """Tell whether an inbox entry records the failure of this event, and not of another copy."""
-    if entry.status != FAILED:
+def _is_entry_of_dead_event(
+    entry: InboxEntry, letter: DeadLetterView, decoded: DecodedMessage
+) -> bool:
+    """Tell whether an inbox entry records the failure of this event, and not of its command."""
+    if entry.status != FAILED or entry.digest == decoded.digest:
         return False
     return entry.command_id == letter.command_id or entry.digest == sha256(letter.body).hexdigest()
 

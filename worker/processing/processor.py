@@ -42,6 +42,7 @@ from worker.processing.decoding import (
 from worker.processing.log_lines import command_log_line
 from worker.processing.ownership import describe_foreign_reference
 from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
+from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
@@ -242,12 +243,16 @@ class Processor:
             unit, self._component, dispatcher, wait_lists, now, self._activity, observer
         )
         context = self._context(now)
+        codec = self._component.codec
         is_logged = observer is None and log.is_enabled_for(DEBUG)
         settled: list[tuple[DecodedMessage, CommandResult]] = []
         with self._activity.running_commands(partial(self._describe_running_command, batch)):
             for item in self._until_deadline(batch):
                 with self._command_span(item):
                     entry = unit.inbox.get(item.command_id)
+                    if entry and replaces_failed_event(item, entry, unit.inbox, codec):
+                        unit.inbox.discard(entry.command_id)
+                        entry = None
                     decision = decide(item, entry, wait_lists.state_of(item), context)
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
                 settled.append((item, result))

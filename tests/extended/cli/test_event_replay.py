@@ -2,6 +2,7 @@
 
 import json
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -48,17 +49,73 @@ def export_purge_and_import(folder, change=lambda letter: letter) -> None:
     run("dead", "import", str(file))
 
 
-def test_an_event_whose_id_was_known_is_applied_by_its_replay_alone(billing):
+def test_the_replay_of_an_event_keeps_the_id_of_its_dead_letter(billing):
     billing.release(with_dotnet_events.paid_with_note, id=None)
     billing.publish("a")
     (letter,) = as_json("dead", "list")
     billing.release(id=None)
-    billing.publish("a")
-    assert billing.cents_by_order() == {}
-
     assert letter["command_id"] in run("dead", "replay", str(letter["id"]))
     assert billing.cents_by_order() == {7: 500}
     assert as_json("command", letter["command_id"])["state"] == "applied"
+
+
+def test_an_event_that_was_too_large_takes_effect_when_it_is_repeated(consuming_billing):
+    billing = consuming_billing
+    billing.release(id=None)
+    amount = f"5.{'0' * 70_000}"
+    for _ in range(2):
+        billing.publish("a", amount)
+    (letter_id,) = letter_ids()
+    assert "have its publisher repeat it" in refusal("dead", "replay", letter_id)
+
+    billing.component.settings = replace(billing.component.settings, max_message_bytes=100_000)
+    for _ in range(2):
+        billing.publish("a", amount)
+    assert billing.cents_by_order() == {7: 500}
+    body = '{"Id": "a", "OrderId": 7, "Amount": 5}'
+    assert "is a duplicate" in run("dead", "replay", letter_id, "--body", "-", input=body)
+    assert (billing.cents_by_order(), letter_ids()) == ({7: 500}, [])
+
+
+def test_an_event_that_its_publisher_corrects_takes_effect_once(consuming_billing):
+    billing = consuming_billing
+    billing.release(id=None)
+    for amount in ("five", "five", None):
+        billing.publish("a", amount)
+    assert len(letter_ids()) == 2
+    run("dead", "purge", "--all", "--yes")
+    for amount in (5, 5, "five"):
+        billing.publish("a", amount)
+    assert (billing.cents_by_order(), letter_ids()) == ({7: 500}, [])
+
+
+def test_the_failed_command_of_a_repeated_event_is_sent_only_by_its_own_replay(billing):
+    billing.release(with_dotnet_events.paid_with_note, id=None)
+    billing.publish("refund", -2)
+    billing.release(id=None)
+    billing.publish("refund", -2)
+    of_event, of_command = letter_ids()
+    billing.publish("payment", 5)
+    billing.publish("refund", -2)
+    assert "has failed" in run("dead", "replay", of_event)
+    assert billing.cents_by_order() == {7: 500}
+    run("dead", "replay", of_command)
+    assert billing.cents_by_order() == {7: 300}
+
+
+def test_the_date_of_an_event_does_not_delay_its_replay(billing):
+    billing.publish("a", headers={"x-delay": 10**9, "deliver-at": "2999-01-01T00:00:00Z"})
+    billing.release()
+    run("dead", "replay", *letter_ids())
+    assert billing.cents_by_order() == {7: 500}
+
+
+def test_a_corrected_event_may_repeat_a_name_that_is_ignored(billing):
+    billing.publish("a")
+    billing.release()
+    body = '{"Id": "a", "OrderId": 7, "Amount": 1, "Tags": {"x": 1, "x": NaN}}'
+    run("dead", "replay", *letter_ids(), "--body", "-", input=body)
+    assert billing.cents_by_order() == {7: 100}
 
 
 def test_an_event_that_died_twice_or_was_applied_meanwhile_takes_effect_once(billing):
