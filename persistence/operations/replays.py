@@ -50,7 +50,7 @@ class Operation:
     """The progress of a replay of dead letters, or of a snapshot.
 
     A replayed event or reply has no result, so it counts only as `sent`. So does a subscribed event
-    that is a duplicate or causes no command.
+    that is a duplicate or causes no command, and a command that waits for a date in the future.
 
     Attributes:
         id: The number of the operation.
@@ -271,7 +271,7 @@ def record_replayed_messages(
 ) -> None:
     """Add messages to a replay's sent count, in the transaction that sends them.
 
-    None stands for an event or a reply, or for a subscribed event that needs no command.
+    None stands for a message whose result the replay does not count, such as an event or a reply.
     """
     rows = [{"operation_id": operation_id, **command._asdict()} for command in messages if command]
     with translate_driver_errors():

@@ -23,10 +23,11 @@ from worker.component import Component
 from worker.operations import correcting, letters, tasks
 from worker.operations.actions import OperatorActions
 from worker.operations.foreign_events import stored_foreign_event
+from worker.operations.replay_dates import describe_dated_commands
 from worker.operations.replaying import SingleReplayResult
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import escape_line, pretty_json
-from worker.runtime.units import format_count_with_noun
+from worker.runtime.units import format_count_with_noun, format_utc_time
 
 
 def replay_dead_letters(
@@ -145,7 +146,8 @@ def _print_replay_confirmation(
         )
         return
     arguments = f"command {result.command_id}" if result.command_id else "dead operations"
-    click.echo(f"The component will process {description}. To see the outcome:")
+    when = f" at its date, {format_utc_time(result.date)} UTC" if result.date else ""
+    click.echo(f"The component will process {description}{when}. To see the outcome:")
     # On a line of its own, so that it is easy to copy.
     click.echo(f"{cli_program_name()} {arguments}")
 
@@ -158,6 +160,8 @@ def _print_replay_preview(actions: OperatorActions, letter_ids: list[int]) -> No
     if preview.unvalidated:
         unvalidated = format_count_with_noun(preview.unvalidated, "cancelled or crashed command")
         click.echo(f"Of {unvalidated}, only the JSON was read; the consumer validates the fields.")
+    if preview.dated:
+        click.echo(describe_dated_commands(preview.dated))
     for reason, count in preview.reasons[: printing.MAX_LISTED_PROBLEMS]:
         click.echo(f"{count:8}  {escape_line(reason)}")
     if preview.dropped:
@@ -182,7 +186,7 @@ def _replay_in_batches(
     letter_ids: list[int],
     rate: float | None,
 ) -> None:
-    """Replay dead letters in batches; exit with 1 unless each is applied, rejected or dropped."""
+    """Replay dead letters in batches; exit with 1 if one was not sent, or has failed again."""
     task_counts = tasks.count_task_letters(actions.component, actions.letters, letter_ids)
     if task_counts:
         click.echo(tasks.replayed_tasks_notice(task_counts.total()))
@@ -205,5 +209,6 @@ def _replay_in_batches(
     click.echo(summarize_replay_or_snapshot(operation))
     if operation.reason:
         click.echo(operation.reason, err=True)
-    if operation.applied + operation.rejected + len(replay.dropped) < operation.asked:
+    without_result = len(replay.dropped) + len(replay.dates)
+    if operation.applied + operation.rejected + without_result < operation.asked:
         sys.exit(1)

@@ -15,6 +15,7 @@ from worker.amqp.wire import UNREADABLE_HEADER_MARKER
 from worker.component import Component
 from worker.operations.decoding import decode_correction
 from worker.operations.foreign_events import stored_foreign_event
+from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import read_schema_version
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
@@ -66,6 +67,7 @@ def with_corrected_body(
     assert decoded is not None
     if decoded.error:  # The project's own classes have raised it, so no attempt could succeed.
         raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
+    future_date(component, new_letter, decoded)  # A check must refuse what the replay would.
     return new_letter, decoded
 
 

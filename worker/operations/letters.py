@@ -25,6 +25,7 @@ from worker.operations.foreign_events import (
     stored_foreign_event,
     why_event_needs_no_replay,
 )
+from worker.operations.replay_dates import future_date
 from worker.processing.decoding import DecodedMessage, NotDecoded
 from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
@@ -44,6 +45,7 @@ class ReplayPreview:
             id. They are counted neither in `readable` nor in `left`.
         unvalidated: How many of the readable ones were cancelled or have crashed. The project's
             classes have not seen these, so the consumer may still find them invalid.
+        dated: How many of the readable ones would wait for a date in the future.
     """
 
     readable: int
@@ -51,6 +53,7 @@ class ReplayPreview:
     reasons: list[tuple[str, int]]
     dropped: dict[int, str] = field(default_factory=dict)
     unvalidated: int = 0
+    dated: int = 0
 
 
 class DeadLetterImpact(NamedTuple):
@@ -115,10 +118,13 @@ def preview_replay(
     skip_reasons = dict.fromkeys(ids, "There is no such dead letter.")
     drop_reasons: dict[int, str] = {}
     unvalidated = 0
+    dated = 0
     events = _EventReplaySimulation(component)
     for letter in views.find_many(ids):
         try:
             decoded = decode_for_replay(component, letter)
+            if decoded and future_date(component, letter, decoded):
+                dated += 1
         except NotReplayable as error:
             skip_reasons[letter.id] = str(error)
             continue
@@ -135,6 +141,7 @@ def preview_replay(
         reasons=Counter(skip_reasons.values()).most_common(),
         dropped=drop_reasons,
         unvalidated=unvalidated,
+        dated=dated,
     )
 
 

@@ -3,6 +3,7 @@
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from datetime import datetime
 from itertools import chain, repeat
 from time import monotonic, sleep
 from typing import Any, NamedTuple
@@ -21,6 +22,7 @@ from persistence.operations.replays import (
 )
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_key_of_dead_letter
+from worker.operations.replay_dates import describe_dated_commands
 from worker.operations.resending import DeadLetterResender
 from worker.operations.tasks import why_tasks_cannot_run
 from worker.runtime.exceptions import NotReplayable, StopRequested
@@ -50,10 +52,12 @@ class SingleReplayResult(NamedTuple):
     Attributes:
         command_id: The id of the command that was sent, if any.
         drop_reason: Why the dead letter of a subscribed event was deleted without a command.
+        date: The date in the future for which the command waits, if any.
     """
 
     command_id: UUID | None
     drop_reason: str | None
+    date: datetime | None = None
 
 
 class _TasksCannotRunError(Exception):
@@ -65,7 +69,8 @@ class Replay:
 
     Each batch is sent when all commands of the previous one have ended, so a consumer must be
     running. Each command gets one attempt. The replay stops when a known failure occurs again,
-    and when it waits for a task that is paused or has no process to run it.
+    and when it waits for a task that is paused or has no process to run it. It does not wait for a
+    command with a date in the future, which keeps that date and gets all its attempts.
 
     Args:
         component: The component that owns the dead letters.
@@ -80,6 +85,8 @@ class Replay:
         left: Why dead letters could not be sent, by their id. These are kept.
         dropped: Why dead letters of subscribed events needed no command, by their id. These are
             deleted, and count as `sent`.
+        dates: The future dates for which commands wait, by the ids of their dead letters. These
+            count only as `sent`, too.
 
     Example:
         >>> replay = Replay(component, ids, watch=lambda operation, idle_seconds: None)
@@ -106,6 +113,7 @@ class Replay:
         self._operation_id = 0
         self.left: dict[int, str] = {}
         self.dropped: dict[int, str] = {}
+        self.dates: dict[int, datetime] = {}
 
     def run(self, actor: str, selection: dict[str, Any]) -> Operation:
         """Record the start of the replay, send its dead letters again, and wait for the results.
@@ -168,14 +176,17 @@ class Replay:
             with suppress(PersistenceError):
                 self._record_end(states.BROKEN_OFF, str(error))
             raise
-        self._record_end(state, reason or self._describe_dropped_letters())
+        self._record_end(state, reason or self._describe_letters_without_result())
         return self._operations.find(self._operation_id)
 
-    def _describe_dropped_letters(self) -> str | None:
-        if not self.dropped:
-            return None
-        letters = format_count_with_noun(len(self.dropped), "dead letter")
-        return f"Deleted {letters} of events that are duplicates or cause no command."
+    def _describe_letters_without_result(self) -> str | None:
+        remarks = []
+        if self.dropped:
+            letters = format_count_with_noun(len(self.dropped), "dead letter")
+            remarks.append(f"Deleted {letters} of events that are duplicates or cause no command.")
+        if self.dates:
+            remarks.append(describe_dated_commands(len(self.dates)))
+        return " ".join(remarks) or None
 
     def _record_end(self, state: str, reason: str | None) -> None:
         self._operations.end(self._operation_id, state, reason, skipped=len(self.left))
@@ -200,6 +211,7 @@ class Replay:
             skip_reasons=self.left,
             is_last_task_attempt=True,
             drop_reasons=self.dropped,
+            dates=self.dates,
         )
         for batch in plan_replay_batches(
             self._letter_ids, self._aggregate_keys_by_letter_id, self._batch_sizes()
@@ -288,7 +300,8 @@ def replay_dead_letter(
     A command gets up to `MAX_ATTEMPTS`, and its result is counted in a new `Operation`. A task
     is retried for its whole `retry_for` again. An event or a reply returns to the end of the
     outbox. A subscribed event is translated again; if it is a duplicate or causes no command, its
-    dead letter is only deleted.
+    dead letter is only deleted. A command keeps a date in the future, unless it was cancelled or
+    an operator had moved it.
 
     Args:
         component: The component that owns the dead letter.
@@ -320,11 +333,12 @@ def replay_single_letter(
     commands = resender.send([letter_id])
     skip_reason = resender.skip_reasons.get(letter_id)
     drop_reason = resender.drop_reasons.get(letter_id)
-    reason = skip_reason or drop_reason
+    date = resender.dates.get(letter_id)
+    reason = describe_dated_commands(1) if date else skip_reason or drop_reason
     operations.end(operation_id, states.DONE, reason, skipped=len(resender.skip_reasons))
     if skip_reason is not None:
         raise NotReplayable(skip_reason)
-    return SingleReplayResult(commands[0].command_id if commands else None, drop_reason)
+    return SingleReplayResult(commands[0].command_id if commands else None, drop_reason, date)
 
 
 def plan_replay_batches(

@@ -26,6 +26,7 @@ from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body
 from worker.operations.decoding import decode_for_replay
 from worker.operations.foreign_events import stored_foreign_event, why_event_needs_no_replay
+from worker.operations.replay_dates import future_date
 from worker.operations.tasks import is_task_letter
 from worker.processing.decoding import DecodedMessage
 from worker.processing.older_releases import message_matches_stored_digest
@@ -47,6 +48,7 @@ class DeadLetterResender:
         skip_reasons: Collects why dead letters could not be sent, by their id.
         is_last_task_attempt: Whether a task gets one attempt. Otherwise `retry_for` begins anew.
         drop_reasons: Collects why dead letters of events were deleted without a command, by id.
+        dates: Collects the future dates for which sent commands wait, by the id of the dead letter.
     """
 
     component: Component
@@ -56,6 +58,7 @@ class DeadLetterResender:
     skip_reasons: dict[int, str] = field(default_factory=dict)
     is_last_task_attempt: bool = False
     drop_reasons: dict[int, str] = field(default_factory=dict)
+    dates: dict[int, datetime] = field(default_factory=dict)
 
     def send(self, letter_ids: Sequence[int]) -> list[ReplayedCommand]:
         """Resend dead letters in one transaction, or singly on a conflict. Return the commands."""
@@ -72,6 +75,7 @@ class DeadLetterResender:
         sent: dict[int, ReplayedCommand | None] = {}
         skip_reasons: dict[int, str] = {}
         drop_reasons: dict[int, str] = {}
+        dates: dict[int, datetime] = {}
         with self.component.unit_of_work() as unit:
             letters = unit.dead_letters.lock(letter_ids)
             for letter_id in letter_ids:
@@ -97,17 +101,23 @@ class DeadLetterResender:
                     sent[letter_id] = None
                     continue
                 try:
+                    date = future_date(self.component, letter, decoded) if decoded else None
                     sent[letter_id] = self._store_as_waiting_or_in_outbox(
-                        unit, letter, decoded, key, due_at
+                        unit, letter, decoded, key, due_at, date
                     )
+                    if date:
+                        dates[letter_id] = date
                 except NotReplayable as error:
                     skip_reasons[letter_id] = str(error)
             if sent:
                 unit.dead_letters.delete_by_ids(sent)
-                record_replayed_messages(unit.session, self.operation_id, sent.values())
+                # A replay would otherwise wait until these dates for the results.
+                awaited = [None if each in dates else command for each, command in sent.items()]
+                record_replayed_messages(unit.session, self.operation_id, awaited)
                 unit.commit()
         self.skip_reasons.update(skip_reasons)
         self.drop_reasons.update(drop_reasons)
+        self.dates.update(dates)
         return [command for command in sent.values() if command]
 
     def _correct_and_decode(
@@ -130,8 +140,9 @@ class DeadLetterResender:
         decoded: DecodedMessage | None,
         wait_list: UUID | None,
         due_at: datetime,
+        date: datetime | None,
     ) -> ReplayedCommand | None:
-        """Store a command at the end of its wait list, or an event or a reply in the outbox."""
+        """Store a command for its date or in its wait list, or an event or reply in the outbox."""
         if decoded is None:
             return_dead_letter_to_outbox(unit, letter.type or "", letter.body, letter.properties)
             return None
@@ -141,7 +152,7 @@ class DeadLetterResender:
         subject = Recorder(unit, self.component).subject_of(decoded)
         unit.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
         is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
-        first_counted = entry.attempt if is_task else entry.attempt - self.used_attempts
+        first_counted = entry.attempt if is_task or date else entry.attempt - self.used_attempts
         headers = encode_attempt(CommandAttempt(entry.attempt, first_counted, history=[]))
         headers[REPLAY_ORIGIN_HEADER] = replay_origin_header_for(letter)
         headers[EARLIER_ERROR_HEADER] = last_error_of(letter)
@@ -152,6 +163,8 @@ class DeadLetterResender:
         new = NewWaitingCommand(message, entry.command_id, entry.attempt)
         if is_task:
             unit.waiting.schedule_task(new, due_at)
+        elif date:
+            unit.waiting.schedule(new, wait_list, date)
         else:
             unit.waiting.append_at(new, wait_list, due_at, Reason.ATTEMPT)
         cause = letter.fingerprint

@@ -8,6 +8,7 @@ from persistence.processes.reports import HandlerTimeouts
 from schemas.errors import Undecodable
 from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
 from worker.processing.error_texts import masked_traceback
+from worker.processing.headers import storable_delay_header
 from worker.runtime.units import format_count_with_noun
 
 
@@ -30,12 +31,15 @@ def build_dead_letter(
         attempts: The times of the failed attempts.
         error: The exception whose traceback is kept.
     """
+    message = item.message
+    # A stored command has no headers of the broker, but the replay of a new one needs its delay.
+    delay = {} if message.is_stored else storable_delay_header(message.headers)
     return DeadLetter(
         kind=kind,
         reason=reason,
-        command=item.message.to_stored_command(),
+        command=message.to_stored_command(**delay),
         command_id=item.command_id,
-        type=item.message.type,
+        type=message.type,
         errors=dict(errors or {}),
         attempts=list(attempts),
         traceback=None if error is None else masked_traceback(error),

@@ -84,6 +84,12 @@ def read_delivery_time(headers: Mapping[str, Any], now: datetime) -> datetime | 
     return now + wait if wait > timedelta(0) else None
 
 
+def storable_delay_header(headers: Mapping[str, Any]) -> dict[str, object]:
+    """Return the header `x-delay`, if there is one, in a form that a dead letter can keep."""
+    delay = headers.get(DELAY_HEADER)
+    return {} if delay is None else {DELAY_HEADER: wire.to_storable_scalar(to_int_if_whole(delay))}
+
+
 def _parse_deliver_at_header(value: Any) -> datetime:
     try:
         if isinstance(value, datetime):  # an AMQP timestamp, which is in UTC

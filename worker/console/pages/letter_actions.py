@@ -59,6 +59,7 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
         "reasons": reasons,
         "dropped": len(result.dropped),
         "unvalidated": result.unvalidated,
+        "dated": result.dated,
         **_notice_about_replayed_tasks(state, selection, letter_ids),
     }
     return request.render(
