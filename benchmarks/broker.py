@@ -31,6 +31,7 @@ class Broker:
             self._channel.queue_delete(self.commands + suffix)
         self._channel.queue_delete(self.events)
         self._channel.exchange_delete(self._exchange)
+        self._channel.exchange_delete(f"{self.commands}.lock1")  # the claim of a shard
         self._connection.close()
 
     def subscribe(self) -> None:

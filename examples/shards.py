@@ -100,6 +100,7 @@ def delete(name: str) -> None:
         for number in range(SHARDS):
             channel.queue_delete(f"{name}-{number}.commands")
             channel.queue_delete(f"{name}-{number}.commands.dead")
+            channel.exchange_delete(f"{name}-{number}.commands.lock1")  # the claim to the queue
         channel.exchange_delete(f"{name}.commands")
         channel.exchange_delete(f"{name}.events")
 

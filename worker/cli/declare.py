@@ -15,6 +15,7 @@ from worker.amqp.topology import BindingObstacle, declare_subscription_queue
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose, import_definition
+from worker.consumer.queue_claims import claim_queues
 from worker.operations.actions import audit_if_database_reachable
 from worker.runtime.exceptions import UserError
 from worker.runtime.logger import log
@@ -36,6 +37,8 @@ def declare_topology() -> None:
     queue_names = [settings.command_queue]
     obstacles: dict[Binding, BindingObstacle] = {}
     with settings.open_broker("declare") as broker:
+        if settings.declare:
+            claim_queues(broker, settings, bindings)
         on_missing_exchange = partial(
             announce_new_exchange, settings.open_database, settings.component_name
         )

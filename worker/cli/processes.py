@@ -26,6 +26,7 @@ from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
+from worker.consumer.queue_claims import claim_queues
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
@@ -118,6 +119,7 @@ def _check_config_and_declare_queues(settings: Settings) -> None:
         require_schema(database, definition.mappings)
         remember_keys(component)
     with ignore_outage, settings.open_broker("run") as broker:
+        claim_queues(broker, settings, definition.bindings)
         on_missing_exchange = partial(
             announce_new_exchange, settings.open_database, settings.component_name
         )
