@@ -25,6 +25,7 @@ from worker.consumer.dead_letter_queue import DeadLetterQueue
 from worker.consumer.due_listener import DueListener
 from worker.consumer.lock import ConsumerLock, NotActive
 from worker.consumer.pending import BatchSizer, Deliveries
+from worker.consumer.queue_claims import claim_queues
 from worker.consumer.subscription_monitor import SubscriptionMonitor, UnmatchedEventLog
 from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
@@ -304,6 +305,7 @@ class Consumer:
     def _connect_and_declare(self) -> Broker:
         broker = self._connect("consumer")
         with broker.close_on_error():
+            claim_queues(broker, self._settings, self._component.definition.bindings)
             self._topology.declare(broker)
         self._is_after_broker_outage = self._retry_broker.seconds > 0
         return broker
