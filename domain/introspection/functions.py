@@ -5,11 +5,13 @@ A function may also be a method, a `functools.partial` or an object with `__call
 """
 
 import inspect
+from collections.abc import Iterator
 from functools import partial
-from typing import Any
+from typing import Any, get_args
 
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
+    get_annotations,
     parse_annotation,
     resolve_forward_references,
     signature,
@@ -73,18 +75,47 @@ def resolve_parameter_type(function: object, parameter: inspect.Parameter) -> An
     Raises:
         DefinitionError: The annotation cannot be resolved.
     """
-    called = called_function(function)
-    while hasattr(called, "__wrapped__"):
-        called = called_function(called.__wrapped__)
-    namespace = _namespace_of_method(called) | getattr(called, "__globals__", {})
-    module_name = getattr(called, "__module__", "")
+    called = _undecorated(function)
     try:
-        hint = resolve_forward_references(parameter.annotation, module_name, namespace)
-        return parse_annotation(hint).type
+        return parse_annotation(_resolve_annotation(parameter.annotation, called)).type
     except Exception as error:  # an annotation is an expression, which may raise anything
+        module_name = getattr(called, "__module__", "")
         function_name = getattr(called, "__qualname__", repr(called))
         place = f"the parameter {parameter.name!r} of {module_name}.{function_name}"
         raise unresolvable_type_error(place, error) from error
+
+
+def returned_classes(function: object) -> list[type[Any]]:
+    """Return the classes that a return annotation names, also inside unions and lists.
+
+    That annotation is optional, so one that cannot be resolved names none.
+    """
+    called = _undecorated(function)
+    try:
+        hint = _resolve_annotation(get_annotations(called).get("return"), called)
+        return list(_classes_in(hint))
+    except Exception:  # an annotation is an expression, which may raise anything
+        return []
+
+
+def _classes_in(hint: Any) -> Iterator[type[Any]]:
+    plain = parse_annotation(hint).type
+    if isinstance(plain, type):
+        yield plain
+    for argument in get_args(plain):
+        yield from _classes_in(argument)
+
+
+def _undecorated(function: object) -> Any:
+    called = called_function(function)
+    while hasattr(called, "__wrapped__"):
+        called = called_function(called.__wrapped__)
+    return called
+
+
+def _resolve_annotation(annotation: Any, function: Any) -> Any:
+    namespace = _namespace_of_method(function) | getattr(function, "__globals__", {})
+    return resolve_forward_references(annotation, getattr(function, "__module__", ""), namespace)
 
 
 def called_function(function: Any) -> Any:

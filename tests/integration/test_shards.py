@@ -31,6 +31,7 @@ from worker.tooling.dev.ports import find_free_port
 
 OWN = LOW_BOXES[0]
 FOREIGN = HIGH_BOXES[0]
+BOX_OF_KEY_9 = next(number for number in range(1, 1000) if routing_key(number) == "9")
 
 
 @pytest.fixture
@@ -171,30 +172,53 @@ def test_work_for_another_shard_changes_nothing_and_names_the_cause(shards):
     assert items_by_box(shard) == {LOW_BOXES[1]: "sent;follow-up;"}
 
 
-def test_the_result_of_a_task_for_another_shard_fails_the_attempt(shards):
-    shard = shards.low
-    start(shard)
-    shard.start("tasks")
-    shard.sender().send([fill(OWN, then_scan=[OWN, FOREIGN])])
-    wait_for(lambda: shard.count("retries", "error IS NOT NULL"), "the failed attempt")
-    ((error,),) = shard.query("SELECT error FROM retries WHERE error IS NOT NULL")
-    assert "The follow-up Fill names an aggregate of another shard" in error
-    assert items_by_box(shard) == {OWN: "sent;"}
-
-
-def test_the_page_moves_a_command_that_was_routed_wrongly(shards, tmp_path):
-    box_id = next(number for number in range(1, 1000) if routing_key(number) == "9")
-    start(*shards)
-    shards.low.sender().send([fill(box_id), fill(FOREIGN)])
-    wait_for(lambda: len(letters(shards.low)) == 2, "the dead letters")
-
+def move_letters_as_on_the_page(shards, folder):
+    """Move the letters with the routing key 9 from the low shard to the high one."""
     export, _, name = pages.example("how-to/shards.md", "export-wrong-shard").partition(" > ")
-    file = tmp_path / name.strip()
+    file = folder / name.strip()
     file.write_text(shards.low.call(*shlex.split(export)[1:]))
     for line in pages.example("how-to/shards.md", "import-wrong-shard").splitlines():
         shards.high.call(*shlex.split(line.replace(file.name, str(file)))[1:])
 
-    wait_for(lambda: items_by_box(shards.high) == {box_id: "sent;"}, "the moved command")
+
+def test_a_result_for_another_shard_ends_the_task_which_can_be_moved(shards, tmp_path):
+    for shard in shards:
+        shard.call("declare")
+        shard.start("tasks")
+    consumers = [shard.start("consume") for shard in shards]
+    shards.announce("Task", {"box": BOX_OF_KEY_9})
+    wait_for(lambda: letters(shards.low), "the dead letter")
+
+    ((kind, reason),) = letters(shards.low)
+    assert kind == "wrong-shard"
+    assert "its result Fill names an aggregate of another shard" in reason
+    assert "let it return a command of that aggregate instead" in reason
+    assert shards.low.query("SELECT attempt FROM inbox WHERE status = 'failed'") == [(1,)]
+    assert shards.low.count("retries", "reason = 'task'") == 0
+    for consumer in consumers:
+        assert "The subscription to 'Task' returns a task" in consumer.log()
+
+    move_letters_as_on_the_page(shards, tmp_path)
+    wait_for(lambda: items_by_box(shards.high) == {BOX_OF_KEY_9: "scan;"}, "the result")
+
+
+def test_a_task_with_results_for_two_shards_stores_none(shards):
+    shard = shards.low
+    start(shard)
+    shard.start("tasks")
+    shard.sender().send([fill(OWN, then_scan=[OWN, FOREIGN])])
+    wait_for(lambda: letters(shard), "the dead letter")
+    assert shard.count("inbox", "type = 'box.Fill'") == 1
+    assert items_by_box(shard) == {OWN: "sent;"}
+
+
+def test_the_page_moves_a_command_that_was_routed_wrongly(shards, tmp_path):
+    start(*shards)
+    shards.low.sender().send([fill(BOX_OF_KEY_9), fill(FOREIGN)])
+    wait_for(lambda: len(letters(shards.low)) == 2, "the dead letters")
+
+    move_letters_as_on_the_page(shards, tmp_path)
+    wait_for(lambda: items_by_box(shards.high) == {BOX_OF_KEY_9: "sent;"}, "the moved command")
     assert letters(shards.high) == []
     assert items_by_box(shards.low) == {}
 

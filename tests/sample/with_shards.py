@@ -88,7 +88,7 @@ def translate(event: News) -> Fill:
 
 
 def translate_to_task(event: News) -> Scan:
-    return Scan(box_ids=(), is_careful=True)
+    return Scan(box_ids=(event.box,), is_careful=False)
 
 
 def translate_to_new_box(event: News) -> Fill:

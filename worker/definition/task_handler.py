@@ -262,6 +262,12 @@ def tasks_with_give_up_method(handler: TaskHandlerClass) -> set[type[Task]]:
     return set(handler._give_up_methods)
 
 
+def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callable[..., object]]:
+    """Return the methods under `@handles` and `@on_give_up` for a task class or its subclasses."""
+    methods = [*handler._methods.items(), *handler._give_up_methods.items()]
+    return [method for handled, method in methods if issubclass(handled, task)]
+
+
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:
     """Return the task classes that a task handler accepts, sorted by qualified name."""
     return sorted(handler.tasks(), key=qualified_class_name)

@@ -58,7 +58,18 @@ def require_own_follow_up(component: Component, command: Command) -> None:
     if foreign := describe_foreign_reference(component, command):
         raise WrongShard(
             f"The follow-up {type(command).__qualname__} names {foreign}. Publish an event for a"
-            " subscription instead. A task can choose its results by `self.owns`."
+            " subscription instead."
+        )
+
+
+def require_own_result(component: Component, command: Command) -> None:
+    """Raise `WrongShard` for the result of a task that names an aggregate of another shard."""
+    if foreign := describe_foreign_reference(component, command):
+        raise WrongShard(
+            f"The task has run, but its result {type(command).__qualname__} names {foreign}. If a"
+            " subscription returns the task, let it return a command of that aggregate instead,"
+            " whose handler starts the task. A task that runs on every shard can choose its results"
+            " by `self.owns`. See docs/how-to/shards.md."
         )
 
 

@@ -12,7 +12,7 @@ from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
-from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
+from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
@@ -33,6 +33,7 @@ from worker.processing.error_texts import (
     traceback_without_messages,
 )
 from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
+from worker.processing.ownership import WrongShard
 from worker.runtime.event_loop import EventLoop
 from worker.tasks.giving_up import given_up_task_and_reason
 
@@ -195,6 +196,8 @@ def _failure_from_decoding(error: Exception) -> AttemptFailed | FailedForGood:
 def _failure_from_error(error: Exception) -> AttemptFailed | FailedForGood:
     if isinstance(error, DomainError):
         return failure_from_rejection(error)
+    if isinstance(error, WrongShard):  # A retry would repeat the work, with the same result.
+        return FailedForGood(DEAD_LETTER_KIND_WRONG_SHARD, str(error))
     return AttemptFailed.from_error(error)
 
 
