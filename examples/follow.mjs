@@ -148,7 +148,7 @@ async function follow() {
     const options = { durable: true, arguments: { "x-queue-type": "quorum", "x-expires": WEEK } };
     if (queue.snapshot) await channel.checkQueue(queue.name);
     else await channel.assertQueue(queue.name, options);
-    await channel.bindQueue(queue.name, `${COMPONENT}.events`, "");
+    await channel.bindQueue(queue.name, `${COMPONENT}.events`, "#");
     timer = setInterval(tick, 100);
     await new Promise((resolve, reject) => {
       channel.on("close", resolve);
