@@ -30,7 +30,7 @@ class Envelope:
             envelope: Envelope
 
 
-        Subscription("bus", "paid", paid, id=lambda event: event.envelope.headers["ce-id"])
+        Subscription("bus", "paid", paid, id=lambda event: event.envelope.headers["event-id"])
         ```
     """
 

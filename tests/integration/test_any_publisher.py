@@ -161,3 +161,13 @@ def test_an_exchange_whose_events_are_all_ignored_is_reported_until_it_is_heard(
         assert consumer.log().count("ignoring events that match no subscription") == 1
 
         assert headline not in doctor(**RELEASE)
+
+
+def test_an_event_that_expires_while_the_consumer_is_stopped_leaves_no_trace(sample):
+    system = sample.system
+    assert sample.publish({"parcel": 1}, **NO_NAME, expiration="1")
+    assert sample.publish({"parcel": 2}, **NO_NAME | {"message_id": "2"})
+    wait_for(lambda: system.waiting(sample.queue) == 1, "the broker to drop the first event")
+    system.start("consume", **RELEASE)
+    wait_for(lambda: 2 in deliveries(system), "the second event")
+    assert ([*deliveries(system)], system.count("dead_letters")) == ([2], 0)

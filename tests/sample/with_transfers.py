@@ -1,0 +1,93 @@
+"""Wallets on shards, whose money moves by the subscription that a page of the manual shows.
+
+`$PAGE` and `$EXAMPLE` name that listing. Its exchange is replaced by `$EVENT_EXCHANGE`.
+"""
+
+import os
+from dataclasses import dataclass
+from uuid import UUID
+
+from sqlalchemy import Engine
+
+from domain import AggregateRoot, Change, Command, CommandHandler, InternalCommand, handles
+from persistence import Mapping
+from persistence.table_derivation import table
+from tests.support import pages
+from worker import Aggregate, Envelope, Subscription
+
+
+@dataclass(frozen=True, kw_only=True)
+class Transfer(Command):
+    wallet_id: int
+    transfer_id: UUID
+    to_id: int
+    cents: int
+
+
+@dataclass(frozen=True, kw_only=True)
+class Deposit(InternalCommand):
+    wallet_id: int
+    cents: int
+
+
+@dataclass
+class PurseDTO:
+    id: int
+    cents: int = 0
+    version: int = 0
+
+
+class Purse(AggregateRoot[PurseDTO]):
+    @dataclass(frozen=True, kw_only=True)
+    class Withdrawn:
+        transfer_id: UUID
+        to_id: int
+        cents: int
+
+    @dataclass(frozen=True, kw_only=True)
+    class Deposited:
+        cents: int
+
+
+class PurseHandler(CommandHandler[Purse]):
+    @handles(Transfer)
+    def transfer(self, command: Transfer) -> Change:
+        event = Purse.Withdrawn(
+            transfer_id=command.transfer_id, to_id=command.to_id, cents=command.cents
+        )
+        return self.saved(self._add(command.wallet_id, -command.cents), event)
+
+    @handles(Deposit)
+    def deposit(self, command: Deposit) -> Change:
+        event = Purse.Deposited(cents=command.cents)
+        return self.saved(self._add(command.wallet_id, command.cents), event)
+
+    def _add(self, wallet_id: int, cents: int) -> Purse:
+        purse = self.repository.find(wallet_id) or Purse(PurseDTO(wallet_id))
+        purse.dto.cents += cents
+        return purse
+
+
+def _subscriptions_of_page() -> tuple[Subscription, ...]:
+    if "PAGE" not in os.environ:
+        return ()
+    listing = pages.example(os.environ["PAGE"], os.environ["EXAMPLE"])
+    names = {each.__name__: each for each in (dataclass, UUID, Deposit, Envelope, Subscription)}
+    namespace = {"__name__": __name__, **names}
+    exec(listing.replace("shop.events", os.environ["EVENT_EXCHANGE"]), namespace)
+    return namespace["SUBSCRIPTIONS"]
+
+
+WALLET = Aggregate(
+    name="wallet", handler=PurseHandler, mapping=Mapping(PurseDTO, table("transfer_wallets"))
+)
+AGGREGATES = (WALLET,)
+SUBSCRIPTIONS = _subscriptions_of_page()
+
+# No migration creates this table, so other tests must not find it among the program's tables.
+WALLET.mapping.table.metadata.remove(WALLET.mapping.table)
+
+
+def make_table(engine: Engine) -> None:
+    """Create the table of wallets."""
+    WALLET.mapping.table.create(engine, checkfirst=True)
