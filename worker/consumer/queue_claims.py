@@ -1,4 +1,4 @@
-"""Keeps a shard away from the queues of another one, whose events it would take and skip.
+"""Keeps a shard away from the queues of other shards, whose events it would take and skip.
 
 Shards share only the broker, so the claim to a queue is stored there, and outlasts every process.
 It is a durable exchange that routes nothing. The first declaration creates it, and the broker

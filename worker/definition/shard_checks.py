@@ -10,7 +10,7 @@ from worker.definition.task_handler import methods_for_task
 
 
 def warn_of_subscribed_tasks(definition: ComponentDefinition) -> None:
-    """Warn of each subscription whose task leads to a command, as far as annotations show it."""
+    """Warn of each subscription whose task leads to a command, judging by the annotations."""
     for subscription in definition.subscriptions:
         tasks = [each for each in returned_classes(subscription.function) if issubclass(each, Task)]
         commands = {each.__qualname__ for each in _resulting_commands(definition, tasks)}

@@ -264,7 +264,10 @@ def tasks_with_give_up_method(handler: TaskHandlerClass) -> set[type[Task]]:
 
 def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callable[..., object]]:
     """Return the methods under `@handles` and `@on_give_up` for a task class or its subclasses."""
-    methods = [*handler._methods.items(), *handler._give_up_methods.items()]
+    methods: list[tuple[type[Task], Callable[..., object]]] = [
+        *handler._methods.items(),
+        *handler._give_up_methods.items(),
+    ]
     return [method for handled, method in methods if issubclass(handled, task)]
 
 
