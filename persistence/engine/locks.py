@@ -28,6 +28,11 @@ LOCK_POLL_INTERVAL_SECONDS = 0.3
 # Another user who can write to the folder must not be able to make this process change a file
 # through a symbolic link, or block on a named pipe.
 _LOCK_FILE_OPEN_FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
+_SELECT_HOLDER = text("""
+    SELECT pid FROM pg_locks JOIN pg_database ON pg_database.oid = pg_locks.database
+    WHERE datname = current_database() AND locktype = 'advisory' AND granted
+        AND objsubid = 1 AND (classid::bigint << 32 | objid::bigint) = :key
+""")
 
 
 class InterProcessLock(ABC):
@@ -56,6 +61,10 @@ class InterProcessLock(ABC):
         The test takes the lock in shared mode for a moment. A concurrent `acquire` may fail because
         of that, and has to try again.
         """
+
+    def holder_pid(self) -> int | None:
+        """Return the process id of the PostgreSQL session that holds the lock, if one does."""
+        return None
 
     @abstractmethod
     def release(self) -> None:
@@ -86,6 +95,10 @@ class _AdvisoryLock(InterProcessLock):
 
     def is_held(self) -> bool:
         return not self._connection.scalar(select(func.pg_try_advisory_xact_lock_shared(self._key)))
+
+    def holder_pid(self) -> int | None:
+        pid: int | None = self._connection.scalar(_SELECT_HOLDER, {"key": self._key})
+        return pid
 
     def _try_acquire(self) -> bool:
         return bool(self._connection.scalar(select(func.pg_try_advisory_lock(self._key))))
