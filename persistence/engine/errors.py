@@ -278,6 +278,13 @@ def underlying_error(error: BaseException) -> BaseException:
     return plain_error(error if wrapped is None else wrapped)
 
 
+def error_before_failed_cleanup(error: Exception) -> Exception:
+    """Return the error that has broken a connection, if this one only says that it is broken."""
+    while isinstance(error, exc.PendingRollbackError) and isinstance(error.__context__, Exception):
+        error = error.__context__
+    return error
+
+
 def classify_database_error(error: Exception) -> type[PersistenceError]:
     """Return the subclass of `PersistenceError` that corresponds to a driver's error."""
     cause = underlying_error(error)

@@ -73,6 +73,9 @@ _APPLY_ONE_SETTING_SQL = """
     SELECT set_config(name, value, false) FROM (VALUES (%s, %s)) AS asked (name, value)
     WHERE current_setting(name, true) <> value
 """
+_END_STATEMENTS_WITH_CLIENT_SQL = (
+    "SELECT set_config('client_connection_check_interval', '1s', false)"
+)
 
 # Without a deadline, these detect a vanished server within about a minute.
 _CLIENT_KEEPALIVE_OPTIONS = {
@@ -85,6 +88,7 @@ _CLIENT_KEEPALIVE_OPTIONS = {
 _REFUSED_OPTIONS_ERROR_WORDS = "options", "idle_session_timeout"
 _HOST_FAILURE_PATTERN = re.compile(r"^- (host: .*)$", re.MULTILINE)
 PLAN_LIFETIME_SECONDS = 1.0  # Cached query plans are discarded this often.
+_SQLITE_STEPS_BETWEEN_SIGNAL_CHECKS = 100_000
 _USABLE_TRANSACTION_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 
 
@@ -115,6 +119,12 @@ def _check_encoding_and_set_up_session(
             f"A setting of the role or the database is unsafe, and cannot be overridden: {error}.",
             "Ask an administrator to reset it: ALTER ROLE … RESET, ALTER DATABASE … RESET.",
         ) from error
+    if session.deadline is None:
+        # No timeout would end the statement of a stopped process, and it would keep its locks.
+        try:
+            session.query_scalar(_END_STATEMENTS_WITH_CLIENT_SQL)
+        except errors.InvalidParameterValue:  # A server on Windows cannot check its clients.
+            session.autocommit = False  # The failed query has left it on.
 
 
 def _server_timeouts_for_deadline(deadline: float | None) -> dict[str, str]:
@@ -296,6 +306,9 @@ def open_sqlite(url: URL, deadline: float | None) -> SQLiteConnection:
         # Migrations, which have no deadline, may recreate a table. That must not delete the rows
         # that refer to it.
         connection.execute(f"PRAGMA foreign_keys = {'OFF' if deadline is None else 'ON'}")
+        if deadline is None:
+            # Python handles a signal, such as that of Ctrl-C, only when it runs code of its own.
+            connection.set_progress_handler(lambda: None, _SQLITE_STEPS_BETWEEN_SIGNAL_CHECKS)
         close_on_error.pop_all()
     return connection
 

@@ -18,7 +18,12 @@ from alembic.util import CommandError
 from persistence.config.environment import InvalidVariable, read_database_schema, read_database_url
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
-from persistence.engine.errors import ErrorWithRemedy, MigrationMissing, UnsuitableDatabase
+from persistence.engine.errors import (
+    ErrorWithRemedy,
+    MigrationMissing,
+    UnsuitableDatabase,
+    error_before_failed_cleanup,
+)
 from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.comparing import alembic_comparison_options
 from persistence.schema.history import histories, import_all_table_modules
@@ -91,7 +96,8 @@ except (InvalidVariable, ErrorWithRemedy) as error:
     raise CommandError(str(error)) from error
 except Exception as error:  # A migration can raise anything.
     if not context.is_offline_mode():
-        raise
+        cause = error_before_failed_cleanup(error)
+        raise cause from cause.__cause__
     files = [Path(frame.filename) for frame in extract_tb(error.__traceback__)]
     name = next((file.stem for file in files if file.parent in history.folders), "one of them")
     raise CommandError(

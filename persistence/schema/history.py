@@ -190,7 +190,7 @@ def applied_revisions(database: Database) -> set[str]:
     """Return the ids of the newest migrations that have been applied, of all histories."""
     if is_file_or_schema_missing(database):
         return set()
-    with translate_driver_errors(), database.engine.connect() as connection:
+    with translate_driver_errors(), database.autocommit_connection() as connection:
         return {head for history in histories() for head in history.applied_heads(connection)}
 
 

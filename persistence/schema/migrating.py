@@ -26,9 +26,10 @@ from persistence.engine.errors import (
     SchemaOutdated,
     SchemaUnavailable,
     UnsuitableDatabase,
+    error_before_failed_cleanup,
     translate_driver_errors,
 )
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.locks import InterProcessLock, create_inter_process_lock
 from persistence.engine.own_schema import hide_other_schemas
 from persistence.schema.history import (
     MigrationState,
@@ -51,9 +52,14 @@ from persistence.schema.table_check import check_tables_and_columns_exist
 MIGRATION_LOCK_WAIT_SECONDS = 2.0
 _LOCK_FAILURE_SQLSTATES = ("55P03", "40P01")  # lock_not_available, deadlock_detected
 
-# Called with the keywords `pid`, `application` and `since` of a session that blocks a migration.
-BlockingSessionCallback = Callable[..., object]
+# Called with a message. On PostgreSQL, the keywords `pid`, `application` and `since` describe the
+# session that `migrate` waits for.
+WaitReporter = Callable[..., object]
 
+_SELECT_SESSION = text("""
+    SELECT pid, application_name AS application, backend_start::text AS since
+    FROM pg_stat_activity WHERE pid = :pid
+""")
 _SELECT_BLOCKING_SESSIONS = text("""
     SELECT other AS pid, application_name AS application, xact_start::text AS since
     FROM pg_locks AS lock, unnest(pg_blocking_pids(lock.pid)) AS other
@@ -68,8 +74,8 @@ _RISKY_MIGRATION_STEP_PATTERN = re.compile(
 )
 
 
-def _ignore_blocking_session(**_session: object) -> None:
-    """Do nothing: the default callback for a database session that blocks a migration."""
+def _wait_silently(_message: str, **_session: object) -> None:
+    """Do nothing: the default `WaitReporter`."""
 
 
 def check_migrations_applied(database: Database) -> bool:
@@ -92,14 +98,13 @@ def check_migrations_applied(database: Database) -> bool:
     return not any(state.is_newer for state in states)
 
 
-def migrate(
-    database: Database, report_blocker: BlockingSessionCallback = _ignore_blocking_session
-) -> bool:
+def migrate(database: Database, report_wait: WaitReporter = _wait_silently) -> bool:
     """Apply all missing migrations, and check the result. Concurrent calls run one at a time.
 
     Args:
         database: The database. Its connections are closed afterwards.
-        report_blocker: Called once for each session whose lock delays a migration.
+        report_wait: Called if another `migrate` runs, and once for each session whose lock delays
+            a migration.
 
     Returns:
         False if a later release has migrated the database, too. Its changes are kept.
@@ -108,15 +113,13 @@ def migrate(
         MigrationMissing: The program has a table or column that no migration creates.
     """
     with database:
-        is_at_our_revision = apply_migrations(database, report_blocker)
+        is_at_our_revision = apply_migrations(database, report_wait)
         if is_at_our_revision:
             check_tables_and_columns_exist(database)
     return is_at_our_revision
 
 
-def apply_migrations(
-    database: Database, report_blocker: BlockingSessionCallback = _ignore_blocking_session
-) -> bool:
+def apply_migrations(database: Database, report_wait: WaitReporter = _wait_silently) -> bool:
     """Apply all missing migrations as `migrate` does, but without checking the tables."""
     if database.is_postgresql:
         prepare_schema(database)
@@ -132,7 +135,11 @@ def apply_migrations(
         migration_lock = create_inter_process_lock(database, connection, "migrate")
         finished = Event()
         try:
-            migration_lock.acquire(wait=True)
+            _wait_for_turn(migration_lock, connection, report_wait)
+            if database.is_postgresql:
+                pid = connection.scalar(text("SELECT pg_backend_pid()"))
+                arguments = (Database(database.configured_url), pid, finished, report_wait)
+                Thread(target=_report_sessions_blocking_migration, args=arguments).start()
             hide_other_schemas(connection)
             if not has_own_inbox(connection):  # The database may be another program's.
                 require_free_table_names(connection, _read_states(connection))
@@ -143,10 +150,6 @@ def apply_migrations(
             _move_revisions_to_project_table(connection)
             states = _read_states(connection)
             require_free_table_names(connection, states)
-            if database.is_postgresql:
-                pid = connection.scalar(text("SELECT pg_backend_pid()"))
-                arguments = (Database(database.configured_url), pid, finished, report_blocker)
-                Thread(target=_report_sessions_blocking_migration, args=arguments).start()
             import_all_table_modules()  # A migration may need the project's classes.
             for state in states:
                 for migration in state.missing:
@@ -161,6 +164,18 @@ def apply_migrations(
             connection.invalidate()
             migration_lock.release()
     return not any(state.is_newer for state in states)
+
+
+def _wait_for_turn(
+    migration_lock: InterProcessLock, connection: Connection, report_wait: WaitReporter
+) -> None:
+    """Acquire the lock of `migrate`. If another one holds it, report that first."""
+    if migration_lock.acquire(wait=False):
+        return
+    pid = migration_lock.holder_pid()
+    holder = connection.execute(_SELECT_SESSION, {"pid": pid}).first() if pid else None
+    report_wait("waiting for another migrate to end", **(holder._mapping if holder else {}))
+    migration_lock.acquire(wait=True)
 
 
 def _read_states(connection: Connection) -> list[MigrationState]:
@@ -180,7 +195,7 @@ def _translate_migration_errors() -> Iterator[None]:
 
 
 def _report_sessions_blocking_migration(
-    database: Database, migrating_pid: int, finished: Event, report_blocker: BlockingSessionCallback
+    database: Database, migrating_pid: int, finished: Event, report_wait: WaitReporter
 ) -> None:
     """Report each session that blocks the migrating session once, until the migrations end."""
     reported: set[Any] = set()
@@ -188,7 +203,7 @@ def _report_sessions_blocking_migration(
         while not finished.wait(MIGRATION_LOCK_WAIT_SECONDS / 4):
             blockers = set(database.read(_SELECT_BLOCKING_SESSIONS, {"pid": migrating_pid}))
             for blocker in blockers - reported:
-                report_blocker(**blocker._mapping)
+                report_wait("a migration waits for another session", **blocker._mapping)
                 reported.add(blocker)
 
 
@@ -217,7 +232,8 @@ def apply_migration(state: MigrationState, migration: Script) -> None:
     while True:
         try:
             return _run_migration_upgrade(state, migration)
-        except Exception as error:  # The code of a migration can raise anything.
+        except Exception as last_error:  # The code of a migration can raise anything.
+            error = error_before_failed_cleanup(last_error)
             cause = getattr(error, "orig", None) or error
             if commits or getattr(cause, "sqlstate", None) not in _LOCK_FAILURE_SQLSTATES:
                 raise _failed_migration_error(migration, error, cause) from None
@@ -234,7 +250,8 @@ def _failed_migration_error(
     # The SQL of a migration contains no data of senders, so the driver's message may be shown.
     message, _, _ = str(cause).strip().partition("\n")
     return UnsuitableDatabase(
-        f"The migration {place}, has failed: {type(cause).__name__}: {message}."
+        f"The migration {place}, has failed: {type(cause).__name__}: {message}.",
+        f"Remove the cause, and run `{cli_program_name()} migrate` again.",
     )
 
 

@@ -1,7 +1,5 @@
 """`migrate`: brings the database schema up to date."""
 
-from functools import partial
-
 import click
 
 from persistence.operations.audit import add_audit_entry, store_audit_retention_days
@@ -21,13 +19,12 @@ def migrate_database() -> None:
     settings = load_settings_and_logging()
     actor = user_name_for_audit_log()
     check_aggregate_classes(settings)
-    warn_about_lock_wait = partial(log.warning, "a migration waits for another session")
     with settings.open_database() as database:
         old_revisions = sorted(applied_revisions(database))
         if IS_STARTED_BY_DEV:
             require_additive_migrations(database)
         # False if a newer release has already migrated the database further.
-        is_known_schema = migrating.migrate(database, warn_about_lock_wait)
+        is_known_schema = migrating.migrate(database, log.warning)
         if is_known_schema:
             store_audit_retention_days(database, settings.audit_retention_days)
         new_revisions = sorted(applied_revisions(database))

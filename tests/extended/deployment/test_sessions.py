@@ -6,6 +6,7 @@ import sqlite3
 import stat
 import subprocess
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from uuid import uuid4
 
@@ -129,6 +130,16 @@ def test_a_server_that_does_not_know_a_timeout_is_connected_to_without(
     monkeypatch.setattr(sessions, "timeout_startup_options", lambda deadline: younger)
     with Database(postgresql_database) as database:
         assert settings(database)["idle_session_timeout"] == "0"
+
+
+def test_a_server_that_refuses_to_check_its_clients_is_migrated_without(
+    postgresql_database, monkeypatch
+):
+    refused = sessions._END_STATEMENTS_WITH_CLIENT_SQL.replace("'1s'", "'-1'")
+    monkeypatch.setattr(sessions, "_END_STATEMENTS_WITH_CLIENT_SQL", refused)
+    with closing(Database(postgresql_database, deadline=None).open_session()) as session:
+        assert session.query_scalar("SHOW client_connection_check_interval") == "0"
+        assert not session.autocommit
 
 
 def test_a_session_that_migrates_is_ended_when_it_is_silent_and_not_while_it_works(

@@ -698,7 +698,7 @@ def test_commands_go_on_while_a_migration_waits_for_a_backup(postgresql, own, mo
     url = postgresql.url.render_as_string(hide_password=False)
     blockers: list[dict[str, Any]] = []
 
-    def tell(**blocker: Any) -> None:
+    def tell(_message: str, **blocker: Any) -> None:
         blockers.append(blocker)
 
     pauses: list[float] = []
