@@ -1,24 +1,51 @@
 """Restoring an older backup of the database while the broker keeps its state."""
 
 import os
+import shlex
 import shutil
 import sqlite3
 import stat
 import subprocess
+import sys
+from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from uuid import uuid4
 
 import pytest
+from sqlalchemy import make_url, text
 
 from persistence.engine.database import Database
-from tests.sample import with_deadlines
+from tests.sample import with_deadlines, with_paid_tickets
 from tests.support import pages
 from tests.support.foreign import SentCommand, Subscriber, create, update
-from tests.support.system import System
+from tests.support.postgresql import connect
+from tests.support.system import DEFAULT_AGGREGATES, ROOT, System, running_system
 from tests.support.waiting import wait_for
 
 PAGE = "how-to/backup-and-restore.md"
+DAY_SECONDS = 24 * 3600
+
+
+@pytest.fixture
+def system(amqp_url: str, postgresql_database: str, tmp_path: Path) -> Iterator[System]:
+    """A component whose database no later test uses, because a restore replaces it."""
+    with running_system(amqp_url, postgresql_database, tmp_path) as system:
+        system.reuses_imports = True
+        system.migrate()
+        yield system
+    url = make_url(postgresql_database)
+    with connect(url) as connection:
+        connection.execute(text(f'DROP DATABASE IF EXISTS "{url.database}_old"'))
+
+
+@pytest.fixture
+def publisher(amqp_url: str, sqlite_database: str, tmp_path: Path) -> Iterator[System]:
+    (folder := tmp_path / "publisher").mkdir()
+    with running_system(amqp_url, sqlite_database, folder) as system:
+        system.reuses_imports = True
+        system.migrate()
+        yield system
 
 
 class RestoreScenario:
@@ -70,15 +97,13 @@ class RestoreScenario:
 
 
 @pytest.mark.long
-def test_a_restored_database_lacks_what_came_since_and_doubles_nothing(
-    system: System, tmp_path: Path
-) -> None:
+def test_a_restored_database_lacks_what_came_since_and_doubles_nothing(system: System) -> None:
     scenario = RestoreScenario(system)
     scenario.until_the_backup()
-    _run("back-up-postgresql", system, tmp_path)
+    _back_up(system)
     scenario.after_the_backup()
     before = ids(scenario.journal)
-    _run("restore-postgresql", system, tmp_path)
+    _restore(system)
     system.call("migrate")
     scenario.start()
     wait_for(lambda: scenario.queued[0].command_id in scenario.known(), "what was in the queue")
@@ -98,7 +123,7 @@ def test_a_restored_database_lacks_what_came_since_and_doubles_nothing(
 
 @pytest.mark.long
 def test_a_command_that_is_applied_again_after_a_restore_has_the_same_deadline_id(
-    system: System, tmp_path: Path
+    system: System,
 ) -> None:
     reserve = SentCommand("ticket.Reserve", {"command_id": str(uuid4()), "ticket_id": str(uuid4())})
 
@@ -112,10 +137,59 @@ def test_a_command_that_is_applied_again_after_a_restore_has_the_same_deadline_i
 
     with Database(system.database_url) as database:
         with_deadlines.make_table(database.engine)
-    _run("back-up-postgresql", system, tmp_path)
+    _back_up(system)
     first_ids = reserve_and_read_deadline_ids()
-    _run("restore-postgresql", system, tmp_path)
+    _restore(system)
     assert reserve_and_read_deadline_ids() == first_ids
+
+
+@pytest.mark.skipif(not shutil.which("jq"), reason="needs the program jq")
+def test_subscribed_events_since_the_backup_take_effect_again_before_their_deadlines(
+    system: System, publisher: System
+) -> None:
+    settings = {"AGGREGATES": with_paid_tickets.__name__, "PAYMENT_EXCHANGE": publisher.exchange}
+    paid_before, paid_since, unpaid = (str(uuid4()) for _ in range(3))
+
+    def states() -> dict[str, object]:
+        return {str(id_): state for id_, state in system.query("SELECT id, state FROM tickets")}
+
+    def pay(ticket_id: str) -> None:
+        publisher.sender().send([create(ticket_id)])
+        wait_for(lambda: states()[ticket_id] == "paid", "the payment")
+
+    with Database(system.database_url) as database:
+        with_deadlines.make_table(database.engine)
+    publisher.work()
+    system.start("consume", **settings).wait_for_log("reading subscribed events")
+    for ticket_id, days in ((paid_before, 1), (paid_since, 1), (unpaid, 30)):
+        body = {"command_id": str(uuid4()), "ticket_id": ticket_id, "seconds": days * DAY_SECONDS}
+        system.sender().send([SentCommand("ticket.Reserve", body)])
+    wait_for(lambda: system.count("retries") == 3, "the deadlines")
+    pay(paid_before)
+    _back_up(system)
+    pay(paid_since)
+    system.stop("consume")
+
+    _restore(system)
+    assert states()[paid_since] == "reserved"
+    system.execute("UPDATE retries SET due_at = due_at - interval '25 hours'")
+    _install_program("shop", system, system.folder, **settings)
+    _install_program("shipping", publisher, system.folder, AGGREGATES=DEFAULT_AGGREGATES)
+    system.call("migrate")
+    _run(pages.example(PAGE, "move-deadlines").replace("order.", "ticket."), system.folder)
+    assert system.count("retries", "due_at - now() BETWEEN '1 hour' AND '2 hours 1 second'") == 2
+    assert system.count("retries", "due_at - now() > '28 days'") == 1
+    system.start("consume", **settings).wait_for_log("reading subscribed events")
+    _run(pages.example(PAGE, "republish"), system.folder)
+    wait_for(lambda: states()[paid_since] == "paid", "the repeated payment")
+
+    system.execute("UPDATE retries SET due_at = now()")
+    wait_for(lambda: system.count("retries") == 0, "the end of all deadlines")
+    assert states() == {paid_before: "paid", paid_since: "paid", unpaid: "expired"}
+    assert system.count("inbox", "type = 'ticket.Pay'") == 2
+    assert system.count("dead_letters") == 0
+    system.stop("consume")
+    system.delete_queue(f"{system.name}.subscriptions")
 
 
 @pytest.mark.skipif(not shutil.which("sqlite3"), reason="needs the program sqlite3")
@@ -133,10 +207,41 @@ def ids(journal: Subscriber) -> set[str]:
     return {str(event.properties.message_id) for event in journal.all()}
 
 
-def _run(example: str, system: System, folder: Path) -> None:
-    """Run an example of the page on the system's database."""
-    script = pages.example(PAGE, example)
+def _back_up(system: System) -> None:
     address = system.database_url.replace("+psycopg", "")
-    subprocess.run(
-        script, shell=True, cwd=folder, env={**os.environ, "DATABASE": address}, check=True
+    _run(pages.example(PAGE, "back-up-postgresql"), system.folder, DATABASE=address)
+
+
+def _restore(system: System) -> None:
+    url = make_url(system.database_url)
+    system.execute(  # The processes have stopped, but the test has a session too.
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
+        " AND datname = current_database() AND backend_type = 'client backend'"
     )
+    server = url.set(drivername="postgresql", database="postgres")
+    _run(
+        pages.example(PAGE, "restore-postgresql"),
+        system.folder,
+        SERVER=server.render_as_string(hide_password=False),
+        DATABASE_NAME=str(url.database),
+    )
+
+
+def _install_program(name: str, system: System, folder: Path, **settings: str) -> None:
+    """Let the examples that run in `folder` call the command line of a component by this name."""
+    variables = {
+        "AMQP_URL": system.amqp_url,
+        "DATABASE_URL": system.database_url,
+        "COMPONENT_NAME": system.name,
+        "PYTHONPATH": ROOT,
+        **settings,
+    }
+    assignments = (f"{variable}={value}" for variable, value in variables.items())
+    command = shlex.join(["env", *assignments, sys.executable, "-m", "worker"])
+    (folder / name).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+    (folder / name).chmod(0o700)
+
+
+def _run(script: str, folder: Path, **variables: str) -> None:
+    environment = {**os.environ, "PATH": f"{folder}:{os.environ['PATH']}", **variables}
+    subprocess.run(script, shell=True, cwd=folder, env=environment, check=True)
