@@ -32,7 +32,7 @@ from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import close, create, place, update
 from tests.upgrades.release import NAME, STORED_WORK, Release, as_text, lines
-from tests.upgrades.workload import IS_RUN, Workload, copy_component_into
+from tests.upgrades.workload import IS_RUN, ONLY_SHARD, PARCEL_ID, Workload, copy_component_into
 from tools.postgresql import postgresql_programs
 from tools.rabbitmq import rabbitmq
 from tools.servers import postgresql
@@ -43,6 +43,9 @@ SHOWN = "dead groups", "dead operations", "audit list", "catalog senders"
 # Runs are so rare that none falls into a test.
 CRONS = "0 0 29 2 *\n30 0 29 2 *"
 YEAR_SECONDS = 365 * 24 * 3600
+PAUSED_TYPE = "task.Charge"
+# Those of a finished task, of a task that was given up, and of foreign events.
+HISTORIES = "booking 1", "booking 4", f"delivery {PARCEL_ID}"
 
 
 class Scene:
@@ -90,7 +93,7 @@ class Scene:
         engine = create_engine(self._system.database_url, poolclass=NullPool)
         order_table.metadata.create_all(engine)
         commands = [place(self.removed), close(self.removed)]
-        self._work(commands, "applied", AGGREGATES="tests.sample.aggregates")
+        self._work(commands, "applied", AGGREGATES="tests.upgrades.aggregates")
         order_table.metadata.drop_all(engine)
 
     def _leave_waiting_commands(self) -> None:
@@ -162,11 +165,11 @@ class Scene:
 
 
 class StoredWorkScene:
-    """The release leaves deadlines, tasks, runs of schedules and a foreign event unfinished."""
+    """A shard leaves deadlines, paused tasks, a give-up task, runs and an event unfinished."""
 
     def __init__(self, system: System, root: Path, workload: Workload) -> None:
         self._system, self._root, self._workload = system, root, workload
-        self._settings = {**workload.settings, "CRONS": CRONS, "RETRY_DELAYS": "3600"}
+        self._settings = {**workload.settings, **ONLY_SHARD, "CRONS": CRONS, "RETRY_DELAYS": "3600"}
 
     def play(self) -> dict[str, object]:
         """Return what the next release must know to finish and check the work."""
@@ -181,18 +184,26 @@ class StoredWorkScene:
         wait_for(lambda: system.count("dead_letters"), "the dead letter of the event")
         workload.start_timer(seconds=3600)
         workload.start_timer(seconds=100 * YEAR_SECONDS)
-        for booking_id in (2, 3, 4, 5):
+        for booking_id in (2, 3, 4, 5, 6):
             workload.book(booking_id)
             wait_for(lambda n=booking_id: system.count("bookings") == n, "the booking")
         self._apply_one_of_two_runs()
         system.stop("consume")
-        self._kill_task_process(failing=2, held=4)
+        workload.refuse(4)
+        self._kill_task_process(failing=2, held=5)
+        self._call("pause", PAUSED_TYPE)
         return {
             "crons": CRONS,
             "exchange": workload.exchange,
             "effects": workload.effects,
             "places": workload.places,
             "waiting": json.loads(self._call("waiting", "list", "--json")),
+            "paused_type": PAUSED_TYPE,
+            "histories": {
+                subject: json.loads(self._call("history", *subject.split(), "--json"))["entries"]
+                for subject in HISTORIES
+            },
+            "settings": ONLY_SHARD,
             "messages": [],
         }
 

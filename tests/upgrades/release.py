@@ -3,7 +3,8 @@
 Each has a folder: `topology.json` holds what it declares, and for each kind of database there is a
 dump (`.sql`), and what it knew of its commands, with the messages in its queues and what it showed
 people of its tables (`.json`). A release that has tasks has a second pair, `-stored-work`, with
-unfinished deadlines, tasks, runs of schedules and foreign events.
+unfinished deadlines, tasks, runs of schedules and foreign events. From 0.6 on, that pair also has
+a pause, a give-up task, histories and shard keys.
 """
 
 import base64
@@ -19,6 +20,7 @@ from typing import Any
 
 import pika
 import psycopg
+import pytest
 
 from tests.support.system import ROOT, System
 
@@ -93,6 +95,15 @@ RELEASES = sorted(
 )
 # Those from which an upgrade needs no stop.
 RUNNING_BESIDE = RELEASES[RELEASES.index(Release("9cf2ed87")) :]
+PREVIOUS = RELEASES[-1]
+
+
+def as_parameters(releases: Iterable[Release]) -> list[Any]:
+    """Return releases as the parameters of a test, which is `long` for all but the previous one."""
+    return [
+        pytest.param(one, id=one.commit, marks=() if one == PREVIOUS else pytest.mark.long)
+        for one in releases
+    ]
 
 
 def call_old(system: System, old: Path, *arguments: str, **settings: str) -> tuple[int, str]:

@@ -11,7 +11,8 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 from pathlib import Path
 
-from domain import Command, handles
+import worker
+from domain import Command, DomainError, handles
 from tests.sample import with_follow_ups, with_subscriptions, with_tasks
 from tests.sample.with_subscriptions import RecordScan, Scanned
 from tests.sample.with_tasks import Charge
@@ -21,7 +22,14 @@ from worker.testing import wait_for
 TASK_PLACES = ("depot", "van", "van")  # Two results of each task are equal.
 RUN_AMOUNTS = (1, 2, 3)
 RUN_PLACE = "planned"
+GIVE_UP_PLACE = "review"
 HOLD_SECONDS = 120
+
+
+class CardRefused(DomainError):
+    """The provider will not charge this card."""
+
+    code = "card-refused"
 
 
 class Payments(TaskHandler):
@@ -37,6 +45,8 @@ class Payments(TaskHandler):
             file.write(f"{task.booking_id} {task.amount} {task.command_id}\n")
         if (folder / f"fail-{task.booking_id}").exists():
             raise ConnectionError("The provider does not answer.")
+        if (folder / f"refuse-{task.booking_id}").exists():
+            raise CardRefused("The provider has refused the card.")
         held = folder / f"held-{task.booking_id}"
         with suppress(FileNotFoundError):  # Only the attempt that finds the file waits.
             (folder / f"hold-{task.booking_id}").rename(held)
@@ -45,6 +55,12 @@ class Payments(TaskHandler):
             RecordScan(delivery_id=task.booking_id, place=f"{place} {task.amount}")
             for place in TASK_PLACES
         ]
+
+    if hasattr(worker, "on_give_up"):  # Release 0.5 lacks it.
+
+        @worker.on_give_up(Charge)
+        def review(self, task: Charge, reason: str) -> RecordScan:
+            return RecordScan(delivery_id=task.booking_id, place=GIVE_UP_PLACE)
 
 
 def charge_fees(at: datetime) -> list[Command]:

@@ -42,10 +42,13 @@ class Origin:
     extend_order: Callable[[Path], None]
 
 
+INIT_OPTIONS = "--component", "https://git.test/ddd"
+LAST_WITHOUT_PARTS = Origin(Release("7b8521ac"), INIT_OPTIONS, extend_derived_order)
 ORIGINS = [
     Origin(Release("17cdd0c"), (), extend_explicit_order),
-    Origin(Release("9cf2ed87"), ("--component", "https://git.test/ddd"), extend_derived_order),
-    Origin(Release("7b8521ac"), ("--component", "https://git.test/ddd"), extend_derived_order),
+    Origin(Release("9cf2ed87"), INIT_OPTIONS, extend_derived_order),
+    pytest.param(LAST_WITHOUT_PARTS, marks=pytest.mark.long),
+    Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order),
 ]
 
 
@@ -189,7 +192,7 @@ def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("origin", ORIGINS[-1:], indirect=True, ids=["7b8521ac"])
+@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], indirect=True, ids=["7b8521ac"])
 @pytest.mark.parametrize("kind", ["sqlite"])
 def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_write_one(
     origin: Origin, earlier_code: Path, folder: Path, system: System

@@ -1,5 +1,6 @@
 """Deadlines, tasks, schedules and subscriptions take effect once, across a change of release."""
 
+import json
 import signal
 from collections import Counter
 from collections.abc import Callable
@@ -14,9 +15,16 @@ import pytest
 from tests.support.health import metric
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
-from tests.upgrades.release import RELEASES, STORED_WORK, Release
-from tests.upgrades.stored_work import HOLD_SECONDS, RUN_PLACE, TASK_PLACES
-from tests.upgrades.workload import AMOUNT, IS_RUN, PARCEL_ID, Workload, copy_component_into
+from tests.upgrades.release import PREVIOUS, RELEASES, STORED_WORK, Release, as_parameters
+from tests.upgrades.stored_work import GIVE_UP_PLACE, HOLD_SECONDS, RUN_PLACE, TASK_PLACES
+from tests.upgrades.workload import (
+    AMOUNT,
+    IS_RUN,
+    ONLY_SHARD,
+    PARCEL_ID,
+    Workload,
+    copy_component_into,
+)
 from worker.tooling.dev.ports import find_free_port
 
 EACH_SECOND = "* * * * * *"
@@ -24,14 +32,19 @@ HOUR_SECONDS = 3600
 MAX_BACKLOG = 200  # More waiting commands would only prolong the test on a slow machine.
 TIMEOUT_SECONDS = 90
 COMMAND_TYPES = "booking.Book", "timer.Ring", "RunSchedule", "delivery.RecordScan"
+WITH_STORED_WORK = [release for release in RELEASES if release.has_stored_work]
+WITH_PAUSES = RELEASES[RELEASES.index(Release("ac803f46")) :]
 
 
 @pytest.mark.parametrize(
-    "release",
-    [release for release in RELEASES if release.has_stored_work],
-    ids=lambda release: release.commit,
+    ("release", "kind"),
+    [
+        *((release, "postgresql") for release in WITH_STORED_WORK),
+        *(pytest.param(one, "sqlite", marks=pytest.mark.long) for one in WITH_STORED_WORK[:-1]),
+        (PREVIOUS, "sqlite"),
+    ],
+    ids=lambda value: getattr(value, "commit", value),
 )
-@pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
 def test_the_work_that_a_release_has_stored_is_finished_once(
     release: Release,
     kind: str,
@@ -42,23 +55,25 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
     system.reuses_imports = True
     release.declare(system, "4")
     known = release.left_behind(f"{kind}{STORED_WORK}", system)
-    tasks = [row for row in known["waiting"] if row["is_task"]]
+    tasks = [row for row in known["waiting"] if row["type"] == "task.Charge"]
     assert sum(row["is_running"] for row in tasks) == 1
     assert sum(row["attempt"] > 1 for row in tasks) == 1
-    assert {row["type"] for row in known["waiting"]} == {"task.Charge", *COMMAND_TYPES[1:]}
+    assert {row["type"] for row in known["waiting"]} >= {"task.Charge", *COMMAND_TYPES[1:]}
     subscriber = system.subscriber()
     system.call("migrate")
 
     with closing(Workload(system, known["exchange"])) as workload:
         workload.effects += known["effects"]
-        settings = {**workload.settings, "CRONS": known["crons"]}
+        settings = {**workload.settings, **known.get("settings", {}), "CRONS": known["crons"]}
+        if "paused_type" in known:
+            system.call("resume", known["paused_type"], **settings)
         # The calendar decides which rows are due by now. This makes the others due, too.
         system.call("waiting", "now", "--all", "--yes", **settings)
         consumer, *others = (system.start(x, **settings) for x in ("consume", "relay", "tasks"))
         consumer.wait_for_log("reading subscribed events")
         dead_place = known["places"][-1]
-        ((letter_id,),) = system.query("SELECT id FROM dead_letters")
-        system.call("dead", "replay", str(letter_id), **settings)
+        letter_ids = [str(id_) for (id_,) in system.query("SELECT id FROM dead_letters")]
+        system.call("dead", "replay", *letter_ids, "--yes", **settings)
         wait_for(
             lambda: system.count("deliveries", f"place = '{dead_place}'"), "the replayed event"
         )
@@ -74,6 +89,39 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
     assert system.count("dead_letters") == 0
     for process in (consumer, *others):
         assert process.stop() == 0, process.log()
+
+
+@pytest.mark.parametrize("release", WITH_PAUSES, ids=lambda release: release.commit)
+@pytest.mark.parametrize("kind", [pytest.param("sqlite", marks=pytest.mark.long), "postgresql"])
+def test_the_histories_the_shard_keys_and_the_pause_of_a_release_still_hold(
+    release: Release,
+    kind: str,
+    make_bare_system: Callable[[str], System],
+    request: pytest.FixtureRequest,
+) -> None:
+    system = make_bare_system(request.getfixturevalue(f"{kind}_database"))
+    system.reuses_imports = True
+    release.declare(system, "4")
+    known = release.left_behind(f"{kind}{STORED_WORK}", system)
+    system.call("migrate")
+
+    with closing(Workload(system, known["exchange"])) as workload:
+        settings = {**workload.settings, **known["settings"]}
+        for subject, recorded in known["histories"].items():
+            history = json.loads(system.call("history", *subject.split(), "--json", **settings))
+            pairs = zip(history["entries"], recorded, strict=True)
+            assert [{name: now[name] for name in then} for now, then in pairs] == recorded
+
+        without_keys = system.start("tasks", **workload.settings)
+        assert without_keys.wait() != 0
+        assert "SHARD_KEYS" in without_keys.log()
+
+        for role in ("consume", "tasks"):
+            system.start(role, **settings)
+        is_given_up = f"place = '{GIVE_UP_PLACE}'"
+        wait_for(lambda: system.count("deliveries", is_given_up), "the result of the give-up task")
+        # The paused tasks were due before the give-up task.
+        assert not (workload.folder / "attempts").exists()
 
 
 class Deployment:
@@ -192,9 +240,16 @@ class RollingUpdate:
         wait_for(add_load_and_check, description, TIMEOUT_SECONDS, every=0.05)
 
 
-@pytest.mark.parametrize("release", RELEASES[-1:], ids=lambda release: release.commit)
+@pytest.mark.parametrize("release", as_parameters(WITH_STORED_WORK))
+@pytest.mark.parametrize(
+    "shard",
+    [pytest.param({}, id="whole"), pytest.param(ONLY_SHARD, id="shard", marks=pytest.mark.long)],
+)
 def test_a_rolling_update_and_its_rollback_neither_lose_nor_repeat_work(
-    old: Path, make_bare_system: Callable[[str], System], postgresql_database: str
+    shard: dict[str, str],
+    old: Path,
+    make_bare_system: Callable[[str], System],
+    postgresql_database: str,
 ) -> None:
     system = make_bare_system(postgresql_database)
     system.reuses_imports = True
@@ -204,6 +259,7 @@ def test_a_rolling_update_and_its_rollback_neither_lose_nor_repeat_work(
     subscriber = system.subscriber()
 
     with closing(Workload(system)) as workload:
+        workload.settings |= shard
         workload.make_tables()
         update = RollingUpdate(system, workload)
         deployment = Deployment(system, old, workload)

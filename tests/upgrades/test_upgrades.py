@@ -17,7 +17,7 @@ from tests.support.retrying import make_due
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import TABLE, create, place, update, where_it_is_there
-from tests.upgrades.release import RELEASES, RUNNING_BESIDE, Release
+from tests.upgrades.release import PREVIOUS, RELEASES, RUNNING_BESIDE, Release, as_parameters
 
 pytestmark = where_it_is_there
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.commit)
@@ -26,12 +26,10 @@ each_that_must_stop = pytest.mark.parametrize(
     [release for release in RELEASES if release not in RUNNING_BESIDE],
     ids=lambda release: release.commit,
 )
-each_running_beside = pytest.mark.parametrize(
-    "release", RUNNING_BESIDE, ids=lambda release: release.commit
-)
+each_running_beside = pytest.mark.parametrize("release", as_parameters(RUNNING_BESIDE))
 each_with_older_queues = pytest.mark.parametrize(
     "release",
-    [release for release in RELEASES if release.topology != RELEASES[-1].topology],
+    [release for release in RELEASES if release.topology != PREVIOUS.topology],
     ids=lambda release: release.commit,
 )
 WITHOUT_ASKERS = {"f39a2c3"}  # It did not answer a sender who repeated a waiting command.

@@ -10,11 +10,11 @@ from tests.support.foreign import SentCommand
 from tests.support.system import ROOT, Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import create, update, where_it_is_there
-from tests.upgrades.release import RUNNING_BESIDE, Release
+from tests.upgrades.release import RUNNING_BESIDE, Release, as_parameters
 
 pytestmark = [
     where_it_is_there,
-    pytest.mark.parametrize("release", RUNNING_BESIDE, ids=lambda release: release.commit),
+    pytest.mark.parametrize("release", as_parameters(RUNNING_BESIDE)),
 ]
 HOUR_MS = 3_600_000
 

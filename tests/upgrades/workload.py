@@ -15,10 +15,11 @@ from tests.support.foreign import ReceivedMessage, SentCommand, parameters_witho
 from tests.support.project import ROOT
 from tests.support.system import System
 from tests.upgrades import stored_work
-from tests.upgrades.stored_work import RUN_AMOUNTS, RUN_PLACE, TASK_PLACES
+from tests.upgrades.stored_work import GIVE_UP_PLACE, RUN_AMOUNTS, RUN_PLACE, TASK_PLACES
 
 PARCEL_ID = 0  # of the delivery that all foreign events are about
 AMOUNT = 10
+ONLY_SHARD = {"SHARD_KEYS": ",".join("0123456789abcdef")}  # It owns every aggregate.
 IS_RUN = "properties ->> 'type' = 'RunSchedule'"
 TABLE_BY_EVENT = {
     "booking.Booked": "bookings",
@@ -105,6 +106,11 @@ class Workload:
         self.effects.append(f"delivery.Moved {planned_timestamp} {RUN_PLACE}")
         for amount in RUN_AMOUNTS:
             self.effects += _task_effects(planned_timestamp, amount)
+
+    def refuse(self, booking_id: int) -> None:
+        """Have the task of a booking given up. Its usual effects are those of a replay."""
+        (self.folder / f"refuse-{booking_id}").touch()
+        self.effects.append(f"delivery.Moved {booking_id} {GIVE_UP_PLACE}")
 
     def attempts(self) -> list[tuple[str, str]]:
         """Return the fields and the `command_id` of the task of each attempt that has begun."""
