@@ -174,7 +174,7 @@ def _wait_for_turn(
         return
     pid = migration_lock.holder_pid()
     holder = connection.execute(_SELECT_SESSION, {"pid": pid}).first() if pid else None
-    report_wait("waiting for another migrate to end", **(holder._mapping if holder else {}))
+    report_wait("waiting for another migrate to end", **(holder._asdict() if holder else {}))
     migration_lock.acquire(wait=True)
 
 
