@@ -77,9 +77,9 @@ def _describe_repair(group: DeadLetterGroup) -> str:
         return f"Correct and replay each message, as in `{replay} {group.samples[0]} --edit`."
     if group.kind == DEAD_LETTER_KIND_WRONG_SHARD:
         return (
-            "If the reason names a routing key, correct the sender or the bindings, and move these"
-            " commands to their shard. No shard can apply one that names aggregates of two. See"
-            " docs/how-to/shards.md."
+            "If the reason names a routing key, correct the sender, the bindings or the task's"
+            " subscription, and move these commands to their shard. No shard can apply one that"
+            " names aggregates of two. See docs/how-to/shards.md."
         )
     if group.kind == DEAD_LETTER_KIND_REJECTED:
         return (

@@ -109,7 +109,8 @@ def _check_queue(queue: DeclarationStatus, settings: Settings) -> FindingIterato
             f"The subscription queue has no consumer. Ready in {name!r}: {queue.messages:,}.",
             "The active consumer reads this queue, so resolve any problem of the consumers first."
             f" If none is running, start `{cli_program_name()} run`. If one is, its log gives the"
-            " reason under `cannot read the queue of subscriptions`.",
+            " reason under `cannot read the queue of subscriptions`. For INTERNAL_ERROR, see"
+            " docs/how-to/replace-a-queue.md.",
         )
 
 
