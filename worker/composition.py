@@ -12,7 +12,6 @@ from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
 from worker.amqp.permissions import check_sender_rule_command_types
-from worker.amqp.shards import ROUTING_KEYS
 from worker.component import Component
 from worker.definition.aggregate import Aggregate
 from worker.definition.aggregate_checks import (
@@ -29,7 +28,6 @@ from worker.definition.component import (
 from worker.definition.give_up import give_up_type
 from worker.definition.reaction import Reaction, check_reactions
 from worker.definition.schedule import Schedule, check_schedules
-from worker.definition.shard_checks import warn_of_subscribed_tasks
 from worker.definition.subscription import (
     Subscription,
     check_subscription_queue_name,
@@ -99,8 +97,6 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
         check_task_handler_settings(task_handler, settings)
     if definition.subscriptions:
         check_subscription_queue_name(settings)
-    if settings.shard_keys and settings.shard_keys != ROUTING_KEYS:
-        warn_of_subscribed_tasks(definition)
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     unit_of_work = component.unit_of_work()
     for entry in entries:

@@ -1,6 +1,7 @@
 """Two shards keep what they own, and refuse or skip the rest."""
 
 import json
+import os
 import shlex
 import sys
 from subprocess import CalledProcessError, run
@@ -10,6 +11,7 @@ import httpx
 import pytest
 
 from examples.shards import routing_key
+from persistence.tables import metadata
 from tests.sample import with_shards
 from tests.sample.thing import Create, new_thing_id
 from tests.support import pages
@@ -194,7 +196,7 @@ def test_a_result_for_another_shard_ends_the_task_which_can_be_moved(shards, tmp
     assert "its result Fill names an aggregate of another shard" in reason
     assert "let it return a command of that aggregate instead" in reason
     assert shards.low.query("SELECT attempt FROM inbox WHERE status = 'failed'") == [(1,)]
-    assert shards.low.count("retries", "reason = 'task'") == 0
+    assert shards.low.count("inbox", "type LIKE 'task.%'") == 1, "The task was given up."
     for consumer in consumers:
         assert "The subscription to 'Task' returns a task" in consumer.log()
 
@@ -210,6 +212,33 @@ def test_a_task_with_results_for_two_shards_stores_none(shards):
     wait_for(lambda: letters(shard), "the dead letter")
     assert shard.count("inbox", "type = 'box.Fill'") == 1
     assert items_by_box(shard) == {OWN: "sent;"}
+
+
+def test_a_shard_that_is_renamed_as_on_the_page_keeps_its_commands(shards):
+    shard = shards.low
+    applied, dated = fill(OWN), fill(OWN, item="dated")
+    dated.properties["headers"] = {"x-delay": 10**9}
+    shard.sender().send([dated, applied])
+    shard.start("consume")
+    wait_for(lambda: items_by_box(shard), "the first command")
+    shard.stop("consume")
+
+    script = pages.example("how-to/shards.md", "rename-shard")
+    assert set(script.split()) >= {t.name for t in metadata.sorted_tables if "component" in t.c}
+    name = f"{shard.name}-1"
+    script = script.replace("'shop-1'", f"'{name}'").replace("'shop'", f"'{shard.name}'")
+    address = shard.database_url.replace("+psycopg", "")
+    run(script, shell=True, env={**os.environ, "DATABASE": address}, check=True)
+
+    shard.sender().send([applied, fill(OWN, item="new")])
+    renamed = {"COMPONENT_NAME": name, "EVENT_EXCHANGE": shard.exchange}
+    shard.start("consume", **renamed, COMMAND_QUEUE=shard.queue)
+    wait_for(lambda: "new" in items_by_box(shard)[OWN], "the new command")
+    shard.call("waiting", "now", dated.command_id, **renamed)
+    wait_for(lambda: "dated" in items_by_box(shard)[OWN], "the dated command")
+    assert items_by_box(shard) == {OWN: "sent;new;dated;"}
+    shard.stop("consume")
+    shard.delete_queue(f"{name}.subscriptions")
 
 
 def test_the_page_moves_a_command_that_was_routed_wrongly(shards, tmp_path):

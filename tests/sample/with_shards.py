@@ -12,7 +12,7 @@ from sqlalchemy import Engine
 
 from domain import AggregateRoot, Change, Command, CommandHandler, Task, handles
 from tests.sample import things
-from worker import Aggregate, Schedule, Subscription, TaskHandler
+from worker import Aggregate, Schedule, Subscription, TaskHandler, on_give_up
 
 ALL_BOXES = tuple(range(1, 9))
 _new_ids = count(1000)
@@ -74,6 +74,10 @@ class Scanner(TaskHandler):
     def scan(self, task: Scan) -> list[Fill]:
         chosen = [each for each in task.box_ids if self.owns("box", each) or not task.is_careful]
         return [Fill(box_id=box_id, item="scan") for box_id in chosen]
+
+    @on_give_up(Scan)
+    def give_up(self, task: Scan, reason: str) -> None:
+        """Do nothing: tests look for the task that would call this."""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -27,6 +27,7 @@ from worker.cli.resources import load_settings_and_logging, open_read_only_datab
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
 from worker.consumer.queue_claims import claim_queues
+from worker.definition.shard_checks import shard_warnings
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
@@ -190,6 +191,9 @@ def _run_with_metrics_and_watchdog(
     if role == ROLE_TASKS and not component.definition.task_handlers:
         # Not an error: the process may be deployed before the release with the first handler.
         log.info("TASK_HANDLERS is empty, so this process stays idle")
+    if role != ROLE_RELAY:
+        for warning in shard_warnings(component.definition, settings.shard_keys):
+            log.warning(warning)
     if not component.database.is_postgresql:
         install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)

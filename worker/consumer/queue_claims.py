@@ -76,8 +76,9 @@ def _claim(broker: Broker, own_keys: frozenset[str], queue: str, exchange: str) 
         raise QueueOfAnotherShard(
             f"The queue {queue!r} belongs to the shard with the routing key {owner_key}, but"
             f" SHARD_KEYS is {format_keys(own_keys)}. Give each shard its own COMPONENT_NAME, and"
-            " its own COMMAND_QUEUE if that is set. If no other shard uses this queue, delete the"
-            f" exchange {exchange!r}, which records its owner. See docs/how-to/shards.md."
+            " its own COMMAND_QUEUE if that is set. If this shard has run before, first move its"
+            " stored rows to the new name, as docs/how-to/shards.md shows. If no other shard uses"
+            f" this queue, delete the exchange {exchange!r}, which records its owner."
         )
 
 

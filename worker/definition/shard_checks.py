@@ -1,22 +1,23 @@
 """Warns of parts of a project that work in one database, but fail on shards."""
 
-import logging
 from collections.abc import Iterator
 
 from domain.introspection.functions import returned_classes
 from domain.messages import Command, Task
+from worker.amqp.shards import ROUTING_KEYS
 from worker.definition.component import ComponentDefinition
 from worker.definition.task_handler import methods_for_task
 
 
-def warn_of_subscribed_tasks(definition: ComponentDefinition) -> None:
-    """Warn of each subscription whose task leads to a command, judging by the annotations."""
+def shard_warnings(definition: ComponentDefinition, shard_keys: frozenset[str]) -> Iterator[str]:
+    """Describe each subscription whose task leads to a command, judging by the annotations."""
+    if not shard_keys or shard_keys == ROUTING_KEYS:
+        return
     for subscription in definition.subscriptions:
         tasks = [each for each in returned_classes(subscription.function) if issubclass(each, Task)]
         commands = {each.__qualname__ for each in _resulting_commands(definition, tasks)}
         if commands:
-            # Not structlog, which writes to standard output unless the program has configured it.
-            logging.getLogger(__name__).warning(
+            yield (
                 f"The subscription to {subscription.name or subscription.exchange!r} returns a"
                 f" task, which leads to the command {min(commands)}. One shard runs all such tasks,"
                 " and a result for another shard makes the task a dead letter. Let the subscription"

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from uuid import UUID
 
 from domain.messages import CommandAccepted, CommandID
-from persistence.dead_letters.store import DeadLetter
+from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD, DeadLetter
 from persistence.inbox import results
 from persistence.inbox.encoding import Details, Subject
 from persistence.inbox.results import CommandResult
@@ -230,7 +230,9 @@ class _AttemptRecorder:
         assert item.command_id is not None
         attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
         headers = {}
-        if failure.is_readable and self._store_give_up_task(item, failure.reason):
+        # A result for another shard proves that the work was done, so nothing is given up.
+        may_give_up = failure.is_readable and failure.kind != DEAD_LETTER_KIND_WRONG_SHARD
+        if may_give_up and self._store_give_up_task(item, failure.reason):
             headers[GIVEN_UP_HEADER] = 1
         dead_letter = DeadLetter(
             kind=failure.kind,
