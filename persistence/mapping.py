@@ -96,7 +96,17 @@ class Mapping:
                     mapping.table,
                     properties=dict(mapping.properties),
                     exclude_properties=self._unused_columns(mapping),
+                    primary_key=mapping._substitute_key(),
                 )
+
+    def _substitute_key(self) -> list[sa.Column[Any]] | None:
+        """Return the key for the ORM if the DTO's `id` hides a primary key of that name."""
+        id_column = self.properties.get("id")
+        own_key = self.table.primary_key.columns.get("id")
+        if own_key is None or not isinstance(id_column, sa.Column):
+            return None
+        is_hidden = all(each is not own_key for each in self.properties.values())
+        return [id_column] if is_hidden else None
 
     def _unused_columns(self, mapping: "Mapping") -> list[sa.Column[Any]]:
         """Return the columns of this or a part's foreign table that the aggregate does not need."""
@@ -184,3 +194,9 @@ def aggregate_mappings() -> dict[str, Mapping]:
     """Return the mapping of each registered kind of aggregate, by the name of that kind."""
     tables = metadata.tables.values()
     return dict(_aggregate_of_table[table] for table in tables if table in _aggregate_of_table)
+
+
+def id_column_names(table_name: str) -> set[str]:
+    """Return the names of the id columns of the registered aggregates in tables of this name."""
+    mappings = [mapping for _, mapping in _aggregate_of_table.values()]
+    return {each.column("id").name for each in mappings if each.table.name == table_name}

@@ -16,6 +16,7 @@ from persistence.engine.errors import (
     translate_driver_errors,
 )
 from persistence.engine.sessions import APPLICATION_NAME
+from persistence.mapping import id_column_names
 from persistence.tables import WORKER_TABLES
 from persistence.waiting.lock_waits import LockBlockedWaitList
 
@@ -87,7 +88,8 @@ def _transactions_locking_rows(
     # The whole table may be locked, or the database user may have no right to read it.
     with suppress(TransactionConflict, AmbiguousDatabaseError), translate_driver_errors():
         table = sa.Table(table_name, sa.MetaData(), autoload_with=database.engine)
-        for column in table.primary_key:
+        id_names = id_column_names(table_name) or table.primary_key.columns.keys()
+        for column in (each for each in table.c if each.name in id_names):
             if ids := _ids_that_fit(column, aggregate_ids):
                 locker = sa.literal_column("xmax::text", sa.Text)
                 query = sa.select(locker).where(column.in_(ids))
