@@ -9,6 +9,7 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.columns import metadata
 from persistence.engine.database import Database
+from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import PersonalData
 from persistence.mapping import Mapping, foreign_mappings
 from persistence.tables import WORKER_TABLES, removed
@@ -21,6 +22,9 @@ class _AggregateData(PersonalData):
         super().__init__(table)
         self._columns = list(table.c)
         self._keys = list(table.primary_key)
+
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        return any(search.is_in_document(text) for text in row[: len(self._columns)] if text)
 
     def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
         return sa.true()
@@ -39,12 +43,12 @@ def aggregate_personal_data(tables: Iterable[sa.Table]) -> list[PersonalData]:
 
 
 def count_rows_of_aggregate(
-    database: Database, component_name: str, aggregate: AggregateReference, table: sa.Table
+    database: Database, component_name: str, aggregate: AggregateReference, mapping: Mapping
 ) -> Counter[str]:
     """Count an aggregate's own row, or the record of its removal, by table name."""
-    id_column = table.c.get("id", next(iter(table.primary_key), None))
+    id_column = mapping.column("id")
     conditions: dict[sa.Table, list[Any]] = {
-        table: [id_column == aggregate.id],
+        id_column.table: [id_column == aggregate.id],
         removed: [
             removed.c.component == component_name,
             removed.c.aggregate_type == aggregate.type,

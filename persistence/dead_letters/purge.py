@@ -9,14 +9,10 @@ from persistence.engine.database import Database
 from persistence.engine.errors import StatementTimeout
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.paging import without_index
-from persistence.engine.personal_data import DeletableData
 from persistence.engine.purge_rules import PurgeRule
 from persistence.tables import dead_letters
 
 ROWS_PER_PURGE_TRANSACTION = 2000  # rows that one DELETE examines, whether they match or not
-
-
-DEAD_LETTER_PERSONAL_DATA = DeletableData(dead_letters)
 
 
 def purge_in_batches(

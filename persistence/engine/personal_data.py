@@ -6,40 +6,66 @@ way no row is locked during the search.
 
 import json
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Sequence
-from typing import Any
+from collections.abc import Collection, Iterator, Sequence
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages, without_index
-from persistence.engine.text_search import PersonalDataSearch
+from persistence.engine.person_search import PersonSearch
 
 # Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
+IDS_PER_LOOK_UP = 1000
 
-Pages = Iterator[Sequence[sa.Row[Any]]]
+Rows = Sequence[sa.Row[Any]]
+
+
+class FoundRows(NamedTuple):
+    """The rows of one page that mention a person. A row has its key as `key_NAME`.
+
+    Attributes:
+        owned: Those with a matching value, which are the person's.
+        quoting: The others, which mention the person only in an error or a remark.
+    """
+
+    owned: Rows
+    quoting: Rows = ()
+
+
+Pages = Iterator[FoundRows]
 
 
 class PersonalData:
-    """Finds a component's rows in one of its own tables. A row has its key as `key_NAME`."""
+    """Finds a component's rows in one of its own tables.
 
-    def __init__(self, table: sa.Table) -> None:
+    Each searched column holds one value, unless a subclass tells its values and errors apart.
+    """
+
+    def __init__(self, table: sa.Table, *further_columns: sa.Column[Any]) -> None:
         self.name = table.name
         self._table = table
-        self._columns = [each for each in table.c if each.info == PERSONAL_DATA_COLUMN_MARKER]
+        marked = [each for each in table.c if each.info == PERSONAL_DATA_COLUMN_MARKER]
+        self._columns = [*marked, *further_columns]
         self._keys = [each for each in table.primary_key if each.name != "component"]
 
-    def mentioning(
-        self, database: Database, component_name: str, search: PersonalDataSearch
-    ) -> Pages:
+    def mentioning(self, database: Database, component_name: str, search: PersonSearch) -> Pages:
         """Yield the rows that mention a person, with the searched columns as text or bytes."""
-        query = sa.select(*map(_as_text_or_bytes, self._columns))
-        for page in self._read(database, component_name, query, SEARCHED_ROWS_PER_PAGE):
-            if matches := [row for row in page if self._mentions(row, search)]:
-                yield matches
+        for page in self._read(database, component_name, self._select(), SEARCHED_ROWS_PER_PAGE):
+            owned = []
+            quoting = []
+            for row in page:
+                if not search.may_be_in(*row[: len(self._columns)]):
+                    continue
+                if self._has_value(row, search):
+                    owned.append(row)
+                elif self._redacted_columns(row, search):
+                    quoting.append(row)
+            if owned or quoting:
+                yield FoundRows(owned, quoting)
 
     def where(
         self, database: Database, component_name: str, condition: sa.ColumnElement[bool]
@@ -49,11 +75,31 @@ class PersonalData:
         query = sa.select(condition.label("is_match"))
         for page in self._read(database, component_name, query, IDS_PER_PAGE):
             if matches := [row for row in page if row.is_match]:
-                yield matches
+                yield FoundRows(matches)
+
+    def redact(
+        self, connection: sa.Connection, component_name: str, row: sa.Row[Any], search: PersonSearch
+    ) -> None:
+        """Erase the person from the errors and remarks of a row, and keep the rest of it."""
+        is_row = self._is_row(component_name, row)
+        # A process may have changed the row since it was found.
+        current = connection.execute(self._select().where(is_row).with_for_update()).first()
+        if current and (changes := self._redacted_columns(current, search)):
+            connection.execute(self._table.update().where(is_row).values(changes))
+
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        return search.is_in_values(*row[: len(self._columns)])
+
+    def _redacted_columns(self, row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:
+        """Return the new value of each column whose errors or remarks mention the person."""
+        return {}
+
+    def _select(self) -> sa.Select[Any]:
+        return sa.select(*map(_as_text_or_bytes, self._columns))
 
     def _read(
         self, database: Database, component_name: str, query: sa.Select[Any], size: int
-    ) -> Pages:
+    ) -> Iterator[Rows]:
         keys = [column.label(f"key_{column.name}") for column in self._keys]
         query = query.add_columns(*keys).where(self._is_searched(component_name))
         if keys:
@@ -70,68 +116,56 @@ class PersonalData:
         # Avoid the index on this column: with it, the rows would be sorted for every page.
         return without_index(column) == component_name
 
-    def _mentions(self, row: sa.Row[Any], search: PersonalDataSearch) -> bool:
-        return search.is_in(*row[: len(self._columns)])
-
-
-class ErasableData(PersonalData, ABC):
-    """Personal data that `worker forget` erases, one found row at a time."""
-
-    @abstractmethod
-    def erase(
-        self,
-        connection: sa.Connection,
-        component_name: str,
-        row: sa.Row[Any],
-        search: PersonalDataSearch,
-    ) -> None:
-        """Erase the person from a row."""
-
     def _is_row(self, component_name: str, row: sa.Row[Any]) -> sa.ColumnElement[bool]:
         key = {"key_component": component_name, **row._asdict()}
         return sa.and_(*(column == key[f"key_{column.name}"] for column in self._table.primary_key))
 
 
-class DeletableData(ErasableData):
-    """A table whose matching rows are deleted."""
+class ErasableData(PersonalData, ABC):
+    """A table whose rows `worker forget` erases if they are the person's."""
 
-    def erase(
-        self,
-        connection: sa.Connection,
-        component_name: str,
-        row: sa.Row[Any],
-        search: PersonalDataSearch,
-    ) -> None:
+    @abstractmethod
+    def erase(self, connection: sa.Connection, component_name: str, row: sa.Row[Any]) -> None:
+        """Erase a row of the person."""
+
+
+class DeletableData(ErasableData):
+    """A table whose rows are deleted if they are the person's."""
+
+    def erase(self, connection: sa.Connection, component_name: str, row: sa.Row[Any]) -> None:
         connection.execute(self._table.delete().where(self._is_row(component_name, row)))
 
 
-class RedactableData(ErasableData):
+class RedactableData(PersonalData):
     """A table whose rows stay. Only their matching texts, and strings in JSON, are replaced."""
 
-    def erase(
-        self,
-        connection: sa.Connection,
-        component_name: str,
-        row: sa.Row[Any],
-        search: PersonalDataSearch,
-    ) -> None:
-        update = self._table.update().where(self._is_row(component_name, row))
-        connection.execute(update.values(self._redacted_values(row, search)))
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        return False
 
-    def _mentions(self, row: sa.Row[Any], search: PersonalDataSearch) -> bool:
-        return bool(self._redacted_values(row, search))
-
-    def _redacted_values(self, row: sa.Row[Any], search: PersonalDataSearch) -> dict[str, Any]:
-        values = {}
+    def _redacted_columns(self, row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:
+        stored = {}
         for column in self._columns:
             text = row._mapping[column.key]
-            if not search.is_in(text):
-                continue
-            stored = json.loads(text) if isinstance(column.type, sa.JSON) else text
-            redacted = search.redact(stored)
-            if redacted != stored:
-                values[column.key] = redacted
-        return values
+            stored[column.key] = parse_column(text) if isinstance(column.type, sa.JSON) else text
+        redacted = {name: search.redact_remark(value) for name, value in stored.items()}
+        return changed_columns(stored, redacted)
+
+
+def read_by_ids(database: Database, query: sa.Select[Any], ids: Collection[Any]) -> Iterator[Rows]:
+    """Yield the rows of a query with the list parameter `ids`, for any number of ids."""
+    ordered = sorted(ids)
+    for start in range(0, len(ordered), IDS_PER_LOOK_UP):
+        yield database.read_by_index(query, {"ids": ordered[start : start + IDS_PER_LOOK_UP]})
+
+
+def parse_column(text: str | None) -> Any:
+    """Parse a JSON column of a found row."""
+    return text and json.loads(text)
+
+
+def changed_columns(stored: dict[str, Any], redacted: dict[str, Any]) -> dict[str, Any]:
+    """Return those redacted columns that differ from the stored ones."""
+    return {name: value for name, value in redacted.items() if value != stored[name]}
 
 
 def _as_text_or_bytes(column: sa.Column[Any]) -> sa.ColumnElement[Any]:

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 from unicodedata import normalize
+from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.config.masking import map_json_strings
 from persistence.engine.database import Database
 from persistence.engine.paging import batch_ids_by_body_size
 
@@ -39,6 +39,19 @@ _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER = re.compile(
     r"(?<=[\xdf\u1e9e\u0130\u0131\u0307])(?=\d)|(?<=\d)(?=[\xdf\u1e9e\u0130\u0131])"
 )
 _DIGIT_GROUP_SEPARATOR = "[ ()./-]{0,9}"
+_ALL_BUT_LETTERS = bytes(code for code in range(128) if not chr(code).isalpha())
+_ALL_BUT_DIGITS = bytes(code for code in range(128) if not chr(code).isdigit())
+_UUID_SPELLING = re.compile(
+    r"(urn:uuid:|\{)?(?P<digits>[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12})\}?", re.IGNORECASE
+)
+
+
+class Reading(NamedTuple):
+    """One way to decode a stored value, the same normalised, and the pattern to seek in that."""
+
+    text: str
+    folded: str
+    pattern: re.Pattern[str]
 
 
 class TextSearch:
@@ -48,53 +61,79 @@ class TextSearch:
         folded = _normalize_text_for_search(text)
         self._composed_pattern = self._compile_pattern(normalize("NFC", folded))
         self._decomposed_pattern = self._compile_pattern(normalize("NFD", folded))
+        ascii_text = normalize("NFC", folded).encode("ascii", "replace")
+        self._letter_runs: list[bytes] = re.findall(rb"[a-z]+", ascii_text)
+        self._digit_runs: list[bytes] = re.findall(rb"[0-9]+", ascii_text)
 
     def is_in(self, *values: str | bytes | None) -> bool:
         """Return whether any of the values contains the search text."""
         return any(
-            self._matches(unescaped)
+            reading.pattern.search(reading.folded)
             for value in values
             if value is not None
-            for decoded in _possible_decodings(value)
-            for unescaped in _possible_unescapings(decoded)
+            for reading in self.readings(value)
         )
+
+    def readings(self, value: str | bytes) -> Iterator[Reading]:
+        """Yield each plausible reading of a value, unless none of them can match."""
+        if self._is_ruled_out(value):
+            return
+        for decoded in _possible_decodings(value):
+            yield from map(self._read, _possible_unescapings(decoded))
+
+    def _is_ruled_out(self, value: str | bytes) -> bool:
+        """Tell quickly whether a value of plain ASCII lacks some of the letters or digits."""
+        if not value.isascii():
+            return False
+        data = value.encode() if isinstance(value, str) else value
+        if b"\\u" in data or b"\0" in data:
+            return False
+        letters = data.lower().translate(None, _ALL_BUT_LETTERS)
+        if not all(run in letters for run in self._letter_runs):
+            return True
+        digits = data.translate(None, _ALL_BUT_DIGITS)
+        return not all(run in digits for run in self._digit_runs)
 
     def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
         return re.compile(re.escape(normalised_text))
 
-    def _matches(self, text: str) -> bool:
+    def _read(self, text: str) -> Reading:
         folded = _normalize_text_for_search(text)
-        composed = normalize("NFC", folded)
-        if composed == folded:
-            return bool(self._composed_pattern.search(composed))
+        if normalize("NFC", folded) == folded:
+            return Reading(text, folded, self._composed_pattern)
         # Only a text that was stored decomposed is compared that way. Decomposing all texts would
         # find one Korean name in another, because a syllable can be the start of a longer one.
-        return bool(self._decomposed_pattern.search(normalize("NFD", folded)))
+        return Reading(text, normalize("NFD", folded), self._decomposed_pattern)
 
 
 class PersonalDataSearch(TextSearch):
     """A search for a text that identifies a person: a name, a number or an id.
 
     A number matches only as a whole, not inside a longer number or an id. A long number matches
-    however its digits are grouped.
+    however its digits are grouped, and a UUID in any spelling.
+
+    Attributes:
+        uuid: The UUID that the text is, if any.
     """
 
-    def redact(self, value: Any) -> Any:
-        """Replace each string of a JSON value that mentions the person with a placeholder."""
-        return map_json_strings(
-            value, lambda text: REDACTION_PLACEHOLDER if self.is_in(text) else text
-        )
+    def __init__(self, text: str) -> None:
+        spelled = _UUID_SPELLING.fullmatch(text)
+        self.uuid = UUID(spelled["digits"]) if spelled else None
+        super().__init__(str(self.uuid or text))
 
-    def _matches(self, text: str) -> bool:
-        if super()._matches(text):
-            return True
-        if text.isascii():
-            return False
-        # Only ASCII letters and digits continue a number, but folding turns some others into ASCII.
-        separated = _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER.sub("|", text)
-        return separated != text and super()._matches(separated)
+    def readings(self, value: str | bytes) -> Iterator[Reading]:
+        for reading in super().readings(value):
+            yield reading
+            if reading.text.isascii():
+                continue
+            # Only ASCII letters and digits continue a number, but folding turns others into ASCII.
+            separated = _GAP_BETWEEN_DIGIT_AND_FOLDED_LETTER.sub("|", reading.text)
+            if separated != reading.text:
+                yield self._read(separated)
 
     def _compile_pattern(self, normalised_text: str) -> re.Pattern[str]:
+        if self.uuid:
+            return re.compile(str(self.uuid).replace("-", _DIGIT_GROUP_SEPARATOR))
         text = normalised_text
         separator = ""
         if len(re.findall(r"\d", text)) >= MIN_DIGITS_OF_GROUPED_NUMBER:
@@ -155,6 +194,8 @@ class ColumnTextSearch(NamedTuple):
 
 def _normalize_text_for_search(text: str) -> str:
     """Normalise a text for searching: fold case, collapse whitespace, unify quotes and dashes."""
+    if text.isascii() and text.isprintable() and "  " not in text and "`" not in text:
+        return text.lower()  # Most texts need no more, and this is much faster.
     folded = text.casefold().translate(_EQUIVALENT_CHARACTERS)
     # Case folding turns the Turkish dotted capital I into an i with a second, combining dot.
     folded = folded.replace("i\N{COMBINING DOT ABOVE}", "i")

@@ -1,17 +1,12 @@
-"""Removes data from the inbox: ended commands after their retention, and personal data."""
+"""Deletes ended commands from the inbox after their retention."""
 
 from datetime import timedelta
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.aggregates.reference import AggregateReference
 from persistence.engine.marks import EARLIEST_TIME
-from persistence.engine.personal_data import DeletableData, ErasableData
 from persistence.engine.purge_rules import PurgeRule
-from persistence.engine.text_search import PersonalDataSearch
-from persistence.inbox.reader import is_outcome_of
-from persistence.inbox.results import FAILED
 from persistence.inbox.status import SELECT_OLDEST_ENDED_TIME, select_oldest_ended
 from persistence.tables import further_subjects, inbox
 
@@ -76,60 +71,3 @@ class WrongClockSuspicion(NamedTuple):
 
     reason: str
     is_temporary: bool
-
-
-class _Outcomes(ErasableData):
-    """A row loses its outcome, type and subjects. It stays, so duplicates are still known."""
-
-    def erase(
-        self,
-        connection: sa.Connection,
-        component_name: str,
-        row: sa.Row[Any],
-        search: PersonalDataSearch,
-    ) -> None:
-        erased = {"outcome": sa.null(), "type": "", "subject_type": None, "subject_id": None}
-        connection.execute(inbox.update().where(self._is_row(component_name, row)).values(erased))
-        connection.execute(
-            further_subjects.delete().where(
-                further_subjects.c.component == component_name,
-                further_subjects.c.command_id == row.key_command_id,
-            )
-        )
-
-    def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
-        has_data = inbox.c.outcome.is_not(sa.null()) | (inbox.c.type != "")
-        return super()._is_searched(component_name) & (has_data | inbox.c.subject_id.is_not(None))
-
-
-INBOX_PERSONAL_DATA = _Outcomes(inbox)
-# Erasing an inbox row deletes these too. But an older release may have erased or purged that row.
-FURTHER_SUBJECT_PERSONAL_DATA = DeletableData(further_subjects)
-
-
-def is_further_subject(aggregate: AggregateReference) -> sa.ColumnElement[bool]:
-    """Build the condition that a row of `further_subjects` has this aggregate."""
-    return _has_subject(further_subjects, aggregate)
-
-
-def _has_subject(table: sa.Table, aggregate: AggregateReference) -> sa.ColumnElement[bool]:
-    return (table.c.subject_id == str(aggregate.id)) & (table.c.subject_type == aggregate.type)
-
-
-def is_inbox_row_of(
-    component_name: str, aggregate: AggregateReference, dead_letter_commands: sa.Select[Any]
-) -> sa.ColumnElement[bool]:
-    """Build the condition that a row is that of a command of this aggregate.
-
-    The rows of older releases have no subject. Their outcome names the aggregate, or, for an
-    invalid command, their dead letter does.
-    """
-    changers = sa.select(further_subjects.c.command_id).where(
-        further_subjects.c.component == component_name, is_further_subject(aggregate)
-    )
-    return sa.or_(
-        _has_subject(inbox, aggregate),
-        inbox.c.command_id.in_(changers),
-        is_outcome_of(inbox.c.outcome, aggregate),
-        (inbox.c.status == FAILED) & inbox.c.command_id.in_(dead_letter_commands),
-    )

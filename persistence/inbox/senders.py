@@ -4,17 +4,31 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Row, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
+from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import DeletableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.tables import senders
 
+OVERFLOW_SENDERS_LABEL = "(others)"
+UNNAMED_SENDER_LABEL = "(says no name)"
+
 # One statement deletes all expired rows: the table is small, because a process tracks few senders.
 SENDER_COUNTS_PURGE_RULE = small_table_purge_rule(senders.c.last_seen)
-SENDER_PERSONAL_DATA = DeletableData(senders)
+
+
+class _SenderCounts(DeletableData):
+    """The labels for senders without a name of their own are nobody's."""
+
+    def _has_value(self, row: Row[Any], search: PersonSearch) -> bool:
+        is_label = row.sender in (OVERFLOW_SENDERS_LABEL, UNNAMED_SENDER_LABEL)
+        return not is_label and super()._has_value(row, search)
+
+
+SENDER_PERSONAL_DATA = _SenderCounts(senders)
 
 
 class SenderCountKey(NamedTuple):

@@ -15,9 +15,10 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.paging import read_query_in_pages
+from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import PurgeRule, select_expired_ids
-from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
+from persistence.engine.text_search import REDACTION_PLACEHOLDER
 from persistence.tables import audit
 
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders
@@ -160,18 +161,14 @@ class AuditLogReader:
 class _AuditParameters(RedactableData):
     """On PostgreSQL, only a function with the rights of the table's owner can redact them."""
 
-    def erase(
-        self,
-        connection: sa.Connection,
-        component_name: str,
-        row: sa.Row[Any],
-        search: PersonalDataSearch,
+    def redact(
+        self, connection: sa.Connection, component_name: str, row: sa.Row[Any], search: PersonSearch
     ) -> None:
         if connection.dialect.name == "postgresql":
-            parameters = sa.cast(self._redacted_values(row, search)["parameters"], sa.JSON)
+            parameters = sa.cast(self._redacted_columns(row, search)["parameters"], sa.JSON)
             connection.execute(sa.select(sa.func.audit_masked(row.key_id, parameters)))
         else:
-            super().erase(connection, component_name, row, search)
+            super().redact(connection, component_name, row, search)
 
 
 AUDIT_PERSONAL_DATA = _AuditParameters(audit)

@@ -1,7 +1,8 @@
 """Finds and erases the data of one person, or of one aggregate, for `worker forget`."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
 from typing import Any
 from uuid import UUID
 
@@ -13,18 +14,26 @@ from persistence.aggregates.erasure import (
     count_rows_of_aggregate,
 )
 from persistence.aggregates.reference import AggregateReference
+from persistence.dead_letters.erasure import (
+    DEAD_LETTER_PERSONAL_DATA,
+    is_letter_of_commands,
+    read_dead_follow_ups,
+)
 from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
-from persistence.dead_letters.purge import DEAD_LETTER_PERSONAL_DATA
 from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.personal_data import Pages, PersonalData
-from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch
-from persistence.inbox.purge import (
+from persistence.engine.person_search import NO_DECLARATIONS, Declarations, PersonSearch
+from persistence.engine.personal_data import ErasableData, FoundRows, Pages, PersonalData
+from persistence.engine.text_search import REDACTION_PLACEHOLDER
+from persistence.inbox.erasure import (
     FURTHER_SUBJECT_PERSONAL_DATA,
     INBOX_PERSONAL_DATA,
+    HistoryIds,
+    find_inbox_rows,
     is_further_subject,
     is_inbox_row_of,
+    read_history_ids,
 )
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
 from persistence.mapping import Mapping
@@ -41,21 +50,51 @@ from persistence.waiting.erasure import (
     describe_found_commands,
 )
 
-# Erasure leaves these alone: their rows are deleted when the message has been applied or sent.
-PENDING_MESSAGE_TABLES = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
+# Erasure deletes none of these rows: they go when the message has been applied or sent.
+_PENDING = (WAITING_PERSONAL_DATA, OUTBOX_PERSONAL_DATA)
 _DELETED = (
     DEAD_LETTER_PERSONAL_DATA,
     FURTHER_SUBJECT_PERSONAL_DATA,
     INBOX_PERSONAL_DATA,
     SENDER_PERSONAL_DATA,
 )
-_REDACTED = (
+_REMARKS = (
     GROUP_PERSONAL_DATA,
     OPERATION_PERSONAL_DATA,
     PROCESS_PERSONAL_DATA,
     AUDIT_PERSONAL_DATA,
 )
-_PERSONAL_DATA_TABLES = (*PENDING_MESSAGE_TABLES, *_DELETED, *_REDACTED)
+
+
+@dataclass
+class Findings:
+    """What an erasure would change.
+
+    Attributes:
+        rows: The number of the person's rows and of remarks, by table; without any zero.
+        errors: The number of other rows, which mention the person only in an error.
+        words: How often each word has matched.
+        waiting: The commands that would be cancelled.
+    """
+
+    rows: Counter[str] = field(default_factory=Counter)
+    errors: Counter[str] = field(default_factory=Counter)
+    words: Counter[str] = field(default_factory=Counter)
+    waiting: list[FoundCommand] = field(default_factory=list)
+
+    @property
+    def is_empty(self) -> bool:
+        return not (self.rows or self.errors)
+
+    @property
+    def waiting_ids(self) -> list[UUID]:
+        ids = (command.command_id for command in self.waiting)
+        return list(dict.fromkeys(filter(None, ids)))
+
+    @property
+    def follow_ups(self) -> Counter[str]:
+        """The number of follow-ups among the waiting commands, by type."""
+        return Counter(command.type for command in self.waiting if command.is_follow_up)
 
 
 class PersonalDataEraser:
@@ -68,72 +107,88 @@ class PersonalDataEraser:
         component: The component's name.
         read_database: The same database, opened for long reads.
         text: A name, a number or an id that identifies the person.
+        declarations: The project's fields and types, whose names are not searched.
     """
 
     def __init__(
-        self, database: Database, component_name: str, read_database: Database, text: str
+        self,
+        database: Database,
+        component_name: str,
+        read_database: Database,
+        text: str,
+        declarations: Declarations = NO_DECLARATIONS,
     ) -> None:
         self._database = database
         self._read_database = read_database
         self._component_name = component_name
-        self._search = PersonalDataSearch(text)
+        self._search = PersonSearch(text, declarations)
 
-    def count(
-        self, searched_tables: Iterable[PersonalData] = _PERSONAL_DATA_TABLES
-    ) -> Counter[str]:
-        """Count the rows that mention the person, by table name; omit tables without any."""
-        counts = Counter[str]()
-        for table in searched_tables:
-            for rows in self._matching_pages(table):
-                counts[table.name] += len(rows)
-        return counts
+    def find(self) -> Findings:
+        """Search all tables of the component."""
+        return self._find((*_PENDING, *_DELETED, *_REMARKS))
+
+    def waiting_command_ids(self) -> list[UUID]:
+        """Return the ids of the person's commands that are waiting now."""
+        return self._find([WAITING_PERSONAL_DATA]).waiting_ids
+
+    def count_pending(self) -> int:
+        """Count the person's waiting commands and unsent messages."""
+        return self._find(_PENDING).rows.total()
 
     def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
         with translate_driver_errors(), self._read_database.engine.connect() as connection:
             tables = [each for each in aggregate_tables(mappings) if has_table(connection, each)]
-        return self.count(aggregate_personal_data(tables))
-
-    def waiting_command_ids(self) -> list[UUID]:
-        """Return the ids of the waiting commands that mention the person."""
-        ids = (command.command_id for command in self._waiting_commands())
-        return list(dict.fromkeys(filter(None, ids)))
-
-    def waiting_follow_ups(self) -> Counter[str]:
-        """Count the follow-ups among the waiting commands that mention the person, by type."""
-        return Counter(command.type for command in self._waiting_commands() if command.is_follow_up)
+        return self._find(aggregate_personal_data(tables)).rows
 
     def erase(self) -> None:
-        """Delete or redact rows that mention the person, except waiting and unsent messages."""
+        """Erase the person's rows, except waiting and unsent messages, and redact all others."""
         # Dead letters and subjects go after the inbox, because outcomes are found through them.
-        for table in (*reversed(_DELETED), *_REDACTED):
-            for rows in self._matching_pages(table):
-                with translate_driver_errors(), self._database.engine.begin() as connection:
-                    # All writers change rows in the order of their keys, which avoids deadlocks.
-                    for row in rows:
-                        table.erase(connection, self._component_name, row, self._search)
+        for table in (WAITING_PERSONAL_DATA, *reversed(_DELETED), *_REMARKS):
+            self._erase(table, self._matching_pages(table))
 
-    def _waiting_commands(self) -> Iterator[FoundCommand]:
-        pages = self._matching_pages(WAITING_PERSONAL_DATA)
-        return describe_found_commands(self._read_database, pages)
+    def _find(self, tables: Iterable[PersonalData]) -> Findings:
+        self._search.words.clear()
+        findings = Findings()
+        for table in tables:
+            quoting_counts = findings.rows if table in _REMARKS else findings.errors
+            for owned, quoting in self._matching_pages(table):
+                findings.rows.update(table.name for _ in owned)
+                quoting_counts.update(table.name for _ in quoting)
+                if owned and table is WAITING_PERSONAL_DATA:
+                    findings.waiting += describe_found_commands(self._read_database, owned)
+        findings.words.update(self._search.words)
+        return findings
+
+    def _erase(self, table: PersonalData, pages: Pages) -> None:
+        # All writers change rows in the order of their keys, which avoids deadlocks. So each of
+        # the two lists has a transaction of its own.
+        for owned, quoting in pages:
+            if owned and isinstance(table, ErasableData):
+                with translate_driver_errors(), self._database.engine.begin() as connection:
+                    for row in owned:
+                        table.erase(connection, self._component_name, row)
+            if quoting:
+                with translate_driver_errors(), self._database.engine.begin() as connection:
+                    for row in quoting:
+                        table.redact(connection, self._component_name, row, self._search)
 
     def _matching_pages(self, table: PersonalData) -> Pages:
         return table.mentioning(self._read_database, self._component_name, self._search)
 
 
 class AggregateDataEraser(PersonalDataEraser):
-    """Finds, counts and erases the rows of one aggregate, by its key and not by a text.
+    """Finds, counts and erases the rows of one aggregate, by its key and its history.
 
-    A search for the text `7` would also find each amount and version 7, and parcel 7 beside
-    invoice 7.
+    A search for the text `7` would also find each amount 7, and parcel 7 beside invoice 7.
 
     Args:
         database: The component's database.
         component: The component's name.
         read_database: The same database, opened for long reads.
         aggregate: The aggregate.
-        table: The table of its kind.
-        letters: The selection of its dead letters.
+        mapping: The mapping of its kind.
+        letters: The selection of the dead letters that name it.
         is_task_naming: Tells whether a waiting task names the aggregate.
     """
 
@@ -144,55 +199,77 @@ class AggregateDataEraser(PersonalDataEraser):
         read_database: Database,
         *,
         aggregate: AggregateReference,
-        table: sa.Table,
+        mapping: Mapping,
         letters: DeadLetterSelection,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
         super().__init__(database, component_name, read_database, str(aggregate.id))
         self._search = _AggregateParameterSearch(aggregate)
         self._aggregate = aggregate
-        self._table = table
-        self._waiting = RowsOfAggregate(read_database, component_name, aggregate, is_task_naming)
-        self._letters = SelectedDeadLetters(read_database, component_name, letters)
+        self._mapping = mapping
+        self._scope = read_database, component_name
+        self._waiting = RowsOfAggregate(*self._scope, aggregate, is_task_naming)
+        self._letters = SelectedDeadLetters(*self._scope, letters)
 
     def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
-        return count_rows_of_aggregate(
-            self._read_database, self._component_name, self._aggregate, self._table
-        )
+        return count_rows_of_aggregate(*self._scope, self._aggregate, self._mapping)
+
+    def erase(self) -> None:
+        """Erase the aggregate's rows, except waiting and unsent messages."""
+        # What only the history leads to goes first, so that an interrupted run can be repeated.
+        history = self._read_history()
+        self._erase(INBOX_PERSONAL_DATA, find_inbox_rows(*self._scope, history.elsewhere))
+        is_in_history = is_letter_of_commands(*self._scope, history.all)
+        letters = DEAD_LETTER_PERSONAL_DATA.where(*self._scope, is_in_history)
+        self._erase(DEAD_LETTER_PERSONAL_DATA, letters)
+        super().erase()
+
+    def _read_history(self) -> HistoryIds:
+        history = read_history_ids(*self._scope, self._aggregate)
+        # Releases before 0.6 record no subject of a task, but its message tells its cause.
+        dead_ids = read_dead_follow_ups(*self._scope, history.own)
+        history.elsewhere.update(dead_ids - history.all)
+        return history
 
     def _matching_pages(self, table: PersonalData) -> Pages:
         if table in (AUDIT_PERSONAL_DATA, OPERATION_PERSONAL_DATA):
             return super()._matching_pages(table)
         if table is WAITING_PERSONAL_DATA:
-            return self._waiting.pages()
-        return table.where(
-            self._read_database, self._component_name, self._is_row_of_aggregate(table)
-        )
+            return self._waiting.pages(read_history_ids(*self._scope, self._aggregate))
+        if table is INBOX_PERSONAL_DATA:
+            return self._inbox_pages()
+        return table.where(*self._scope, self._is_row_of_aggregate(table))
+
+    def _inbox_pages(self) -> Pages:
+        elsewhere = self._read_history().elsewhere
+        yield from find_inbox_rows(*self._scope, elsewhere)
+        letter_commands = self._letters.select_command_ids()
+        is_own = is_inbox_row_of(self._component_name, self._aggregate, letter_commands)
+        for page in INBOX_PERSONAL_DATA.where(*self._scope, is_own):
+            yield FoundRows([row for row in page.owned if row.key_command_id not in elsewhere])
 
     def _is_row_of_aggregate(self, table: PersonalData) -> sa.ColumnElement[bool]:
         if table is OUTBOX_PERSONAL_DATA:
             return is_unsent_message_of(self._aggregate)
         if table is DEAD_LETTER_PERSONAL_DATA:
-            return sa.and_(*self._letters.conditions())
-        if table is INBOX_PERSONAL_DATA:
-            letter_commands = self._letters.select_command_ids()
-            return is_inbox_row_of(self._component_name, self._aggregate, letter_commands)
+            is_in_history = is_letter_of_commands(*self._scope, self._read_history().all)
+            return sa.and_(*self._letters.conditions()) | is_in_history
         if table is FURTHER_SUBJECT_PERSONAL_DATA:
             return is_further_subject(self._aggregate)
         return sa.false()
 
 
-class _AggregateParameterSearch(PersonalDataSearch):
+class _AggregateParameterSearch(PersonSearch):
     """Redacts the parameter `aggregate` of an audit entry or a replay, if it is this aggregate."""
 
     def __init__(self, aggregate: AggregateReference) -> None:
         super().__init__(str(aggregate.id))
         self._aggregate = aggregate
 
-    def redact(self, value: Any) -> Any:
-        if not isinstance(value, dict) or value.get("aggregate") != str(self._aggregate.id):
-            return value
-        if value.get("aggregate_type") not in (None, self._aggregate.type):
-            return value
-        return {**value, "aggregate": REDACTION_PLACEHOLDER}
+    def redact_remark(self, remark: Any) -> Any:
+        if not isinstance(remark, dict) or remark.get("aggregate") != str(self._aggregate.id):
+            return remark
+        if remark.get("aggregate_type") not in (None, self._aggregate.type):
+            return remark
+        return {**remark, "aggregate": REDACTION_PLACEHOLDER}

@@ -9,7 +9,8 @@ from persistence.aggregates.reference import AGGREGATE_TYPE_HEADER, AggregateRef
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.locks import create_inter_process_lock
-from persistence.engine.personal_data import PersonalData
+from persistence.engine.person_search import PersonSearch
+from persistence.engine.personal_data import PersonalData, parse_column
 from persistence.engine.queries import (
     count_parameters,
     select_counted_rows,
@@ -23,8 +24,6 @@ from persistence.tables import outbox
 REPUBLISHED_HEADER = "republished"
 MAX_SEARCHED_EVENTS = 20_000  # No index helps a search.
 
-OUTBOX_PERSONAL_DATA = PersonalData(outbox)
-
 _IS_EVENT = outbox.c.reply_to.is_(None)
 # A republished event keeps its old timestamp, which does not tell how long it has waited.
 _IS_REPUBLISHED = sa.cast(outbox.c.headers, sa.Text).contains(f'"{REPUBLISHED_HEADER}":')
@@ -35,6 +34,20 @@ _SELECT_STATUS = select_in_one_row(
     sa.select(sa.func.count()).select_from(select_counted_rows(outbox, outbox.c.id).subquery()),
     _select_event_times.order_by(outbox.c.id).limit(1),
 )
+
+
+class _UnsentMessages(PersonalData):
+    """No message is changed on its way. So one whose reason has the person is waited for, too."""
+
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        properties = row._asdict() | {"headers": parse_column(row.headers)}
+        del properties["body"], properties["key_id"]
+        if search.is_in_outgoing_message(row.body, properties):
+            return True
+        return bool(search.redact_reason(row.type, row.body) != row.body)
+
+
+OUTBOX_PERSONAL_DATA = _UnsentMessages(outbox, outbox.c.type)
 
 
 class OutboxStatus(NamedTuple):

@@ -1,6 +1,6 @@
 """Finds the waiting commands with personal data. `worker forget` cancels them."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -9,22 +9,81 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, batch_ids_by_body_size
-from persistence.engine.personal_data import Pages, PersonalData
+from persistence.engine.person_search import PersonSearch
+from persistence.engine.personal_data import (
+    FoundRows,
+    Pages,
+    PersonalData,
+    Rows,
+    changed_columns,
+    parse_column,
+    read_by_ids,
+)
 from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.text_search import ColumnTextSearch, PersonalDataSearch, TextSearch
+from persistence.inbox.erasure import HistoryIds
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.agendas import part_of_rows
-from persistence.waiting.encoding import IS_FOLLOW_UP, IS_TASK, MESSAGE_TYPE
+from persistence.waiting.encoding import (
+    CAUSE_HEADER,
+    EARLIER_ERROR_HEADER,
+    GIVE_UP_REASON_HEADER,
+    IS_FOLLOW_UP,
+    IS_TASK,
+    MESSAGE_TYPE,
+    decode_reply_addresses,
+)
 from persistence.waiting.reader import is_command_of
-
-WAITING_PERSONAL_DATA = PersonalData(retries)
+from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 
 _KEY = retries.c.id.label("key_id")
 _HAS_LISTED_ID = ColumnInListCondition(retries.c.id)
 _SELECT_MESSAGES = sa.select(retries.c.id, retries.c.body, retries.c.properties).where(
     _HAS_LISTED_ID
 )
+
+
+class _WaitingMessages(PersonalData):
+    """A command that has the person only in an error goes on waiting."""
+
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        finds = [
+            search.is_in_message(row.body, parse_column(row.properties)),
+            search.is_in_values(row.command_id, row.line),
+        ]
+        for address in decode_reply_addresses(parse_column(row.askers)):
+            finds.append(search.is_in_properties(address._asdict()))
+        return any(finds)
+
+    def _redacted_columns(self, row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:
+        stored = {"properties": parse_column(row.properties), "error": row.error}
+        redacted = {"properties": redact_error_headers(stored["properties"], search)}
+        if row.error and row.error != INTERRUPTED_COMMAND_ERROR:
+            redacted["error"] = search.redact_error(row.error)
+        return changed_columns(stored, redacted)
+
+
+WAITING_PERSONAL_DATA = _WaitingMessages(retries, retries.c.askers)
+
+
+def redact_error_headers(properties: Any, search: PersonSearch) -> Any:
+    """Redact the errors of earlier attempts in the properties of a stored command."""
+    headers = properties.get("headers") if isinstance(properties, dict) else None
+    if not isinstance(headers, dict):
+        return properties
+    errors = {
+        name: search.redact_error(headers[name])
+        for name in (EARLIER_ERROR_HEADER, GIVE_UP_REASON_HEADER)
+        if isinstance(headers.get(name), str)
+    }
+    return properties | {"headers": headers | errors}
+
+
+def cause_in(properties: sa.ColumnElement[Any]) -> sa.ColumnElement[str]:
+    """Select the id of a follow-up's cause from its stored properties, as text."""
+    cause: sa.ColumnElement[str] = properties["headers", CAUSE_HEADER].as_string()
+    return cause
 
 
 class FoundCommand(NamedTuple):
@@ -35,16 +94,15 @@ class FoundCommand(NamedTuple):
     is_follow_up: bool
 
 
-def describe_found_commands(database: Database, pages: Pages) -> Iterator[FoundCommand]:
-    """Yield the commands in pages of `WAITING_PERSONAL_DATA`, unless they have ended since."""
+def describe_found_commands(database: Database, rows: Rows) -> list[FoundCommand]:
+    """Return the commands in rows of `WAITING_PERSONAL_DATA`, unless they have ended since."""
     query = sa.select(retries.c.command_id, MESSAGE_TYPE, IS_FOLLOW_UP).order_by(retries.c.id)
-    for page in pages:
-        is_found = retries.c.id.in_([row.key_id for row in page])
-        yield from map(FoundCommand._make, database.read_by_index(query.where(is_found)))
+    is_found = retries.c.id.in_([row.key_id for row in rows])
+    return list(map(FoundCommand._make, database.read_by_index(query.where(is_found))))
 
 
 class RowsOfAggregate:
-    """Finds the waiting commands of one aggregate, and the tasks that name it.
+    """Finds the waiting commands in an aggregate's history, and the tasks that name it.
 
     Args:
         database: The component's database.
@@ -68,19 +126,27 @@ class RowsOfAggregate:
         self._checked_ids: set[int] = set()
         self._matching_ids: set[int] = set()
 
-    def pages(self) -> Pages:
+    def pages(self, history: HistoryIds) -> Pages:
         """Yield the keys of the rows that exist now, as `WAITING_PERSONAL_DATA` would."""
         database = self._database
         is_command = is_command_of(database, self._component_name, [self._aggregate])
         commands = part_of_rows(self._component_name, is_command)
-        rows = [
+        found = [
             *database.read_by_index(sa.select(_KEY).where(commands.condition)),
-            *self._find_tasks(),
+            *self._find_commands(history.all),
+            *self._find_tasks(history),
         ]
+        rows = list({row.key_id: row for row in found}.values())
         for start in range(0, len(rows), IDS_PER_PAGE):
-            yield rows[start : start + IDS_PER_PAGE]
+            yield FoundRows(rows[start : start + IDS_PER_PAGE])
 
-    def _find_tasks(self) -> list[Any]:
+    def _find_commands(self, command_ids: Collection[UUID]) -> Iterator[Any]:
+        is_listed = ColumnInListCondition(retries.c.command_id)
+        query = sa.select(_KEY).where(retries.c.component == self._component_name, is_listed)
+        for page in read_by_ids(self._database, query, command_ids):
+            yield from page
+
+    def _find_tasks(self, history: HistoryIds) -> list[Any]:
         if self._is_task_naming is None:
             return []
         # In one query, because a task changes its position in the index with each attempt.
@@ -90,8 +156,17 @@ class RowsOfAggregate:
         for row in self._read_candidates(new_ids):
             if self._is_task_naming(StoredCommand(row.body, row.properties)):
                 self._matching_ids.add(row.id)
+        self._matching_ids.update(self._select_caused(new_ids, history))
         self._checked_ids.update(new_ids)
         return [task for task in tasks if task.key_id in self._matching_ids]
+
+    def _select_caused(self, row_ids: list[int], history: HistoryIds) -> Iterator[int]:
+        """Yield the rows that the aggregate has caused. Releases before 0.6 tell only that."""
+        causes = set(map(str, history.own))
+        cause = cause_in(retries.c.properties).label("cause")
+        query = sa.select(retries.c.id, cause).where(_HAS_LISTED_ID)
+        for page in read_by_ids(self._database, query, row_ids):
+            yield from (row.id for row in page if row.cause in causes)
 
     def _read_candidates(self, row_ids: list[int]) -> Iterator[Any]:
         """Yield the rows that have the aggregate's id as text in the body, without parsing it."""

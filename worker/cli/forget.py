@@ -4,7 +4,8 @@ from collections import Counter
 
 import click
 
-from persistence.operations.erasure import PersonalDataEraser
+from persistence.inbox.encoding import Subject
+from persistence.operations.erasure import Findings
 from worker.cli import printing
 from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import (
@@ -12,11 +13,14 @@ from worker.cli.shared_options import (
     is_json_requested,
     require_confirmation,
 )
+from worker.operations.erasure import count_commands_by_aggregate
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
 
 MIN_SEARCH_CHARACTERS = 3  # a shorter text would match the data of almost every person
+MAX_SHOWN_WORDS = 10
+MAX_SHOWN_AGGREGATES = 10
 
 # Describes, for the user, how the matching rows of each table are treated.
 _ERASURE_EFFECT_TEXT_BY_TABLE = {
@@ -47,46 +51,50 @@ def erase_personal_data(
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
         if aggregate_type is None:
-            traces = PersonalDataEraser(*actions.scope, actions.reader, search_text)
+            traces = actions.find_personal_data(search_text)
         else:
             with invalid_input_as_usage_error():
                 traces = actions.find_aggregate_data(aggregate_type, text)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
-            erasable_counts = traces.count()
+            findings = traces.find()
             aggregate_counts = traces.count_in_aggregate_tables(
                 actions.component.definition.mappings
             )
-            follow_up_counts = Counter[str]()
-            begun_task_count = 0
-            if erasable_counts["retries"]:
-                follow_up_counts = traces.waiting_follow_ups()
-            if follow_up_counts:
-                waiting_ids = traces.waiting_command_ids()
-                begun_task_count = len(actions.waiting.tasks_that_may_have_run(waiting_ids))
+            waiting_ids = findings.waiting_ids
+            owners = count_commands_by_aggregate(actions.component, actions.waiting, waiting_ids)
+            begun_task_count = len(actions.waiting.tasks_that_may_have_run(waiting_ids))
         if not is_json_requested():
-            _print_matching_row_counts(erasable_counts, aggregate_counts)
-            _print_follow_up_counts(follow_up_counts)
+            _print_matching_row_counts(findings, aggregate_counts)
+            _print_words(findings.words)
+            _print_owners(owners)
+            _print_follow_up_counts(findings.follow_ups)
             if begun_task_count:
                 click.echo(cancelled_tasks_notice(begun_task_count))
         printing.note_other_shards(actions.component.settings)
-        if erasable_counts and not dry_run:
+        if not findings.is_empty and not dry_run:
             require_confirmation("Erase this data?")
             with printing.console.status("Erasing"):
-                unsent_count = actions.forget(traces, erasable_counts, seconds=wait_seconds)
+                unsent_count = actions.forget(traces, findings, seconds=wait_seconds)
 
     is_erased = unsent_count == 0
     if is_json_requested():
         result = {
-            "rows": erasable_counts,
+            "rows": findings.rows,
+            "errors": findings.errors,
+            "words": dict(findings.words.most_common(MAX_SHOWN_WORDS)),
             "aggregates": aggregate_counts,
-            "follow_ups": follow_up_counts,
+            "waiting": [
+                {"aggregate_type": owner.type, "aggregate_id": owner.id, "commands": count}
+                for owner, count in owners.most_common()
+            ],
+            "follow_ups": findings.follow_ups,
             "forgotten": is_erased,
             "unsent": unsent_count,
         }
         click.echo(json_text(result, indent=2))
     elif is_erased:
         click.echo("Forgotten.")
-    if aggregate_counts and not is_json_requested() and (is_erased or not erasable_counts):
+    if aggregate_counts and not is_json_requested() and (is_erased or findings.is_empty):
         click.echo(_describe_remaining_rows(aggregate_counts))
     if unsent_count:
         raise click.ClickException(
@@ -104,6 +112,22 @@ def _describe_remaining_rows(aggregate_counts: Counter[str]) -> str:
     return f"The data remains in {rows}, which `forget` does not change."
 
 
+def _print_words(words: Counter[str]) -> None:
+    """Print the commonest words that have matched, which reveal a text that finds too much."""
+    if words:
+        counts = (f"{word} ({count})" for word, count in words.most_common(MAX_SHOWN_WORDS))
+        click.echo(f"The commonest words that match: {escape_line(', '.join(counts))}")
+
+
+def _print_owners(owners: Counter[Subject]) -> None:
+    if owners:
+        click.echo("These aggregates have waiting commands that will be cancelled:")
+    for owner, count in owners.most_common(MAX_SHOWN_AGGREGATES):
+        click.echo(f"  {escape_line(f'{owner.type} {owner.id}')}: {count}")
+    if len(owners) > MAX_SHOWN_AGGREGATES:
+        click.echo(f"  and {len(owners) - MAX_SHOWN_AGGREGATES:,} more, which --json lists")
+
+
 def _print_follow_up_counts(counts: Counter[str]) -> None:
     """Print the waiting follow-ups by type, because nobody is told that they were cancelled."""
     if counts:
@@ -112,12 +136,12 @@ def _print_follow_up_counts(counts: Counter[str]) -> None:
         click.echo(f"  {escape_line(command_type)}: {count}")
 
 
-def _print_matching_row_counts(
-    erasable_counts: Counter[str], aggregate_counts: Counter[str]
-) -> None:
+def _print_matching_row_counts(findings: Findings, aggregate_counts: Counter[str]) -> None:
     """Print how many rows of each table hold a person's data, and what erasing does to them."""
-    for table, count in (erasable_counts | aggregate_counts).items():
+    for table, count in (findings.rows | aggregate_counts).items():
         effect = _ERASURE_EFFECT_TEXT_BY_TABLE.get(table, _AGGREGATE_TABLE_NOT_ERASED_TEXT)
         click.echo(f"{table}: {count} ({effect})")
-    if not erasable_counts:
+    for table, count in findings.errors.items():
+        click.echo(f"errors in {table}: {count} (only the matching lines are erased)")
+    if findings.is_empty:
         click.echo("Nothing to forget.")

@@ -1,7 +1,7 @@
 """The actions of an operator. Each is validated, recorded in the audit log, and then run."""
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -22,8 +22,8 @@ from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
 from persistence.operations.audit import add_audit_entry, os_user_name
 from persistence.operations.erasure import (
-    PENDING_MESSAGE_TABLES,
     AggregateDataEraser,
+    Findings,
     PersonalDataEraser,
 )
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
@@ -41,6 +41,7 @@ from worker.operations.aggregate_lookup import (
     restrict_to_aggregate,
 )
 from worker.operations.correcting import with_corrected_body
+from worker.operations.erasure import declarations_of
 from worker.operations.json_lines import to_json_line
 from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.replaying import (
@@ -301,8 +302,12 @@ class OperatorActions:
 
     # Personal data
 
+    def find_personal_data(self, text: str) -> PersonalDataEraser:
+        """Return the rows that mention a name, a number or an id."""
+        return PersonalDataEraser(*self.scope, self.reader, text, declarations_of(self.component))
+
     def find_aggregate_data(self, aggregate_type: str, id_text: str) -> PersonalDataEraser:
-        """Return the rows of exactly one aggregate, and the tasks and events that name it.
+        """Return the rows in the history of one aggregate, and the tasks and events that name it.
 
         Raises:
             InvalidInput: There is no such kind of aggregate, or the text is no id of it.
@@ -312,19 +317,16 @@ class OperatorActions:
         names_aggregate = partial(is_task_naming, component, aggregate)
         is_about = partial(is_about_aggregate, component, aggregate)
         letters = restrict_to_aggregate(DeadLetterSelection(), component, id_text, aggregate_type)
-        tables = {entry.name: entry.mapping.table for entry in component.aggregates}
         return AggregateDataEraser(
             *self.scope,
             self.reader,
             aggregate=aggregate,
-            table=tables[aggregate_type],
+            mapping=component.aggregate_with_name_or_view(aggregate_type).mapping,
             letters=replace(letters, is_of_aggregate=is_about),
             is_task_naming=names_aggregate,
         )
 
-    def forget(
-        self, personal_data: PersonalDataEraser, row_counts: Mapping[str, int], seconds: float
-    ) -> int:
+    def forget(self, personal_data: PersonalDataEraser, findings: Findings, seconds: float) -> int:
         """Erase the data of one person from the component's own tables.
 
         Waiting commands are cancelled first, and their senders get the outcome. Everything else is
@@ -332,18 +334,18 @@ class OperatorActions:
 
         Args:
             personal_data: The rows that mention the person.
-            row_counts: Their number by table. The audit log records nothing else of the request.
+            findings: The result of its search. The audit log records only the numbers of rows.
             seconds: How long to wait for the relay.
 
         Returns:
             The number of messages that are still unsent. Unless it is 0, nothing was erased.
         """
-        self.record("forget", rows=dict(row_counts))
+        self.record("forget", rows=dict(findings.rows), errors=dict(findings.errors) or None)
         waiting_ids = personal_data.waiting_command_ids()
         if waiting_ids:
             self.cancel(waiting_ids)
         deadline = monotonic() + seconds
-        while unsent_count := personal_data.count(PENDING_MESSAGE_TABLES).total():
+        while unsent_count := personal_data.count_pending():
             if monotonic() >= deadline:
                 return unsent_count
             sleep(RELAY_POLL_INTERVAL_SECONDS)

@@ -170,12 +170,15 @@ def test_what_stays_of_remarks_is_what_does_not_say_it(database):
 
 def test_first_it_says_what_it_would_do_and_whose_tables_it_leaves(database):
     work(database, NAME)
-    expected = {"retries": 1, "outbox": 3, "dead_letters": 2, "inbox": 3, "senders": 1}
+    expected = {"retries": 1, "outbox": 3, "dead_letters": 2, "inbox": 2, "senders": 1}
     expected |= {"dead_letter_groups": 1, "operations": 1, "audit": 1}
     shown = json.loads(forget(database, NAME.lower(), "--dry-run", "--json").stdout)
     assert shown == {
         "rows": expected,
+        "errors": {"inbox": 1},
+        "words": {NAME: shown["words"][NAME], NAME.upper(): 1},
         "aggregates": {"entities": 1, "sample_things": 1},
+        "waiting": [shown["waiting"][0] | {"aggregate_type": "thing", "commands": 1}],
         "follow_ups": {},
         "forgotten": False,
         "unsent": None,

@@ -273,6 +273,8 @@ def test_a_command_of_an_unknown_type_belongs_to_the_kind_that_its_name_begins_w
     for row, name in zip(reminders, ["client.New", "bill.New", "parcel.New"], strict=True):
         update = retries.update().where(retries.c.id == row["id"])
         firm.database.write(update.values(properties=row["properties"] | {"type": name}))
+        entry = inbox.update().where(inbox.c.command_id == row["command_id"])
+        firm.database.write(entry.values(type=None, subject_type=None, subject_id=None))
     firm.forget(ID, "client")
     # No kind has the prefix `parcel`, so that may be an earlier name of the client.
     assert types_in("waiting", "list", "--aggregate", ID) == ["bill.New"]

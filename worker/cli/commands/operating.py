@@ -291,9 +291,10 @@ forget = lazy_cli_command(
     "forget:erase_personal_data",
     help="""Erase one person's data from the component's tables.
 
-    Finds the rows that contain the id or text, ignoring case. The ids, digests and states of
-    commands are kept, so that duplicates are still detected. Matches in the tables of aggregates
-    are reported, but not changed. Waiting commands are cancelled, including follow-ups.
+    Finds the rows whose values contain the id or text, ignoring case. In errors, only the matching
+    lines are erased. The ids, digests and states of commands are kept, so that duplicates are still
+    detected. Matches in the tables of aggregates are reported, but not changed. Waiting commands
+    are cancelled, including follow-ups.
     """,
     params=[
         Argument(["text"], metavar="ID|TEXT"),

@@ -1,0 +1,99 @@
+"""Finds the dead letters with personal data, for `worker forget`."""
+
+from collections.abc import Collection
+from typing import Any
+from uuid import UUID
+
+import sqlalchemy as sa
+
+from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
+from persistence.engine.database import Database
+from persistence.engine.paging import (
+    IDS_PER_PAGE,
+    build_id_in_list_condition,
+    read_query_in_pages,
+    without_index,
+)
+from persistence.engine.person_search import PersonSearch
+from persistence.engine.personal_data import (
+    DeletableData,
+    changed_columns,
+    parse_column,
+    read_by_ids,
+)
+from persistence.engine.queries import ColumnInListCondition
+from persistence.tables import dead_letters
+from persistence.waiting.erasure import cause_in, redact_error_headers
+
+_KIND_OF_REUSED_ID = "command-id-reused"  # Such a message is not the command that has its id.
+
+
+class _DeadMessages(DeletableData):
+    """A dead letter that has the person only in its errors stays, and can still be replayed."""
+
+    def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
+        properties = parse_column(row.properties)
+        if row.kind == DEAD_LETTER_KIND_UNSENDABLE and isinstance(properties, dict):
+            is_in_message = search.is_in_outgoing_message(row.body, properties | {"type": row.type})
+        else:
+            is_in_message = search.is_in_message(row.body, properties)
+        if is_in_message:
+            return True
+        return search.is_in_values(row.command_id) or search.is_in_type(row.type or "")
+
+    def _redacted_columns(self, row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:
+        errors = parse_column(row.errors)
+        properties = parse_column(row.properties)
+        stored = row._asdict() | {"errors": errors, "properties": properties}
+        redacted = {
+            "reason": search.redact_error(row.reason),
+            "traceback": row.traceback and search.redact_error(row.traceback),
+            "errors": search.redact_field_errors(errors),
+            "properties": redact_error_headers(properties, search),
+        }
+        changes = changed_columns(stored, redacted)
+        if row.kind == DEAD_LETTER_KIND_UNSENDABLE:
+            changes |= _redacted_outcome(row, search)
+        return changes
+
+
+DEAD_LETTER_PERSONAL_DATA = _DeadMessages(dead_letters, dead_letters.c.kind)
+
+
+def _redacted_outcome(row: sa.Row[Any], search: PersonSearch) -> dict[str, Any]:
+    stored = row.body.decode(errors="replace")
+    redacted = search.redact_reason(row.type, stored)
+    if redacted == stored:
+        return {}
+    body = redacted.encode()
+    return {"body": body, "body_bytes": len(body)}
+
+
+def read_dead_follow_ups(
+    database: Database, component_name: str, cause_ids: Collection[UUID]
+) -> set[UUID]:
+    """Return the ids of those follow-ups of these commands that are dead letters."""
+    columns = dead_letters.c
+    causes = set(map(str, cause_ids))
+    query = sa.select(columns.id, columns.command_id, cause_in(columns.properties).label("cause"))
+    query = query.where(without_index(columns.component) == component_name)
+    return {
+        row.command_id
+        for page in read_query_in_pages(database, query, IDS_PER_PAGE, columns.id)
+        for row in page
+        if row.command_id and row.cause in causes
+    }
+
+
+def is_letter_of_commands(
+    database: Database, component_name: str, command_ids: Collection[UUID]
+) -> sa.ColumnElement[bool]:
+    """Look up the dead letters of these commands, and return the condition that selects them."""
+    columns = dead_letters.c
+    query = sa.select(columns.id).where(
+        without_index(columns.component) == component_name,
+        ColumnInListCondition(columns.command_id),
+        columns.kind != _KIND_OF_REUSED_ID,
+    )
+    letter_ids = [row.id for page in read_by_ids(database, query, command_ids) for row in page]
+    return build_id_in_list_condition(database.engine.dialect, columns.id, letter_ids)

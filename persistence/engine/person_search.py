@@ -1,0 +1,368 @@
+"""Seeks a person in what senders or the project wrote, and never in what surrounds it.
+
+A stored message has three kinds of text:
+
+- A *value* belongs to its row. If it mentions the person, the whole row is theirs.
+- An *error* may quote anybody, and is full of other words. Only its matching lines are erased.
+- The names of fields and types, and what the component adds, belong to nobody.
+"""
+
+import json
+import re
+from bisect import bisect_right
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from domain import messages
+from persistence.config.masking import map_json_strings
+from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch, Reading
+
+# A JSON Schema with only `properties`, for the fields of an object, or `additionalProperties`, for
+# the values of a mapping. That of a list describes its items, and an empty one tells nothing.
+Outline = Mapping[str, Any]
+
+MAX_COUNTED_WORDS = 10_000
+_MAX_CACHED_TEXTS = 10_000
+_MAX_CACHED_LENGTH = 200
+_MAX_SHOWN_NEIGHBOURS = 20  # characters on each side of a match
+
+# These patterns read folded text, which is in lower case.
+_DATE = r"(?:[12]\d{3}|0001|9999)-(?:0[1-9]|1[0-2])-[0-3]\d"
+_TIME_OF_DAY = r"[0-2]\d:[0-5]\d(?::[0-6]\d(?:\.\d+|,\d{3})?)?"
+_ZONE = r"(?:z|[+-][01]\d(?::?[0-5]\d)?(?!\d))?(?:\[[\w/+-]{1,40}\])?"
+_MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)"
+_UUID_OR_TIME = re.compile(
+    rf"""[0-9a-f]{{8}}(?:-[0-9a-f]{{4}}){{3}}-[0-9a-f]{{12}} | [0-9a-f]{{32,}}
+    | (?:[a-z]{{3}},\ )?\d\d?\ {_MONTH}\ \d{{4}}\ {_TIME_OF_DAY}(?:\ (?:gmt|utc|[+-]\d{{4}}))?
+    | /date\([\d+-]{{1,21}}\)/
+    | (?<!\d)(?:{_DATE}(?:[t\ ]{_TIME_OF_DAY}{_ZONE})?
+        | {_TIME_OF_DAY} | [0-3]?\d[./][0-3]?\d[./][12]\d{{3}})(?!\d)""",
+    re.VERBOSE | re.ASCII,
+)
+_TWO_LETTERS_OF_ONE_NAME = re.compile("[a-z][a-z_-]|[_-][a-z]")
+_WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
+
+# What programs call a field, a header, a type or a routing key. `Ann Lee` or an address is data.
+_TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
+_QUOTED_KEY = re.compile(rb'"(\w+)"\s*:')
+# What Python and the component write into an error: headings, places in the code, and classes.
+_CODE_IN_ERROR = re.compile(
+    r"""^[ |+]{0,20}(?:[\w ]+\(most\ recent\ call\ last\): | File\ ".+",\ line\ \d+,\ in\ \S+
+        | During\ handling\ of\ the\ above\ .* | The\ above\ exception\ was\ .*)$
+    | \(at\ \S+:\d+\ in\ \S+\)$
+    | (?<![\w.])[\w.]*(?:Error|Exception|Timeout)(?=[:(]|$)""",
+    re.VERBOSE | re.MULTILINE,
+)
+
+# The properties and headers that hold only names, versions, times, or the state of the attempts.
+_OWN_PROPERTIES = ("type", "content_type", "content_encoding", "timestamp", "sent-as")
+_OWN_HEADER = re.compile(
+    r"retry-.*|(schema|expected|new|aggregate)-version|aggregate-type|type|deliver-at|x-delay"
+    r"|traceparent|republished|unreadable-headers"
+)
+_ID_HEADERS = ("aggregate-id", "causation-id", "retry-cause", "tracestate")
+_ROUTING_KEY_HEADER = "retry-routing-key"
+_SCHEDULE_HEADER = "retry-schedule"
+_BROKER_QUEUE_PREFIX = "amq."  # The rest of such a name is random.
+_BUILTIN_TYPES = {
+    each.__name__
+    for each in (
+        messages.CommandAccepted,
+        messages.CommandRejected,
+        messages.CommandFailed,
+        messages.CommandCancelled,
+        messages.SnapshotBegun,
+        messages.SnapshotSent,
+    )
+}
+_OWN_BUILTIN_FIELDS = ("command_type", "code", "reason", "schedule", "aggregates", "skipped")
+_TYPES_WITH_REASON = (messages.CommandRejected.__name__, messages.CommandFailed.__name__)
+# The parameters of an operator's action that hold only names and hashes.
+_OWN_PARAMETERS = (
+    *("type", "types", "kind", "aggregate_type", "aggregates", "group"),
+    *("changed", "from", "to", "page"),
+)
+
+
+class Declarations(NamedTuple):
+    """What the project's classes tell about stored messages.
+
+    Attributes:
+        names: The names of all fields and copied headers, and the keys of subscriptions.
+        types: The names of all types, and of the component. A message may have them as values.
+        outline_of: Returns the outline of a message's body, given its type and its headers.
+    """
+
+    names: Collection[str] = frozenset()
+    types: Collection[str] = frozenset()
+    outline_of: Callable[[str, Mapping[str, Any]], Outline] = lambda _type, _headers: {}
+
+
+NO_DECLARATIONS = Declarations()
+
+
+class _Members(tuple[tuple[str, Any], ...]):
+    """A parsed JSON object, which unlike a `dict` keeps each value of a repeated key."""
+
+
+class _Match(NamedTuple):
+    """The word in which the text stands, and whether the text is no part of a longer name."""
+
+    word: str
+    is_whole: bool
+
+
+class PersonSearch:
+    """Tells which values and messages mention a person, and redacts errors that do.
+
+    Attributes:
+        words: How often each word has matched so far.
+    """
+
+    def __init__(self, text: str, declarations: Declarations = NO_DECLARATIONS) -> None:
+        self.words = Counter[str]()
+        self._text = PersonalDataSearch(text)
+        self._declarations = declarations
+        # Most rows repeat the same keys and short values.
+        self._cached_matches = lru_cache(_MAX_CACHED_TEXTS)(self._find_matches)
+        names = (*declarations.names, *declarations.types)
+        self._is_declared = any(map(self._whole_words, names))
+
+    def may_be_in(self, *columns: str | bytes | None) -> bool:
+        """Tell, without parsing them, whether stored columns have the text anywhere."""
+        return self._text.is_in(*columns)
+
+    def is_in_values(self, *values: Any) -> bool:
+        """Tell whether texts, or JSON values without a schema, mention the person."""
+        return self._count(self._words_in_json(list(values), {}))
+
+    def is_in_document(self, document: str | bytes) -> bool:
+        """Tell whether a text without a schema, which may be JSON, mentions the person."""
+        return self._count(self._words_in_body(document, {}))
+
+    def is_in_type(self, type_: str) -> bool:
+        """Tell whether a sender has put the person's data where the name of a type belongs."""
+        return self._count(self._words_in_type(type_))
+
+    def is_in_routing_key(self, key: str) -> bool:
+        return self._count(self._words_in_name(key))
+
+    def is_in_properties(self, properties: Mapping[str, Any]) -> bool:
+        return self._count(self._words_in_properties(properties))
+
+    def is_in_message(self, body: str | bytes, properties: Any) -> bool:
+        """Tell whether a command or a foreign event mentions the person, apart from its errors."""
+        if not isinstance(properties, dict):  # An exported dead letter can have been edited.
+            properties = {"headers": properties}
+        headers = _as_dict(properties.get("headers"))
+        type_ = str(properties.get("type", ""))
+        if type_ == messages.RunSchedule.__name__ and _SCHEDULE_HEADER in headers:
+            in_body = self._words_in_builtin_body(body)
+        else:
+            in_body = self._words_in_body(body, self._declarations.outline_of(type_, headers))
+        return self._count([*in_body, *self._words_in_properties(properties)])
+
+    def is_in_outgoing_message(self, body: str | bytes, properties: Mapping[str, Any]) -> bool:
+        """Tell whether an event or an outcome mentions the person, apart from its reason."""
+        if properties["type"] not in _BUILTIN_TYPES:
+            return self.is_in_message(body, properties)
+        in_body = self._words_in_builtin_body(body)
+        return self._count([*in_body, *self._words_in_properties(properties)])
+
+    # Redacting
+
+    def redact_error(self, error: str) -> str:
+        """Replace each line of an error or a traceback that mentions the person."""
+        if not (self.may_be_in(error) and self._matches(_quoted_in(error))):
+            return error
+        rest = "\n".join(map(self._redact_line, error.split("\n")))
+        # A name may be broken across lines.
+        return self._redact_line(rest)
+
+    def redact_field_errors(self, errors: Any) -> Any:
+        """Redact the validation errors of a message, which are listed by the paths of fields."""
+        errors = map_json_strings(errors, self.redact_error)
+        if not isinstance(errors, dict):
+            return errors
+        return {self.redact_error(path): texts for path, texts in errors.items()}
+
+    def redact_reason(self, type_: str | None, body: str) -> str:
+        """Redact the reason in the body of an outcome. Return any other body as it is."""
+        if type_ not in _TYPES_WITH_REASON or not self.may_be_in(body):
+            return body
+        content = _as_dict(_parse(body))
+        reason = str(content.get("reason", ""))
+        redacted = self.redact_error(reason)
+        if redacted == reason:
+            return body
+        return json.dumps(content | {"reason": redacted}, separators=(",", ":"))
+
+    def redact_remark(self, remark: Any) -> Any:
+        """Replace a note that mentions the person, or each such parameter of an action."""
+        if not isinstance(remark, dict):
+            return map_json_strings(remark, self._redact_value)
+        return {
+            name: value if name in _OWN_PARAMETERS else self.redact_remark(value)
+            for name, value in remark.items()
+        }
+
+    def _redact_value(self, value: str) -> str:
+        is_own = value == REDACTION_PLACEHOLDER or value.startswith(_BROKER_QUEUE_PREFIX)
+        is_found = not is_own and self.is_in_values(value)
+        return REDACTION_PLACEHOLDER if is_found else value
+
+    def _redact_line(self, line: str) -> str:
+        is_found = self._count(self._words_in_value(_quoted_in(line)))
+        return REDACTION_PLACEHOLDER if is_found else line
+
+    # Finding words
+
+    def _count(self, words: Iterable[str]) -> bool:
+        """Add the words of one find to `words`, and tell whether there are any."""
+        distinct = set(words)
+        has_room = len(self.words) < MAX_COUNTED_WORDS
+        self.words.update(word for word in distinct if has_room or word in self.words)
+        return bool(distinct)
+
+    def _words_in_type(self, type_: str) -> Iterator[str]:
+        if not (type_ in self._declarations.types or _TECHNICAL_NAME.fullmatch(type_)):
+            yield from self._words_in_value(type_)
+
+    def _words_in_properties(self, properties: Mapping[str, Any]) -> Iterator[str]:
+        yield from self._words_in_type(str(properties.get("type", "")))
+        for name, value in properties.items():
+            is_broker_queue = name == "reply_to" and str(value).startswith(_BROKER_QUEUE_PREFIX)
+            if name == "headers" and isinstance(value, dict):
+                yield from self._words_in_headers(value)
+            elif name not in _OWN_PROPERTIES and not is_broker_queue:
+                yield from self._words_in_json(value, {})
+
+    def _words_in_headers(self, headers: Mapping[str, Any]) -> Iterator[str]:
+        for name, value in headers.items():
+            if name == _ROUTING_KEY_HEADER:
+                yield from self._words_in_name(str(value))
+            elif name in _ID_HEADERS:
+                yield from self._words_in_json(value, {})
+            elif not _OWN_HEADER.fullmatch(name):
+                yield from self._words_in_member(name, value, {})
+
+    def _words_in_builtin_body(self, body: str | bytes) -> list[str]:
+        content = _as_dict(_parse(body))
+        if not content:  # An exported dead letter can have been edited.
+            return self._words_in_value(body)
+        values = [value for name, value in content.items() if name not in _OWN_BUILTIN_FIELDS]
+        in_type = self._words_in_type(str(content.get("command_type", "")))
+        return [*in_type, *self._words_in_json(values, {})]
+
+    def _words_in_body(self, body: str | bytes, outline: Outline) -> list[str]:
+        content = _parse(body)
+        if isinstance(content, _Members | list):
+            with suppress(RecursionError):
+                return list(self._words_in_json(content, outline))
+        if isinstance(body, bytes):
+            body = _QUOTED_KEY.sub(self._blank_if_declared, body)
+        return self._words_in_value(body)
+
+    def _blank_if_declared(self, key: re.Match[bytes]) -> bytes:
+        return b"|" if key[1].decode() in self._declarations.names else key[0]
+
+    def _words_in_json(self, value: Any, outline: Outline) -> Iterator[str]:
+        if isinstance(value, dict | _Members):
+            for key, member in value.items() if isinstance(value, dict) else value:
+                yield from self._words_in_member(key, member, outline)
+        elif isinstance(value, list):
+            for item in value:
+                yield from self._words_in_json(item, outline)
+        elif not (value is None or isinstance(value, bool) or value in self._declarations.types):
+            yield from self._words_in_value(str(value))
+
+    def _words_in_member(self, key: str, member: Any, outline: Outline) -> Iterator[str]:
+        if "additionalProperties" in outline:
+            yield from self._words_in_value(key)
+            yield from self._words_in_json(member, outline["additionalProperties"])
+        elif key in outline.get("properties", ()):
+            yield from self._words_in_json(member, outline["properties"][key])
+        else:
+            yield from self._words_in_name(key)
+            yield from self._words_in_json(member, {})
+
+    def _words_in_name(self, name: str) -> Iterator[str]:
+        """Search a key of which no schema tells whether it is a name or data.
+
+        If it looks like a name, only a whole word counts, and none that the project uses in names.
+        """
+        if not _TECHNICAL_NAME.fullmatch(name):
+            yield from self._words_in_value(name)
+        elif not self._is_declared:
+            yield from self._whole_words(name)
+
+    def _whole_words(self, name: str) -> list[str]:
+        return [match.word for match in self._matches(name) if match.is_whole]
+
+    def _words_in_value(self, value: str | bytes) -> list[str]:
+        return [match.word for match in self._matches(value)]
+
+    def _matches(self, value: str | bytes) -> set[_Match]:
+        is_short = len(value) <= _MAX_CACHED_LENGTH
+        return self._cached_matches(value) if is_short else self._find_matches(value)
+
+    def _find_matches(self, value: str | bytes) -> set[_Match]:
+        """Return the matches in a value, but none that has only a part of a UUID or of a time."""
+        matches = set()
+        for reading in self._text.readings(value):
+            if not reading.pattern.search(reading.folded):
+                continue
+            wholes = [] if self._text.uuid else _spans_of_uuids_and_times(reading.folded)
+            for found in reading.pattern.finditer(reading.folded):
+                edges = found.span()
+                if not any(_is_inside_span(wholes, edge) for edge in edges):
+                    is_whole = not any(_is_inside_name(reading.folded, edge) for edge in edges)
+                    matches.add(_Match(_word_around(reading, *edges), is_whole))
+        return matches
+
+
+def _parse(body: str | bytes) -> Any:
+    """Parse JSON in any encoding, with its numbers as written. Return None if it is none."""
+    if isinstance(body, bytes):
+        try:
+            body = body.decode(json.detect_encoding(body), "surrogatepass")
+        except UnicodeDecodeError:
+            return None
+    try:
+        return json.loads(body, object_pairs_hook=_Members, parse_int=str, parse_float=str)
+    except (ValueError, RecursionError):
+        return None
+
+
+def _quoted_in(error: str) -> str:
+    """Return what is left of an error without the parts that cannot quote anybody."""
+    return _CODE_IN_ERROR.sub("|", error).replace(REDACTION_PLACEHOLDER, "|")
+
+
+def _as_dict(value: Any) -> dict[str, Any]:
+    return dict(value) if isinstance(value, dict | _Members) else {}
+
+
+def _spans_of_uuids_and_times(folded: str) -> list[tuple[int, int]]:
+    return [match.span() for match in _UUID_OR_TIME.finditer(folded)]
+
+
+def _is_inside_span(spans: list[tuple[int, int]], position: int) -> bool:
+    earlier_count = bisect_right(spans, (position, 0))
+    return earlier_count > 0 and position < spans[earlier_count - 1][1]
+
+
+def _is_inside_name(folded: str, position: int) -> bool:
+    return position > 0 and bool(_TWO_LETTERS_OF_ONE_NAME.match(folded, position - 1))
+
+
+def _word_around(reading: Reading, start: int, end: int) -> str:
+    """Return the word that has a match; as it was written, unless folding has moved it."""
+    text = reading.text if len(reading.text) == len(reading.folded) else reading.folded
+    reversed_before = text[max(0, start - _MAX_SHOWN_NEIGHBOURS) : start][::-1]
+    before = _WORD_CHARACTERS.findall(reversed_before)[0][::-1]
+    after = _WORD_CHARACTERS.findall(text[end : end + _MAX_SHOWN_NEIGHBOURS])[0]
+    return f"{before}{text[start:end]}{after}"
