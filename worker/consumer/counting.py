@@ -8,7 +8,12 @@ from time import monotonic
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import APPLIED, FAILED, REJECTED
-from persistence.inbox.senders import SenderCountKey, add_sender_counts
+from persistence.inbox.senders import (
+    OVERFLOW_SENDERS_LABEL,
+    UNNAMED_SENDER_LABEL,
+    SenderCountKey,
+    add_sender_counts,
+)
 from persistence.outbox.store import MESSAGE_KIND_RETRY
 from persistence.waiting.kinds import FROM_SENDER, Reason
 from worker.amqp.wire import to_storable_text
@@ -29,8 +34,6 @@ MAX_TIMESTAMP_SECONDS_IN_FUTURE = 3600.0
 MAX_PLAUSIBLE_MESSAGE_AGE_SECONDS = 365 * 86_400.0
 SENDER_COUNTS_FLUSH_INTERVAL_SECONDS = 5.0
 MAX_TRACKED_SENDERS = 200  # counted one by one; senders can choose any number of names
-OVERFLOW_SENDERS_LABEL = "(others)"
-UNNAMED_SENDER_LABEL = "(says no name)"
 MAX_SENDER_NAME_BYTES = 100
 
 _TypeVersionAndSenderIds = tuple[str | None, int | None, str | None, str | None]
