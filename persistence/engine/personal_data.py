@@ -13,7 +13,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages, without_index
+from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages
 from persistence.engine.person_search import PersonSearch
 
 # Marks a column that may hold personal data. Erasure searches these columns.
@@ -113,8 +113,9 @@ class PersonalData:
         column = self._table.c.component
         if column.primary_key:
             return column == component_name
-        # Avoid the index on this column: with it, the rows would be sorted for every page.
-        return without_index(column) == component_name
+        # With the index on this column, or if the planner expected few rows, the whole table would
+        # be sorted for every page.
+        return sa.case((column == component_name, 1), else_=0) != 0
 
     def _is_row(self, component_name: str, row: sa.Row[Any]) -> sa.ColumnElement[bool]:
         key = {"key_component": component_name, **row._asdict()}
