@@ -1,4 +1,4 @@
-"""Seeks a person in what senders or the project wrote, and never in what surrounds it.
+"""Seeks a person in the values that senders or the project wrote, and in errors.
 
 A stored message has three kinds of text:
 
@@ -45,10 +45,10 @@ _UUID_OR_TIME = re.compile(
 _TWO_LETTERS_OF_ONE_NAME = re.compile("[a-z][a-z_-]|[_-][a-z]")
 _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 
-# What programs call a field, a header, a type or a routing key. `Ann Lee` or an address is data.
+# The form of a field's name, a header, a type or a routing key. `Ann Lee` or an address is data.
 _TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
 _QUOTED_KEY = re.compile(rb'"(\w+)"\s*:')
-# What Python and the component write into an error: headings, places in the code, and classes.
+# The parts that Python and the component add to an error: headings, frames and classes.
 _CODE_IN_ERROR = re.compile(
     r"""^[ |+]{0,20}(?:[\w ]+\(most\ recent\ call\ last\): | File\ ".+",\ line\ \d+,\ in\ \S+
         | During\ handling\ of\ the\ above\ .* | The\ above\ exception\ was\ .*)$
@@ -88,7 +88,7 @@ _OWN_PARAMETERS = (
 
 
 class Declarations(NamedTuple):
-    """What the project's classes tell about stored messages.
+    """The names and the schemas of the project's messages.
 
     Attributes:
         names: The names of all fields and copied headers, and the keys of subscriptions.
@@ -338,7 +338,7 @@ def _parse(body: str | bytes) -> Any:
 
 
 def _quoted_in(error: str) -> str:
-    """Return what is left of an error without the parts that cannot quote anybody."""
+    """Return an error without the parts that cannot quote anybody."""
     return _CODE_IN_ERROR.sub("|", error).replace(REDACTION_PLACEHOLDER, "|")
 
 

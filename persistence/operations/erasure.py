@@ -68,7 +68,7 @@ _REMARKS = (
 
 @dataclass
 class Findings:
-    """What an erasure would change.
+    """The rows and commands that an erasure would change.
 
     Attributes:
         rows: The number of the person's rows and of remarks, by table; without any zero.
@@ -217,7 +217,7 @@ class AggregateDataEraser(PersonalDataEraser):
 
     def erase(self) -> None:
         """Erase the aggregate's rows, except waiting and unsent messages."""
-        # What only the history leads to goes first, so that an interrupted run can be repeated.
+        # Rows that only the history leads to go first, so an interrupted run can be repeated.
         history = self._read_history()
         self._erase(INBOX_PERSONAL_DATA, find_inbox_rows(*self._scope, history.elsewhere))
         is_in_history = is_letter_of_commands(*self._scope, history.all)

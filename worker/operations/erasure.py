@@ -1,4 +1,4 @@
-"""Tells `forget` what only the project's classes know about stored messages."""
+"""Gives `forget` the schemas of stored messages, and the aggregates of waiting commands."""
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
