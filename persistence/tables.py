@@ -234,8 +234,17 @@ retries = _table_with_serial_id(
         **_partial_index_options(UNDATED_COMMAND_SQL),
     ),
     sa.Index("ix_retries_sample", "component", **_partial_index_options(SAMPLED_ROW_SQL)),
-    sa.Index("ix_retries_due", "component", "due_at", "id"),
-    sa.Index(None, "component", "command_id"),
+    # Every index needs a condition that look-ups by other columns do not imply, or PostgreSQL may
+    # scan it for them. All rows meet this one. Its second half serves a query for a component's
+    # first due time, also that of the previous release.
+    sa.Index(
+        "ix_retries_due",
+        "component",
+        "due_at",
+        "id",
+        postgresql_where=sa.text("due_at IS NOT NULL OR component >= ''"),
+    ),
+    sa.Index(None, "component", "command_id", postgresql_where=sa.text("command_id IS NOT NULL")),
     sa.Index(
         "ix_retries_line_order",
         "component",
