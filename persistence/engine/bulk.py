@@ -17,6 +17,7 @@ from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 from persistence.engine import queries, row_encoding
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, StatementRefused, translate_driver_errors
+from persistence.engine.paging import without_index
 from persistence.engine.value_checks import check_rows_before_storing
 
 MIN_ROWS_FOR_COPY = 100  # COPY needs more round trips, and is faster only from this many rows.
@@ -159,7 +160,7 @@ class InsertBuffer:
     def delete_by_ids(self, ids: Iterable[int]) -> int:
         """Delete stored rows by id, at once, and return how many were deleted."""
         conditions = (
-            self._table.c.component == self._component_name,
+            without_index(self._table.c.component) == self._component_name,
             queries.ColumnInListCondition(self._table.c.id),
         )
         with translate_driver_errors():

@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
+from persistence.engine.lookups import ByKey
 
 MAX_ROWS_PER_BATCH = 200  # rows that are read together with their bodies
 BATCH_BYTES = 16 * 2**20  # total size of the bodies in a batch, unless a single body is larger
@@ -43,10 +44,11 @@ def batch_ids_by_body_size(
     *conditions: sa.ColumnElement[bool],
 ) -> Iterator[list[RowId]]:
     """Split ids, in order, into batches whose rows have at most `BATCH_BYTES` in their bodies."""
-    size_query = sa.select(id_column, sa.func.length(id_column.table.c.body)).where(*conditions)
+    size_query = sa.select(id_column, sa.func.length(id_column.table.c.body))
     for start in range(0, len(ids), MAX_ROWS_PER_BATCH):
         page = ids[start : start + MAX_ROWS_PER_BATCH]
-        body_sizes = dict(map(tuple, database.read(size_query.where(id_column.in_(page)))))
+        is_in_page = ByKey(id_column.table, id_column.in_(page), *conditions)
+        body_sizes = dict(map(tuple, database.read(size_query.where(is_in_page))))
         batch: list[RowId] = []
         batch_bytes = 0
         for row_id in page:

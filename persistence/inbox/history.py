@@ -11,7 +11,6 @@ from persistence.aggregates.reference import AGGREGATE_VERSION_HEADER
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, without_index
-from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.inbox.encoding import (
     NO_DETAILS,
     Details,
@@ -27,15 +26,18 @@ from persistence.inbox.reader import (
     select_newest_first,
 )
 from persistence.inbox.results import APPLIED, RETRYING
+from persistence.inbox.store import IS_LISTED_ENTRY
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import ENDED_COMMAND_SQL, UNTYPED_COMMAND_SQL, further_subjects, inbox
 
 OUTCOMES_PER_QUERY = 200  # each may be megabytes large
 
+# The offset keeps PostgreSQL from seeking the minimum in the index of all times.
+_listed_times = sa.select(inbox.c.recorded_at).where(IS_LISTED_ENTRY).offset(0).subquery()
 # When the first and the last of the commands `ids` were recorded.
-SELECT_PERIOD_OF_COMMANDS = select_filtered_by_component(
-    inbox, sa.func.min(inbox.c.recorded_at), sa.func.max(inbox.c.recorded_at)
-).where(ColumnInListCondition(inbox.c.command_id))
+SELECT_PERIOD_OF_COMMANDS = sa.select(
+    sa.func.min(_listed_times.c.recorded_at), sa.func.max(_listed_times.c.recorded_at)
+)
 
 
 class HistoryRow(NamedTuple):
@@ -118,8 +120,8 @@ class HistoryReader:
         """Yield the commands that were applied in a period, with both ends, the oldest first."""
         for command_ids in self._page_applied_ids(since, until):
             for start in range(0, len(command_ids), OUTCOMES_PER_QUERY):
-                entries = self._select(command_ids[start : start + OUTCOMES_PER_QUERY])
-                yield from self._fetch(entries.order_by(inbox.c.recorded_at))
+                entries = self._select(command_ids[start : start + OUTCOMES_PER_QUERY]).subquery()
+                yield from self._fetch(sa.select(entries).order_by(entries.c.recorded_at))
 
     def _page_applied_ids(self, since: datetime, until: datetime) -> Iterator[list[UUID]]:
         time = inbox.c.recorded_at
@@ -158,10 +160,9 @@ class HistoryReader:
         return query.order_by(table.c.subject_type.desc(), table.c.recorded_at.desc())
 
     def _select(self, command_ids: Sequence[UUID]) -> sa.Select[Any]:
-        return SELECT_INBOX_ENTRIES.where(
-            inbox.c.component == self._component_name,
-            ColumnInListCondition(inbox.c.command_id).params(ids=command_ids),
-        )
+        is_listed = IS_LISTED_ENTRY.params(component=self._component_name, ids=command_ids)
+        # The offset keeps the order of an outer query from choosing the index.
+        return SELECT_INBOX_ENTRIES.where(is_listed).offset(0)
 
     def _fetch(self, query: sa.Select[Any]) -> list[HistoryRow]:
         return [_history_row(row) for row in self._database.read_by_index(query)]

@@ -16,10 +16,9 @@ from persistence.aggregates.reference import (
 )
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
-from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.encoding import decode_details
 from persistence.inbox.results import RETRYING
-from persistence.inbox.store import InboxEntry
+from persistence.inbox.store import IS_LISTED_ENTRY, InboxEntry
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox
 
@@ -96,10 +95,8 @@ class CommandReader:
 
     def find_many(self, command_ids: Sequence[UUID]) -> list[CommandStatus]:
         """Return those of these commands that the inbox has, in no special order."""
-        query = SELECT_INBOX_ENTRIES.where(
-            inbox.c.component == self._component_name,
-            ColumnInListCondition(inbox.c.command_id).params(ids=command_ids),
-        )
+        is_listed = IS_LISTED_ENTRY.params(component=self._component_name, ids=command_ids)
+        query = SELECT_INBOX_ENTRIES.where(is_listed)
         return self._fetch_command_statuses(query)
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:

@@ -12,8 +12,9 @@ from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.paging import without_index
-from persistence.engine.queries import TimeSeries, select_filtered_by_component, select_in_one_row
+from persistence.engine.queries import TimeSeries, select_in_one_row
 from persistence.inbox.results import APPLIED, RETRYING
+from persistence.inbox.store import IS_LISTED_ENTRY
 from persistence.tables import ENDED_COMMAND_SQL, inbox
 
 SCHEDULED = "scheduled"  # replaces the status `retrying` of a task, or of a deadline
@@ -79,9 +80,8 @@ def read_ids_waiting_since(
 def ended_ids_among(
     database: Database, component_name: str, command_ids: Sequence[UUID]
 ) -> list[UUID]:
-    query = select_filtered_by_component(inbox, inbox.c.command_id, inbox.c.status)
-    query = query.where(inbox.c.command_id.in_(command_ids))
-    rows = database.read_by_index(query, {"component": component_name})
+    is_listed = IS_LISTED_ENTRY.params(component=component_name, ids=command_ids)
+    rows = database.read_by_index(sa.select(inbox.c.command_id, inbox.c.status).where(is_listed))
     return [row.command_id for row in rows if row.status != RETRYING]
 
 

@@ -11,9 +11,10 @@ from sqlalchemy import Executable, Select, bindparam, null, select, union_all
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite
+from persistence.engine.lookups import ByKey
+from persistence.engine.paging import without_index
 from persistence.engine.queries import (
     ColumnInListCondition,
-    select_filtered_by_component,
     uuid_sort_key,
 )
 from persistence.inbox.encoding import NO_DETAILS, Details, Subject, encode_outcome
@@ -171,17 +172,21 @@ class Inbox:
         ]
 
 
+# The rows of `component` that have one of the command ids in `ids`.
+IS_LISTED_ENTRY = ByKey(
+    inbox, inbox.c.component == bindparam("component"), ColumnInListCondition(inbox.c.command_id)
+)
 # Built once, because that takes longer than to run them.
 _SELECT_COMMAND_OUTCOME = select(inbox.c.outcome).where(
-    *(inbox.c[name] == bindparam(name) for name in (*_INBOX_PRIMARY_KEY_NAMES, "status", "attempt"))
+    *(inbox.c[name] == bindparam(name) for name in (*_INBOX_PRIMARY_KEY_NAMES, "attempt")),
+    # Otherwise the planner might read the index of all ended commands.
+    without_index(inbox.c.status) == bindparam("status"),
 )
 _inbox_entry_columns = [
     inbox.c[name]
     for name in ("command_id", "digest", "status", "attempt", "subject_type", "subject_id")
 ]
-_SELECT_INBOX_ENTRIES_BY_ID = select_filtered_by_component(inbox, *_inbox_entry_columns).where(
-    ColumnInListCondition(inbox.c.command_id)
-)
+_SELECT_INBOX_ENTRIES_BY_ID = select(*_inbox_entry_columns).where(IS_LISTED_ENTRY)
 
 
 @cache

@@ -5,12 +5,14 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from functools import cache
 from itertools import takewhile
+from operator import attrgetter
 from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
 
 from persistence.columns import Timestamp
+from persistence.engine.bulk import update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import (
@@ -136,26 +138,33 @@ class DueCommands:
             return DueRowEnqueueResult(0, set())
         all_ids = [row_id for ids in ids_by_key.values() for row_id in ids]
         with translate_driver_errors(), Transaction(self._database) as transaction:
-            locked = set(
-                transaction.execute(
-                    _LOCK_DUE_SCHEDULED_ROWS, {"ids": all_ids, "now": now}
-                ).scalars()
-            )
+            locked = transaction.read(_LOCK_DUE_SCHEDULED_ROWS, {"ids": all_ids, "now": now})
+            locked_ids = {row.id for row in locked}
             # Stop at a row that another transaction holds: later rows would overtake it.
             movable = {
-                key: [*takewhile(locked.__contains__, ids)] for key, ids in ids_by_key.items()
+                key: [*takewhile(locked_ids.__contains__, ids)] for key, ids in ids_by_key.items()
             }
-            movable_ids = [row_id for ids in movable.values() for row_id in ids]
-            last_place = self._database.increasing_microseconds()
-            # Reserves these places.
-            self._database.increasing_microseconds(after=last_place + len(movable_ids))
-            transaction.execute(
-                _APPEND_DUE_ROWS_TO_WAIT_LISTS, {"ids": movable_ids, "last_place": last_place}
-            )
+            movable_ids = {row_id for ids in movable.values() for row_id in ids}
+            self._append_to_lines(transaction, [row for row in locked if row.id in movable_ids])
             wait_lists.make_wait_list_heads_due(transaction, self._component_name, movable)
             transaction.commit()
         blocked_keys = {key for key, ids in ids_by_key.items() if movable[key] != ids}
         return DueRowEnqueueResult(len(movable_ids), blocked_keys)
+
+    def _append_to_lines(self, transaction: Transaction, dated_rows: Sequence[Any]) -> None:
+        rows = [
+            {
+                "id": row.id,
+                "line": row.joins,
+                "joins": None,
+                "place": self._database.increasing_microseconds(),
+                "reason": Reason.TURN.value,
+                "due_at": NEVER_DUE_TIMESTAMP,
+            }
+            for row in sorted(dated_rows, key=attrgetter("due_at", "id"))
+        ]
+        if rows:
+            update_rows(transaction, retries, ["id"], rows)
 
     def restart_stalled_lists(self) -> None:
         """Check the next page of wait lists, and make any stalled first command due now.
@@ -296,25 +305,8 @@ _SCHEDULED_ROW_IS_DUE_CONDITION = sa.and_(
     retries.c.joins.is_not(None), retries.c.due_at <= NOW_BIND_PARAMETER
 ).is_(sa.true())
 _LOCK_DUE_SCHEDULED_ROWS = (
-    sa.select(retries.c.id)
+    sa.select(retries.c.id, retries.c.joins, retries.c.due_at)
     .where(ColumnInListCondition(retries.c.id), _SCHEDULED_ROW_IS_DUE_CONDITION)
     .with_for_update(skip_locked=True)
-)
-_rank_by_due_time = sa.func.row_number().over(order_by=(retries.c.due_at, retries.c.id))
-_ids_ranked_by_due_time = (
-    sa.select(retries.c.id, _rank_by_due_time.label("rank"))
-    .where(ColumnInListCondition(retries.c.id))
-    .subquery("ranked")
-)
-_APPEND_DUE_ROWS_TO_WAIT_LISTS = (
-    retries.update()
-    .where(retries.c.id == _ids_ranked_by_due_time.c.id)
-    .values(
-        line=retries.c.joins,
-        joins=None,
-        place=sa.bindparam("last_place", type_=sa.BigInteger) + _ids_ranked_by_due_time.c.rank,
-        reason=Reason.TURN,
-        due_at=NEVER_DUE_TIMESTAMP,
-    )
 )
 _SELECT_WAIT_LIST_KEYS = wait_lists.select_wait_list_keys(WAIT_LISTS_PER_STALL_CHECK)

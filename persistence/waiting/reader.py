@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, sele
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_planner
+from persistence.engine.queries import limit_hidden_from_planner
 from persistence.engine.text_search import ColumnTextSearch
 from persistence.inbox.joins import awaited_since, is_awaited
 from persistence.inbox.status import read_ids_waiting_since
@@ -50,6 +50,7 @@ from persistence.waiting.groups import (
     read_groups,
 )
 from persistence.waiting.kinds import Reason, WaitingCommand
+from persistence.waiting.lookups import IS_LISTED_COMMAND, is_row_of
 from persistence.waiting.states import (
     IS_POISON_MESSAGE,
     MAY_HAVE_RUN_CONDITION,
@@ -61,6 +62,7 @@ from persistence.waiting.states import (
     state_at,
 )
 from persistence.waiting.task_pauses import IS_PAUSED_TASK, read_paused_types
+from persistence.waiting.wait_lists import row_id_in_subquery
 
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.
 MAX_LISTED_BODY_BYTES = 4096
@@ -232,7 +234,7 @@ class WaitingCommands:
 
     def find(self, command_id: UUID) -> WaitingCommandView | None:
         """Return a waiting command with its whole body, or None if it is not waiting."""
-        is_own = retries.c.component == self.component_name
+        is_own = is_row_of(self.component_name)
         query = self._select_commands(retries.c.body)
         query = query.where(is_own, retries.c.command_id == command_id)
         return next(iter(self._fetch_waiting_commands(query.limit(1)).values()), None)
@@ -299,7 +301,7 @@ class WaitingCommands:
 
     def batches(self, command_ids: Sequence[UUID]) -> Iterator[list[UUID]]:
         """Split command ids, in order, into batches whose bodies fit into memory together."""
-        is_own = retries.c.component == self.component_name
+        is_own = is_row_of(self.component_name)
         return paging.batch_ids_by_body_size(
             self.database, command_ids, retries.c.command_id, is_own
         )
@@ -327,9 +329,9 @@ class WaitingCommands:
         return _Sources(agendas, self._of_type(undated_part(self.component_name)))
 
     def _part_of_commands(self, command_ids: Sequence[UUID]) -> Part:
-        is_listed = ColumnInListCondition(retries.c.command_id).params(ids=command_ids)
-        is_own = retries.c.component == self.component_name
-        return Part(is_own & is_listed, NEXT_TIME)
+        is_listed = IS_LISTED_COMMAND.params(own=self.component_name, ids=command_ids)
+        row_ids = select(retries.c.id).where(is_listed)
+        return Part(row_id_in_subquery(row_ids, self.database.is_postgresql), NEXT_TIME)
 
     def _of_type(self, part: Part) -> Part:
         return part if self.type is None else part.where(self.type == MESSAGE_TYPE)
@@ -524,7 +526,7 @@ def walk_waiting_messages(database: Database, component_name: str) -> Iterator[S
 def task_types_among(database: Database, component_name: str, command_ids: Select[Any]) -> set[str]:
     """Return the types of the waiting tasks that have one of the ids that a subquery selects."""
     query = select(retries.c.task_type).where(
-        retries.c.component == component_name,
+        is_row_of(component_name),
         retries.c.command_id.in_(command_ids),
         IS_TASK.is_(true()),  # Otherwise the planner might read the index of all tasks.
     )

@@ -5,12 +5,11 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import ColumnElement, Select, bindparam, case, select
+from sqlalchemy import ColumnElement, Select, bindparam, case, select, true
 
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.joins import is_awaited
 from persistence.tables import retries
 from persistence.waiting.encoding import (
@@ -19,6 +18,7 @@ from persistence.waiting.encoding import (
     NEXT_TIME,
 )
 from persistence.waiting.kinds import Reason, place_at
+from persistence.waiting.lookups import IS_LISTED_COMMAND
 from persistence.waiting.states import WaitState, is_running_task, state_at
 from persistence.waiting.store import (
     notify_consumer_of_due_command,
@@ -135,10 +135,9 @@ def _select_by_ids(component_name: str, condition: ColumnElement[bool]) -> Selec
     time = NEXT_TIME.label("time")
     columns = (retries.c.id, retries.c.command_id, retries.c.line, retries.c.task_type, time)
     return select(*columns).where(
-        retries.c.component == component_name,
+        IS_LISTED_COMMAND.params(own=component_name),
         is_awaited(retries),
-        ColumnInListCondition(retries.c.command_id),
-        condition,
+        condition.is_(true()),  # Otherwise the planner might choose an index for it.
     )
 
 

@@ -13,7 +13,7 @@ from persistence.engine.bulk import InsertBuffer, Notification, RowValues, Write
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import EARLIEST_TIME
-from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
+from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.store import Inbox
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
@@ -36,6 +36,7 @@ from persistence.waiting.kinds import (
     WaitKind,
     place_at,
 )
+from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
 from persistence.waiting.wait_lists import (
     make_wait_list_heads_due,
     select_keys_with_wait_list,
@@ -167,7 +168,7 @@ class WaitingCommandStore(InsertBuffer):
         if new := self._unwritten_row(command_id, attempt):
             values = [new.get(column.name) for column in WAITING_COMMAND_COLUMNS]
             return decode_row(values), StoredCommand(new["body"], new["properties"])
-        parameters = {"component": self._component_name, "command": command_id, "attempt": attempt}
+        parameters = {"own": self._component_name, "command": command_id, "attempt": attempt}
         for row in self._transaction.read(
             _SELECT_WAITING_ATTEMPT_FOR_UPDATE if lock else _SELECT_WAITING_ATTEMPT, parameters
         ):
@@ -300,22 +301,18 @@ def notify_task_processes(connection: sa.Connection, component_name: str) -> Non
 
 _PG_NOTIFY_STATEMENT = sa.select(sa.func.pg_notify(sa.bindparam("channel"), ""))
 _SELECT_WAITING_ATTEMPT = (
-    select_filtered_by_component(
-        retries, *WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties
-    )
+    sa.select(*WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties)
+    .where(IS_OWN_ROW)
     .where(retries.c.command_id == sa.bindparam("command"))
     .where(retries.c.attempt == sa.bindparam("attempt"))
     .limit(1)
 )
 _SELECT_WAITING_ATTEMPT_FOR_UPDATE = _SELECT_WAITING_ATTEMPT.with_for_update()
-# Not by the component: without fresh statistics, PostgreSQL would read all rows that it has.
 _SELECT_EXISTING_ROW_IDS = sa.select(retries.c.id).where(ColumnInListCondition(retries.c.id))
 _LOCK_WAITING_COMMAND_ROWS = _SELECT_EXISTING_ROW_IDS.add_columns(
     retries.c.askers, retries.c.due_at
 ).with_for_update(skip_locked=True)
-_SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(
-    retries.c.component == sa.bindparam("own"), ColumnInListCondition(retries.c.command_id)
-)
+_SELECT_ROW_IDS_OF_COMMANDS = sa.select(retries.c.id, retries.c.command_id).where(IS_LISTED_COMMAND)
 # In updates and deletions, no parameter may have the name of a column.
 _UPDATE_WAITING_COMMAND_BY_ID = retries.update().where(retries.c.id == sa.bindparam("row"))
 _POSTPONE_WAITING_COMMAND = _UPDATE_WAITING_COMMAND_BY_ID.values(
@@ -327,7 +324,5 @@ _UPDATE_REPLY_ADDRESSES_STATEMENT = _UPDATE_WAITING_COMMAND_BY_ID.values(
     askers=sa.bindparam("addresses", type_=retries.c.askers.type)
 )
 _DELETE_SETTLED_WAITING_COMMANDS = (
-    retries.delete()
-    .where(retries.c.component == sa.bindparam("own"), ColumnInListCondition(retries.c.command_id))
-    .returning(retries.c.line)
+    retries.delete().where(IS_LISTED_COMMAND).returning(retries.c.line)
 )

@@ -24,6 +24,7 @@ from persistence.tables import retries
 from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
 from persistence.waiting.encoding import IS_TRIED_TASK, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import WaitingCommand
+from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.task_pauses import TaskPause, is_type_paused, read_pauses
 from persistence.waiting.task_rates import Pace, RateRow
@@ -167,7 +168,7 @@ class TaskClaimer:
         began_at = sa.func.coalesce(retries.c.task_began_at, NOW_BIND_PARAMETER)
         statement = (
             retries.update()
-            .where(_IS_OWN_ROW, retries.c.command_id == command_id)
+            .where(IS_OWN_ROW, retries.c.command_id == command_id)
             .values(task_lease=lease_id, task_began_at=began_at)
             .returning(retries.c.task_type, retries.c.body, retries.c.properties)
         )
@@ -243,8 +244,6 @@ def _crash_limit(with_suspects: bool) -> int:
     return _ANY_CRASH_COUNT if with_suspects else SUSPECT_CRASH_COUNT
 
 
-# In updates, no parameter may have the name of a column.
-_IS_OWN_ROW = retries.c.component == sa.bindparam("own", type_=sa.Text)
 _IS_BELOW_CRASH_LIMIT = retries.c.starts < sa.bindparam("crash_limit", type_=sa.Integer)
 
 
@@ -252,7 +251,7 @@ _IS_BELOW_CRASH_LIMIT = retries.c.starts < sa.bindparam("crash_limit", type_=sa.
 def _select_first_tasks(type_count: int) -> sa.Executable:
     def select_first(index: int) -> sa.Select[Any]:
         query = sa.select(retries.c.task_type, retries.c.task_due_at, retries.c.id).where(
-            _IS_OWN_ROW,
+            IS_OWN_ROW,
             retries.c.task_type == sa.bindparam(f"type_{index}"),
             starts_at(retries.c.task_due_at, suffix=f"_{index}"),
             # The index keeps the lease ends of finished tasks for as long as a snapshot is held.
@@ -269,7 +268,7 @@ def _select_first_tasks(type_count: int) -> sa.Executable:
 def _build_claim_statement(is_postgresql: bool) -> sa.Executable:
     candidates = (
         sa.select(retries.c.id, retries.c.starts)
-        .where(_IS_OWN_ROW, retries.c.task_type == sa.bindparam("type"), _IS_BELOW_CRASH_LIMIT)
+        .where(IS_OWN_ROW, retries.c.task_type == sa.bindparam("type"), _IS_BELOW_CRASH_LIMIT)
         .where(~is_type_paused(sa.bindparam("own"), sa.bindparam("type")))
         .where(starts_at(retries.c.task_due_at), retries.c.task_due_at <= NOW_BIND_PARAMETER)
         .order_by(retries.c.task_due_at, retries.c.id)
@@ -300,7 +299,7 @@ def _build_release_statement(is_postgresql: bool) -> sa.Executable:
     # One locked row must not keep the others from being released before the process exits.
     leased_ids = (
         sa.select(retries.c.id)
-        .where(_IS_OWN_ROW, IS_TRIED_TASK)
+        .where(IS_OWN_ROW, IS_TRIED_TASK)
         .where(ColumnInListCondition(retries.c.task_lease))
         .with_for_update(skip_locked=True)
     )
@@ -312,13 +311,9 @@ def _build_release_statement(is_postgresql: bool) -> sa.Executable:
     )
 
 
-_SELECT_TASK_IDS = sa.select(retries.c.command_id).where(
-    _IS_OWN_ROW, ColumnInListCondition(retries.c.command_id)
-)
+_SELECT_TASK_IDS = sa.select(retries.c.command_id).where(IS_LISTED_COMMAND)
 _LOCK_TASKS = (
-    sa.select(*WAITING_COMMAND_COLUMNS)
-    .where(_IS_OWN_ROW, ColumnInListCondition(retries.c.command_id))
-    .with_for_update(skip_locked=True)
+    sa.select(*WAITING_COMMAND_COLUMNS).where(IS_LISTED_COMMAND).with_for_update(skip_locked=True)
 )
 _SCHEDULE_RETRY = (
     retries.update()

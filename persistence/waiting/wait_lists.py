@@ -147,9 +147,9 @@ def _build_update_making_heads_due(is_postgresql: bool) -> sa.Update:
     firsts = select_first_rows_per_wait_list(
         select_ids_in_wait_list, [retries.c.id], is_postgresql=is_postgresql
     )
-    stalled = firsts.where(retries.c.due_at == NEVER_DUE_TIMESTAMP).with_for_update(
-        skip_locked=True
-    )
+    # `IS TRUE` keeps the plan on the primary key.
+    waits_for_turn = (retries.c.due_at == NEVER_DUE_TIMESTAMP).is_(sa.true())
+    stalled = firsts.where(waits_for_turn).with_for_update(skip_locked=True)
     return (
         retries.update()
         .where(row_id_in_subquery(stalled, is_postgresql))
