@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
+from persistence.engine.lookups import ByKey
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.status import SELECT_OLDEST_ENDED_TIME, select_oldest_ended
@@ -22,15 +23,16 @@ _oldest = select_oldest_ended(sa.bindparam("limit")).subquery()
 _SELECT_EXPIRED_COMMAND_IDS = sa.select(_oldest.c.command_id).where(
     _oldest.c.recorded_at < sa.bindparam("border")
 )
-_delete_own = (
-    inbox.delete().where(inbox.c.component == sa.bindparam("own")).returning(inbox.c.recorded_at)
-)
+_is_own = inbox.c.component == sa.bindparam("own")
+_delete = inbox.delete().returning(inbox.c.recorded_at)
 # PostgreSQL looks up an array of ids in the primary key. With `IN`, it may read the whole inbox.
 _expired_id_array = sa.func.array(_SELECT_EXPIRED_COMMAND_IDS.scalar_subquery())
 INBOX_PURGE_RULE = PurgeRule(
-    (_delete_own.where(inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS)),),
+    (_delete.where(_is_own, inbox.c.command_id.in_(_SELECT_EXPIRED_COMMAND_IDS)),),
     initial_mark=EARLIEST_TIME,
-    on_postgresql=(_delete_own.where(inbox.c.command_id == sa.any_(_expired_id_array)),),
+    on_postgresql=(
+        _delete.where(ByKey(inbox, _is_own, inbox.c.command_id == sa.any_(_expired_id_array))),
+    ),
 )
 
 _first_subjects = (
