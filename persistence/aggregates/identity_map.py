@@ -31,6 +31,7 @@ from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
+from persistence.engine.lookups import ByKey
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import removed
 
@@ -50,18 +51,19 @@ IMMUTABLE_TYPES = (
 )
 
 _REMOVED_ID_AND_VERSION_COLUMNS = removed.c.aggregate_id, removed.c.version
-_WHERE_REMOVED_AGGREGATE_IDS = (
+_WHERE_REMOVED_AGGREGATE_IDS = ByKey(
+    removed,
     removed.c.component == bindparam("component"),
     removed.c.aggregate_type == bindparam("aggregate_type"),
     ColumnInListCondition(removed.c.aggregate_id),
 )
 _SELECT_REMOVED_VERSIONS = (
     select(*_REMOVED_ID_AND_VERSION_COLUMNS)
-    .where(*_WHERE_REMOVED_AGGREGATE_IDS)
+    .where(_WHERE_REMOVED_AGGREGATE_IDS)
     .execution_options(of_unit_of_work=True)
 )
 _DELETE_REMOVED_VERSIONS = (
-    delete(removed).where(*_WHERE_REMOVED_AGGREGATE_IDS).returning(*_REMOVED_ID_AND_VERSION_COLUMNS)
+    delete(removed).where(_WHERE_REMOVED_AGGREGATE_IDS).returning(*_REMOVED_ID_AND_VERSION_COLUMNS)
 )
 
 

@@ -12,6 +12,7 @@ from persistence.config.masking import map_json_strings, mask_secrets
 from persistence.engine.bulk import InsertBuffer, update_rows
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors
+from persistence.engine.paging import without_index
 from persistence.engine.queries import ColumnInListCondition, select_filtered_by_component
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
@@ -127,15 +128,14 @@ class DeadLetterStore(InsertBuffer):
         column = _dead_letter_columns.command_id
         # A sender's refused message can have such an id too, but not this header.
         schedule = _dead_letter_columns.properties[("headers", SCHEDULE_HEADER)].as_string()
-        query = select_filtered_by_component(dead_letters, column).where(
-            ColumnInListCondition(column), schedule.is_not(None)
-        )
-        parameters = {"component": self._component_name, "ids": list(command_ids)}
+        is_own = without_index(_dead_letter_columns.component) == self._component_name
+        query = select(column).where(ColumnInListCondition(column), is_own, schedule.is_not(None))
+        parameters = {"ids": list(command_ids)}
         return {row.command_id for row in self._transaction.read(query, parameters)}
 
     def lock(self, letter_ids: Iterable[int]) -> dict[int, DeadLetterView]:
         conditions = (
-            _dead_letter_columns.component == self._component_name,
+            without_index(_dead_letter_columns.component) == self._component_name,
             ColumnInListCondition(_dead_letter_columns.id),
         )
         query = (
