@@ -20,6 +20,7 @@ from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_
 from persistence.tables import JOINED_ROW_SQL, retries
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import Dated, WaitingCommand
+from persistence.waiting.lookups import is_row_of
 
 # Returns the query for the ids of one part of the list with the given key, in their order.
 SelectWaitListPartFunction = Callable[[sa.ColumnElement[Any]], sa.Select[Any]]
@@ -33,6 +34,9 @@ _retries_table_alias = retries.alias("in_list")
 _IS_OWN_ROW = sa.func.coalesce(
     _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, sa.false(), type_=sa.Boolean
 )
+# Comparing `due_at` alone would imply the condition of `ix_retries_due`, and allow a scan of that.
+_POSITION = sa.tuple_(_retries_table_alias.c.due_at, _retries_table_alias.c.id)
+_END_OF_PRESENT = sa.tuple_(NOW_BIND_PARAMETER, sa.literal_column(str(2**63 - 1), sa.BigInteger))
 
 
 def wait_list_query_parameters(
@@ -45,7 +49,7 @@ def wait_list_query_parameters(
 def select_ids_in_wait_list(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Build a SELECT of the ids of the commands queued in one aggregate's wait list, in order."""
     query = sa.select(_retries_table_alias.c.id).where(
-        _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER,
+        is_row_of(_COMPONENT_BIND_PARAMETER, _retries_table_alias),
         _retries_table_alias.c.line == key,
     )
     return query.order_by(_retries_table_alias.c.place, _retries_table_alias.c.id).correlate_except(
@@ -57,7 +61,7 @@ def select_due_scheduled_ids(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """Build a SELECT of the ids of one aggregate's scheduled commands whose date has come."""
     query = sa.select(_retries_table_alias.c.id).where(
         _retries_table_alias.c.joins == key,
-        _retries_table_alias.c.due_at <= NOW_BIND_PARAMETER,
+        _POSITION <= _END_OF_PRESENT,
         _IS_OWN_ROW,
     )
     return query.order_by(
@@ -72,7 +76,7 @@ def select_ids_ahead_of_clock(key: sa.ColumnElement[Any]) -> sa.Select[Any]:
     """
     query = sa.select(_retries_table_alias.c.id).where(
         _retries_table_alias.c.joins == key,
-        _retries_table_alias.c.due_at > NOW_BIND_PARAMETER,
+        _POSITION > _END_OF_PRESENT,
         sa.text(JOINED_ROW_SQL),
         _IS_OWN_ROW,
     )
@@ -170,7 +174,7 @@ def select_wait_list_keys(limit: int) -> sa.Select[Any]:
 
     def first_key(condition: sa.ColumnElement[bool]) -> sa.ColumnElement[Any]:
         query = sa.select(_retries_table_alias.c.line).where(
-            _retries_table_alias.c.component == _COMPONENT_BIND_PARAMETER, condition
+            is_row_of(_COMPONENT_BIND_PARAMETER, _retries_table_alias), condition
         )
         return (
             query.order_by(_retries_table_alias.c.line)

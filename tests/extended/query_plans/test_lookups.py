@@ -189,3 +189,25 @@ def test_no_statement_scans_a_table_or_an_index(postgresql_copies, postgresql_ur
 
                 database.read(text("SELECT max(body) FROM outbox"))
                 assert len(scans) == 1, "a scan is noticed"
+
+
+def test_a_wait_list_is_found_by_its_aggregate_if_hardly_any_row_seems_due(
+    postgresql_copies, postgresql_url
+):
+    url = postgresql_copies().url
+    with Database(url) as database, connect(url) as owner, connect(url) as backup:
+        notes = Notes(database)
+        hold_snapshot(backup)
+        for step in (
+            "ALTER TABLE retries SET (autovacuum_enabled = false)",
+            FILL.format(component="tests", count=15_000).replace("+ interval", "- interval"),
+            "DELETE FROM retries",
+            FILL.format(component="tests", count=1000),
+            "DELETE FROM retries WHERE id IN (SELECT id FROM retries WHERE joins NOTNULL OFFSET 3)",
+            "ANALYZE retries",
+        ):
+            owner.execute(text(step))
+
+        with recording_scans(database, "force_custom_plan") as scans:
+            assert notes.apply(notes.sent("plain")) == {"applied": 1}
+        assert scans == []
