@@ -19,10 +19,10 @@ from persistence.engine.personal_data import (
     parse_column,
     read_by_ids,
 )
-from persistence.engine.queries import ColumnInListCondition
 from persistence.inbox.encoding import Subject, decode_details
 from persistence.inbox.reader import is_outcome_of
 from persistence.inbox.results import FAILED
+from persistence.inbox.store import IS_LISTED_ENTRY
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import further_subjects, inbox
 
@@ -129,15 +129,14 @@ def find_inbox_rows(
 ) -> Pages:
     """Yield the keys of these commands, unless they are erased, as `INBOX_PERSONAL_DATA` would."""
     query = sa.select(inbox.c.command_id.label("key_command_id")).where(_HAS_DATA)
-    query = query.order_by(inbox.c.command_id)
-    return map(FoundRows, _read_by_ids(database, component_name, query, command_ids))
+    for page in _read_by_ids(database, component_name, query, command_ids):
+        yield FoundRows(sorted(page))
 
 
 def _read_by_ids(
     database: Database, component_name: str, query: sa.Select[Any], command_ids: Collection[UUID]
 ) -> Iterator[Rows]:
-    is_listed = ColumnInListCondition(inbox.c.command_id)
-    query = query.where(inbox.c.component == component_name, is_listed)
+    query = query.where(IS_LISTED_ENTRY.params(component=component_name))
     return read_by_ids(database, query, command_ids)
 
 

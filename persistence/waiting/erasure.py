@@ -34,6 +34,7 @@ from persistence.waiting.encoding import (
     MESSAGE_TYPE,
     decode_reply_addresses,
 )
+from persistence.waiting.lookups import IS_LISTED_COMMAND
 from persistence.waiting.reader import is_command_of
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
 
@@ -141,8 +142,7 @@ class RowsOfAggregate:
             yield FoundRows(rows[start : start + IDS_PER_PAGE])
 
     def _find_commands(self, command_ids: Collection[UUID]) -> Iterator[Any]:
-        is_listed = ColumnInListCondition(retries.c.command_id)
-        query = sa.select(_KEY).where(retries.c.component == self._component_name, is_listed)
+        query = sa.select(_KEY).where(IS_LISTED_COMMAND.params(own=self._component_name))
         for page in read_by_ids(self._database, query, command_ids):
             yield from page
 

@@ -10,7 +10,7 @@ from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FromEvent
 from schemas.codec import uuid_or_none
 from schemas.errors import Undecodable
-from schemas.json_body import parse_json_body
+from schemas.json_body import parse_foreign_json_body
 from worker.amqp.foreign_events import envelope_of
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
@@ -123,5 +123,5 @@ def is_event_naming(
     values = [*named_values("", envelope.headers)]
     values += named_values("", envelope.routing_key.split("."))
     with suppress(Undecodable):  # A body that is no JSON has no fields.
-        values += named_values("", parse_json_body(stored.body))
+        values += named_values("", parse_foreign_json_body(stored.body))
     return has_id_among(component, aggregate, values)
