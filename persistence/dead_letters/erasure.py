@@ -9,13 +9,13 @@ import sqlalchemy as sa
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.engine.database import Database
 from persistence.engine.paging import (
-    IDS_PER_PAGE,
     build_id_in_list_condition,
     read_query_in_pages,
     without_index,
 )
 from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import (
+    SEARCHED_ROWS_PER_PAGE,
     DeletableData,
     changed_columns,
     parse_column,
@@ -23,7 +23,8 @@ from persistence.engine.personal_data import (
 )
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import dead_letters
-from persistence.waiting.erasure import cause_in, redact_error_headers
+from persistence.waiting.encoding import CAUSE_HEADER
+from persistence.waiting.erasure import redact_error_headers
 
 _KIND_OF_REUSED_ID = "command-id-reused"  # Such a message is not the command that has its id.
 
@@ -46,7 +47,7 @@ class _DeadMessages(DeletableData):
         properties = parse_column(row.properties)
         stored = row._asdict() | {"errors": errors, "properties": properties}
         redacted = {
-            "reason": search.redact_error(row.reason),
+            "reason": search.redact_failure(row.kind, row.reason),
             "traceback": row.traceback and search.redact_error(row.traceback),
             "errors": search.redact_field_errors(errors),
             "properties": redact_error_headers(properties, search),
@@ -75,14 +76,23 @@ def read_dead_follow_ups(
     """Return the ids of those follow-ups of these commands that are dead letters."""
     columns = dead_letters.c
     causes = set(map(str, cause_ids))
-    query = sa.select(columns.id, columns.command_id, cause_in(columns.properties).label("cause"))
+    # As text, because PostgreSQL refuses to look into some JSON that an import can store.
+    properties = sa.cast(columns.properties, sa.Text).label("properties")
+    query = sa.select(columns.id, columns.command_id, properties)
     query = query.where(without_index(columns.component) == component_name)
     return {
         row.command_id
-        for page in read_query_in_pages(database, query, IDS_PER_PAGE, columns.id)
+        for page in read_query_in_pages(database, query, SEARCHED_ROWS_PER_PAGE, columns.id)
         for row in page
-        if row.command_id and row.cause in causes
+        if row.command_id and _cause_in(row.properties) in causes
     }
+
+
+def _cause_in(stored_properties: str) -> str | None:
+    match parse_column(stored_properties):
+        case {"headers": dict(headers)}:
+            return str(headers.get(CAUSE_HEADER))
+    return None
 
 
 def is_letter_of_commands(

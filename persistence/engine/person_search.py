@@ -5,6 +5,10 @@ A stored message has three kinds of text:
 - A *value* belongs to its row. If it mentions the person, the whole row is theirs.
 - An *error* may quote anybody, and is full of other words. Only its matching lines are erased.
 - The names of fields and types, and what the component adds, belong to nobody.
+
+Some texts are mostly technical words, but may hold data: a key that no schema declares, the name of
+a sender, or the component's diagnosis of a message. A short name is part of many such words, so
+there it counts only as a whole.
 """
 
 import json
@@ -25,6 +29,7 @@ from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSe
 Outline = Mapping[str, Any]
 
 MAX_COUNTED_WORDS = 10_000
+MAX_SHORT_NAME_CHARACTERS = 4
 _MAX_CACHED_TEXTS = 10_000
 _MAX_CACHED_LENGTH = 200
 _MAX_SHOWN_NEIGHBOURS = 20  # characters on each side of a match
@@ -47,6 +52,8 @@ _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 
 # The form of a field's name, a header, a type or a routing key. `Ann Lee` or an address is data.
 _TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
+_MEDIA_TYPE = re.compile(r"(application|text)/[a-z0-9.+-]+(; ?charset=[\w-]+)?")
+_HEX_TOKEN = re.compile("[0-9a-f]{32,}", re.IGNORECASE)
 _QUOTED_KEY = re.compile(rb'"(\w+)"\s*:')
 # The parts that Python and the component add to an error: headings, frames and classes.
 _CODE_IN_ERROR = re.compile(
@@ -59,6 +66,7 @@ _CODE_IN_ERROR = re.compile(
 
 # The properties and headers that hold only names, versions, times, or the state of the attempts.
 _OWN_PROPERTIES = ("type", "content_type", "content_encoding", "timestamp", "sent-as")
+_SENDER_PROPERTIES = ("user_id", "app_id", "reply_to")  # the same in all messages of a service
 _OWN_HEADER = re.compile(
     r"retry-.*|(schema|expected|new|aggregate)-version|aggregate-type|type|deliver-at|x-delay"
     r"|traceparent|republished|unreadable-headers"
@@ -80,10 +88,12 @@ _BUILTIN_TYPES = {
 }
 _OWN_BUILTIN_FIELDS = ("command_type", "code", "reason", "schedule", "aggregates", "skipped")
 _TYPES_WITH_REASON = (messages.CommandRejected.__name__, messages.CommandFailed.__name__)
+# The codes of failures whose reason is an exception of the project, not our own diagnosis.
+_CODES_OF_EXCEPTIONS = ("failed", "rejected")
 # The parameters of an operator's action that hold only names and hashes.
 _OWN_PARAMETERS = (
     *("type", "types", "kind", "aggregate_type", "aggregates", "group"),
-    *("changed", "from", "to", "page"),
+    *("changed", "corrected", "from", "to", "page"),
 )
 
 
@@ -115,6 +125,9 @@ class _Match(NamedTuple):
     is_whole: bool
 
 
+_FindWords = Callable[[str], list[str]]
+
+
 class PersonSearch:
     """Tells which values and messages mention a person, and redacts errors that do.
 
@@ -126,10 +139,12 @@ class PersonSearch:
         self.words = Counter[str]()
         self._text = PersonalDataSearch(text)
         self._declarations = declarations
+        self._is_short = len(text) <= MAX_SHORT_NAME_CHARACTERS
+        self._is_id = bool(self._text.uuid or _HEX_TOKEN.fullmatch(text))
         # Most rows repeat the same keys and short values.
         self._cached_matches = lru_cache(_MAX_CACHED_TEXTS)(self._find_matches)
         names = (*declarations.names, *declarations.types)
-        self._is_declared = any(map(self._whole_words, names))
+        self._is_declared = any(match.is_whole for name in names for match in self._matches(name))
 
     def may_be_in(self, *columns: str | bytes | None) -> bool:
         """Tell, without parsing them, whether stored columns have the text anywhere."""
@@ -147,8 +162,9 @@ class PersonSearch:
         """Tell whether a sender has put the person's data where the name of a type belongs."""
         return self._count(self._words_in_type(type_))
 
-    def is_in_routing_key(self, key: str) -> bool:
-        return self._count(self._words_in_name(key))
+    def is_in_name(self, name: str) -> bool:
+        """Tell whether a routing key or the name of a sender mentions the person."""
+        return self._count(self._words_in_name(name))
 
     def is_in_properties(self, properties: Mapping[str, Any]) -> bool:
         return self._count(self._words_in_properties(properties))
@@ -176,18 +192,26 @@ class PersonSearch:
 
     def redact_error(self, error: str) -> str:
         """Replace each line of an error or a traceback that mentions the person."""
-        if not (self.may_be_in(error) and self._matches(_quoted_in(error))):
-            return error
-        rest = "\n".join(map(self._redact_line, error.split("\n")))
-        # A name may be broken across lines.
-        return self._redact_line(rest)
+        return self._redact_lines(error, self._words_in_error)
+
+    def redact_failure(self, code: str, reason: str) -> str:
+        """Redact the reason of a dead letter or of a `CommandFailed`, given its kind or code."""
+        if code in _CODES_OF_EXCEPTIONS:
+            return self.redact_error(reason)
+        return self._redact_diagnosis(reason)
 
     def redact_field_errors(self, errors: Any) -> Any:
         """Redact the validation errors of a message, which are listed by the paths of fields."""
-        errors = map_json_strings(errors, self.redact_error)
+        errors = map_json_strings(errors, self._redact_diagnosis)
         if not isinstance(errors, dict):
             return errors
-        return {self.redact_error(path): texts for path, texts in errors.items()}
+        redacted: dict[str, Any] = {}
+        for path, texts in errors.items():
+            new_path = self._redact_diagnosis(path)
+            if new_path in redacted:  # Several paths have become the placeholder.
+                new_path = f"{new_path} {len(redacted)}"
+            redacted[new_path] = texts
+        return redacted
 
     def redact_reason(self, type_: str | None, body: str) -> str:
         """Redact the reason in the body of an outcome. Return any other body as it is."""
@@ -195,7 +219,9 @@ class PersonSearch:
             return body
         content = _as_dict(_parse(body))
         reason = str(content.get("reason", ""))
-        redacted = self.redact_error(reason)
+        is_rejection = type_ == messages.CommandRejected.__name__
+        code = "rejected" if is_rejection else content.get("code", "")
+        redacted = self.redact_failure(code, reason)
         if redacted == reason:
             return body
         return json.dumps(content | {"reason": redacted}, separators=(",", ":"))
@@ -204,18 +230,30 @@ class PersonSearch:
         """Replace a note that mentions the person, or each such parameter of an action."""
         if not isinstance(remark, dict):
             return map_json_strings(remark, self._redact_value)
-        return {
-            name: value if name in _OWN_PARAMETERS else self.redact_remark(value)
-            for name, value in remark.items()
-        }
+        return {name: self._redact_parameter(name, value) for name, value in remark.items()}
+
+    def _redact_parameter(self, name: str, value: Any) -> Any:
+        if name == "cause":  # the type and the error of a group of commands
+            return map_json_strings(value, self.redact_error)
+        return value if name in _OWN_PARAMETERS else self.redact_remark(value)
 
     def _redact_value(self, value: str) -> str:
         is_own = value == REDACTION_PLACEHOLDER or value.startswith(_BROKER_QUEUE_PREFIX)
         is_found = not is_own and self.is_in_values(value)
         return REDACTION_PLACEHOLDER if is_found else value
 
-    def _redact_line(self, line: str) -> str:
-        is_found = self._count(self._words_in_value(_quoted_in(line)))
+    def _redact_diagnosis(self, diagnosis: str) -> str:
+        return self._redact_lines(diagnosis, self._words_in_technical_text)
+
+    def _redact_lines(self, text: str, find_words: _FindWords) -> str:
+        if not (self.may_be_in(text) and find_words(_quoted_in(text))):
+            return text
+        rest = "\n".join(self._redact_line(line, find_words) for line in text.split("\n"))
+        # A name may be broken across lines.
+        return self._redact_line(rest, find_words)
+
+    def _redact_line(self, line: str, find_words: _FindWords) -> str:
+        is_found = self._count(find_words(_quoted_in(line)))
         return REDACTION_PLACEHOLDER if is_found else line
 
     # Finding words
@@ -234,10 +272,11 @@ class PersonSearch:
     def _words_in_properties(self, properties: Mapping[str, Any]) -> Iterator[str]:
         yield from self._words_in_type(str(properties.get("type", "")))
         for name, value in properties.items():
-            is_broker_queue = name == "reply_to" and str(value).startswith(_BROKER_QUEUE_PREFIX)
             if name == "headers" and isinstance(value, dict):
                 yield from self._words_in_headers(value)
-            elif name not in _OWN_PROPERTIES and not is_broker_queue:
+            elif name in _SENDER_PROPERTIES and isinstance(value, str):
+                yield from self._words_in_name(value)
+            elif name not in _OWN_PROPERTIES:
                 yield from self._words_in_json(value, {})
 
     def _words_in_headers(self, headers: Mapping[str, Any]) -> Iterator[str]:
@@ -276,8 +315,11 @@ class PersonSearch:
         elif isinstance(value, list):
             for item in value:
                 yield from self._words_in_json(item, outline)
-        elif not (value is None or isinstance(value, bool) or value in self._declarations.types):
+        elif not (value is None or isinstance(value, bool) or self._is_name_of_type(str(value))):
             yield from self._words_in_value(str(value))
+
+    def _is_name_of_type(self, value: str) -> bool:
+        return value in self._declarations.types or bool(_MEDIA_TYPE.fullmatch(value))
 
     def _words_in_member(self, key: str, member: Any, outline: Outline) -> Iterator[str]:
         if "additionalProperties" in outline:
@@ -290,17 +332,24 @@ class PersonSearch:
             yield from self._words_in_json(member, {})
 
     def _words_in_name(self, name: str) -> Iterator[str]:
-        """Search a key of which no schema tells whether it is a name or data.
-
-        If it looks like a name, only a whole word counts, and none that the project uses in names.
-        """
+        """Search a text of which no schema tells whether it is a name or data."""
+        is_known = name in self._declarations.names or name in self._declarations.types
+        if is_known or name.startswith(_BROKER_QUEUE_PREFIX):
+            return
         if not _TECHNICAL_NAME.fullmatch(name):
             yield from self._words_in_value(name)
         elif not self._is_declared:
-            yield from self._whole_words(name)
+            yield from self._words_in_technical_text(name)
 
-    def _whole_words(self, name: str) -> list[str]:
-        return [match.word for match in self._matches(name) if match.is_whole]
+    def _words_in_technical_text(self, text: str) -> list[str]:
+        if self._is_short:
+            return [match.word for match in self._matches(text) if match.is_whole]
+        return self._words_in_error(text)
+
+    def _words_in_error(self, error: str) -> list[str]:
+        """Return the words that match, except the names of fields that only contain the text."""
+        names = self._declarations.names
+        return [word for word, is_whole in self._matches(error) if is_whole or word not in names]
 
     def _words_in_value(self, value: str | bytes) -> list[str]:
         return [match.word for match in self._matches(value)]
@@ -315,7 +364,7 @@ class PersonSearch:
         for reading in self._text.readings(value):
             if not reading.pattern.search(reading.folded):
                 continue
-            wholes = [] if self._text.uuid else _spans_of_uuids_and_times(reading.folded)
+            wholes = [] if self._is_id else _spans_of_uuids_and_times(reading.folded)
             for found in reading.pattern.finditer(reading.folded):
                 edges = found.span()
                 if not any(_is_inside_span(wholes, edge) for edge in edges):

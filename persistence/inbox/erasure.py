@@ -1,5 +1,6 @@
 """Finds and erases the personal data in the inbox, for `worker forget`."""
 
+import json
 from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -50,7 +51,7 @@ class _Outcomes(ErasableData):
         finds = [
             search.is_in_values(row.command_id, row.subject_id, related_ids),
             search.is_in_type(row.type or ""),
-            search.is_in_routing_key(outcome.get("routing_key") or ""),
+            search.is_in_name(outcome.get("routing_key") or ""),
         ]
         first = [OutgoingMessage.from_stored(outcome)] if outcome else []
         for message in (*first, *decode_details(outcome).further_events):
@@ -63,12 +64,19 @@ class _Outcomes(ErasableData):
         if not outcome:
             return {}
         redacted = outcome | {"body": search.redact_reason(outcome["type"], outcome["body"])}
-        if outcome.get("error"):
-            redacted["error"] = search.redact_error(outcome["error"])
+        error = outcome.get("error")
+        if error and error == _reason_in(outcome):
+            redacted["error"] = _reason_in(redacted)
+        elif error:
+            redacted["error"] = search.redact_error(error)
         return {} if redacted == outcome else {"outcome": redacted}
 
     def _is_searched(self, component_name: str) -> sa.ColumnElement[bool]:
         return super()._is_searched(component_name) & _HAS_DATA
+
+
+def _reason_in(outcome: dict[str, Any]) -> Any:
+    return json.loads(outcome["body"]).get("reason")
 
 
 INBOX_PERSONAL_DATA = _Outcomes(inbox)

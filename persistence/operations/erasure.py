@@ -104,7 +104,7 @@ class PersonalDataEraser:
 
     Args:
         database: The component's database.
-        component: The component's name.
+        component_name: The component's name.
         read_database: The same database, opened for long reads.
         text: A name, a number or an id that identifies the person.
         declarations: The project's fields and types, whose names are not searched.
@@ -184,7 +184,7 @@ class AggregateDataEraser(PersonalDataEraser):
 
     Args:
         database: The component's database.
-        component: The component's name.
+        component_name: The component's name.
         read_database: The same database, opened for long reads.
         aggregate: The aggregate.
         mapping: The mapping of its kind.

@@ -81,12 +81,6 @@ def redact_error_headers(properties: Any, search: PersonSearch) -> Any:
     return properties | {"headers": headers | errors}
 
 
-def cause_in(properties: sa.ColumnElement[Any]) -> sa.ColumnElement[str]:
-    """Select the id of a follow-up's cause from its stored properties, as text."""
-    cause: sa.ColumnElement[str] = properties["headers", CAUSE_HEADER].as_string()
-    return cause
-
-
 class FoundCommand(NamedTuple):
     """A waiting command that has personal data."""
 
@@ -163,7 +157,7 @@ class RowsOfAggregate:
     def _select_caused(self, row_ids: list[int], history: HistoryIds) -> Iterator[int]:
         """Yield the rows that the aggregate has caused. Releases before 0.6 tell only that."""
         causes = set(map(str, history.own))
-        cause = cause_in(retries.c.properties).label("cause")
+        cause = retries.c.properties["headers", CAUSE_HEADER].as_string().label("cause")
         query = sa.select(retries.c.id, cause).where(_HAS_LISTED_ID)
         for page in read_by_ids(self._database, query, row_ids):
             yield from (row.id for row in page if row.cause in causes)

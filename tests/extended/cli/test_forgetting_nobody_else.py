@@ -99,6 +99,38 @@ def found(*words: str) -> dict[str, int]:
     return as_json("forget", *words, "--dry-run")["rows"]
 
 
+@on_sqlite
+def test_short_names_match_neither_the_name_of_a_service_nor_our_diagnoses(club):
+    service = {"user_id": "billing", "app_id": "frontend", "reply_to": "checkout.replies"}
+    club.join(properties={"headers": NEXT_YEAR, **service})
+    club.join(OTHER, timestamp="today")
+    club.deliver("member.Join", b"{", message_id=str(uuid4()))
+    club.publish({"datacontenttype": "application/json"})
+    assert "timestamp: Not a valid" in str(club.stored())
+    for text in ("Lin", "Ron", "Eck", "Tim", "Stamp", "Val", "Son", "Cat"):
+        assert run("forget", text, "--dry-run") == "Nothing to forget.\n", text
+
+
+@on_sqlite
+def test_a_longer_name_is_found_inside_technical_names(club):
+    club.publish({}, "bill.max_mustermann")
+    club.publish({"by_user": {"max-mustermann": 1}})
+    club.join(max_mustermann=1, erika_mustermann=2)
+    club.join(properties={"headers": NEXT_YEAR, "user_id": "mmustermann"})
+    assert found("mustermann") == {"retries": 1, "dead_letters": 3, "inbox": 1}
+
+
+@pytest.mark.parametrize("database", ["postgresql"], indirect=True)
+def test_an_imported_header_that_postgresql_cannot_read_stops_no_erasure(club, tmp_path):
+    club.join()
+    club.deliver("member.Join", b"{", headers={"note": "PLACE"})
+    file = tmp_path / "letters.jsonl"
+    file.write_text(run("dead", "export").replace("PLACE", r"\u0000"))
+    run("dead", "purge", "--all", "--yes")
+    run("dead", "import", str(file))
+    assert as_json("forget", MEMBER, "--aggregate-type", "member", "--yes")["forgotten"]
+
+
 def test_names_of_fields_and_types_and_parts_of_uuids_and_times_match_nothing(club):
     ours = {"content_type": "application/json", "reply_to": "amq.rabbitmq.reply-to.g1h2AnnA"}
     ours["headers"] = {"user-id": MEMBER.replace("-", ""), "schema-version": 1}
