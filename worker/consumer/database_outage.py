@@ -82,8 +82,11 @@ class DatabaseOutage(OutageRetrier):
         super().record_failure(error)
 
     def record_recovery(self) -> None:
-        self._failing_loops.clear()
         self._batches_for_dry_runs.clear()
+        self._record_reachable()
+
+    def _record_reachable(self) -> None:
+        self._failing_loops.clear()
         self._health.clear_problem()
         super().record_recovery()
 
@@ -96,7 +99,8 @@ class DatabaseOutage(OutageRetrier):
             while not take_lock():
                 # To the active consumer, a count that an outage has left would look like a crash.
                 self._processor.lower_crash_counts()
-                self.record_recovery()
+                # The dry runs stay: else two consumers would take turns at a batch that fails.
+                self._record_reachable()
                 self._sleep(LOCK_POLL_SECONDS)
             check_database_writable(self._database)
             self._dry_run_next_batch()

@@ -256,6 +256,7 @@ class Takeover:
             return Occupancy.PROBABLY_FREE
         token_name = self._read_token_name()
         seen = QueueState(
+            # A token whose name is unknown proves as little as one that we may not use.
             token=inspect_token(broker, token_name) if token_name else Token.REFUSED,
             consumers=status.consumers,
             ready_messages=status.messages,

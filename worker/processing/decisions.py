@@ -308,7 +308,10 @@ def _decide_if_invalid_or_delayed(
 def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decision:
     """Decide to run a command, unless it has crashed too many processes or its decoding raised."""
     if has_crashed_too_often(item, context.max_attempts):
-        reason = f"The consumer exited {item.crash_count} times while running this command."
+        reason = (
+            f"The consumer exited {item.crash_count} times while running this command, or was cut"
+            " off from the database."
+        )
         return Fail(FAILURE_KIND_CRASH, reason)
     if item.error is not None:
         return FailAttempt(item.error)

@@ -1,7 +1,6 @@
 """When an outage is over: not before the work that failed would pass."""
 
 from collections.abc import Callable, Sequence
-from types import SimpleNamespace
 from uuid import uuid4
 
 import pytest
@@ -56,7 +55,7 @@ class OutageHarness:
             if left:
                 raise left.pop(0)
 
-        self.outage._processor = SimpleNamespace(dry_run=dry_run)  # type: ignore[assignment]  # a stand-in
+        self.outage._processor.dry_run = dry_run  # type: ignore[method-assign]  # a stand-in
 
 
 @pytest.fixture
@@ -118,6 +117,15 @@ def test_it_is_away_while_what_failed_would_fail_again(harness):
     harness.outage.note_failure(GONE, "worker", commands(1))
     harness.outage.wait_until_active(lambda: True)
     assert harness.dry_run_sizes == [1, 1, 1, 1]
+
+
+def test_a_consumer_that_has_stood_by_meanwhile_still_tries_what_failed(harness):
+    harness.fail_dry_runs_with(GONE)
+    harness.outage.note_failure(GONE, "worker", commands(3))
+    has_lock = iter([False, True, True])
+    harness.outage.wait_until_active(lambda: next(has_lock))
+    assert harness.dry_run_sizes == [3, 3]
+    assert harness.pauses[0] is None, "A standby is ready."
 
 
 def test_a_dry_run_is_rolled_back(harness, sqlite):
