@@ -97,6 +97,8 @@ except (InvalidVariable, ErrorWithRemedy) as error:
 except Exception as error:  # A migration can raise anything.
     if not context.is_offline_mode():
         cause = error_before_failed_cleanup(error)
+        if cause is error:
+            raise
         raise cause from cause.__cause__
     files = [Path(frame.filename) for frame in extract_tb(error.__traceback__)]
     name = next((file.stem for file in files if file.parent in history.folders), "one of them")

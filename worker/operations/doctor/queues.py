@@ -37,11 +37,13 @@ def check_queue_existence_and_usage(
     elif name == settings.command_queue:
         yield from _check_command_queue_has_consumer(state)
     elif name == dead_letter_queue_name(settings) and state.messages:
+        remedy = "Check that a consumer is active. It stores these messages as dead letters."
+        if not state.consumers:
+            remedy += f" {_advise_on_undeliverable_message(name, settings)}"
         yield BACKLOG_CHECK_SUBJECT.warning(
             f"The dead-letter queue is not empty. Ready in {name!r}: {state.messages:,}. RabbitMQ"
             " moves commands there that exceed the delivery limit or expire.",
-            "Check that a consumer is active. It stores these messages as dead letters."
-            f" {_advise_on_undeliverable_message(name, settings)}",
+            remedy,
         )
 
 
@@ -53,9 +55,9 @@ def _advise_on_undeliverable_message(queue: str, settings: Settings) -> str:
     return (
         "If it logs `cannot take from the backstop queue` with INTERNAL_ERROR, RabbitMQ cannot"
         " deliver the first message, as one of AMQP 1.0 with a `uuid` property. To discard such"
-        f" messages, run `rabbitmqctl set_policy {shlex.join([*policy, *rule])}`. When the queue"
-        f" is empty, run `rabbitmqctl clear_policy {shlex.join(policy)}`, and replay the new dead"
-        " letters."
+        f" messages, run `rabbitmqctl set_policy {shlex.join([*policy, *rule])}`. This also"
+        " discards a message that outages return three times, so as soon as the queue is empty,"
+        f" run `rabbitmqctl clear_policy {shlex.join(policy)}`. Then replay the new dead letters."
     )
 
 
