@@ -236,7 +236,7 @@ retries = _table_with_serial_id(
     sa.Index("ix_retries_sample", "component", **_partial_index_options(SAMPLED_ROW_SQL)),
     # Every index needs a condition that look-ups by other columns do not imply, or PostgreSQL may
     # scan it for them. All rows meet this one. Its second half serves a query for a component's
-    # first due time, also that of the previous release.
+    # first due time, from which newer servers drop `IS NOT NULL`, as the column implies it.
     sa.Index(
         "ix_retries_due",
         "component",

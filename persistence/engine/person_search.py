@@ -7,8 +7,8 @@ A stored message has three kinds of text:
 - The names of fields and types, and what the component adds, belong to nobody.
 
 Some texts are mostly technical words, but may hold data: a key that no schema declares, the name of
-a sender, or the component's diagnosis of a message. A short name is part of many such words, so
-there it counts only as a whole.
+a sender, or the component's diagnosis of a message. Many such words contain a person's name, so
+there it counts only as a word of its own.
 """
 
 import json
@@ -48,12 +48,14 @@ _UUID_OR_TIME = re.compile(
     re.VERBOSE | re.ASCII,
 )
 _TWO_LETTERS_OF_ONE_NAME = re.compile("[a-z][a-z_-]|[_-][a-z]")
+_TWO_LETTERS_OF_ONE_WORD = re.compile("[A-Za-z][a-z]|[A-Z][A-Z]")  # This one reads the case.
 _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 
 # The form of a field's name, a header, a type or a routing key. `Ann Lee` or an address is data.
 _TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
 _MEDIA_TYPE = re.compile(r"(application|text)/[a-z0-9.+-]+(; ?charset=[\w-]+)?")
 _HEX_TOKEN = re.compile("[0-9a-f]{32,}", re.IGNORECASE)
+_PATH_OF_FIELD = re.compile(r"(?<![\w.])(?P<field>\w+)[.[](?P<rest>.{1,1000}?)(?=: |$)")
 _QUOTED_KEY = re.compile(rb'"(\w+)"\s*:')
 # The parts that Python and the component add to an error: headings, frames and classes.
 _CODE_IN_ERROR = re.compile(
@@ -119,9 +121,16 @@ class _Members(tuple[tuple[str, Any], ...]):
 
 
 class _Match(NamedTuple):
-    """The word in which the text stands, and whether the text is no part of a longer name."""
+    """One place at which the text stands.
+
+    Attributes:
+        word: The word around it.
+        is_word: It is a word of its own, at least within a name such as `max_age` or `maxAge`.
+        is_whole: It is no part of such a name either.
+    """
 
     word: str
+    is_word: bool
     is_whole: bool
 
 
@@ -162,9 +171,11 @@ class PersonSearch:
         """Tell whether a sender has put the person's data where the name of a type belongs."""
         return self._count(self._words_in_type(type_))
 
-    def is_in_name(self, name: str) -> bool:
-        """Tell whether a routing key or the name of a sender mentions the person."""
-        return self._count(self._words_in_name(name))
+    def is_in_routing_key(self, key: str) -> bool:
+        return self._count(self._words_in_name(key))
+
+    def is_in_sender(self, name: str) -> bool:
+        return self._count(self._words_in_sender(name))
 
     def is_in_properties(self, properties: Mapping[str, Any]) -> bool:
         return self._count(self._words_in_properties(properties))
@@ -243,7 +254,7 @@ class PersonSearch:
         return REDACTION_PLACEHOLDER if is_found else value
 
     def _redact_diagnosis(self, diagnosis: str) -> str:
-        return self._redact_lines(diagnosis, self._words_in_technical_text)
+        return self._redact_lines(diagnosis, self._words_in_diagnosis)
 
     def _redact_lines(self, text: str, find_words: _FindWords) -> str:
         if not (self.may_be_in(text) and find_words(_quoted_in(text))):
@@ -275,7 +286,7 @@ class PersonSearch:
             if name == "headers" and isinstance(value, dict):
                 yield from self._words_in_headers(value)
             elif name in _SENDER_PROPERTIES and isinstance(value, str):
-                yield from self._words_in_name(value)
+                yield from self._words_in_sender(value)
             elif name not in _OWN_PROPERTIES:
                 yield from self._words_in_json(value, {})
 
@@ -333,23 +344,42 @@ class PersonSearch:
 
     def _words_in_name(self, name: str) -> Iterator[str]:
         """Search a text of which no schema tells whether it is a name or data."""
-        is_known = name in self._declarations.names or name in self._declarations.types
-        if is_known or name.startswith(_BROKER_QUEUE_PREFIX):
+        if name in self._declarations.names or name in self._declarations.types:
             return
         if not _TECHNICAL_NAME.fullmatch(name):
             yield from self._words_in_value(name)
-        elif not self._is_declared:
-            yield from self._words_in_technical_text(name)
+        elif self._is_declared:
+            return
+        elif self._is_short:  # Many names of fields have such a word, as `max_age` does.
+            yield from (match.word for match in self._matches(name) if match.is_whole)
+        else:
+            yield from self._separate_words(name)
 
-    def _words_in_technical_text(self, text: str) -> list[str]:
-        if self._is_short:
-            return [match.word for match in self._matches(text) if match.is_whole]
-        return self._words_in_error(text)
+    def _words_in_sender(self, name: str) -> list[str]:
+        is_own = name in self._declarations.types or name.startswith(_BROKER_QUEUE_PREFIX)
+        return [] if is_own else self._separate_words(name)
+
+    def _words_in_diagnosis(self, diagnosis: str) -> list[str]:
+        """Search our own sentence, and the path of a field before it, which has a sender's keys."""
+        words = self._separate_words(diagnosis)
+        for path in _PATH_OF_FIELD.finditer(diagnosis):
+            if path["field"] in self._declarations.names:
+                words += self._words_in_error(path["rest"])
+        return words
+
+    def _separate_words(self, text: str) -> list[str]:
+        names = self._declarations.names
+        return [
+            match.word
+            for match in self._matches(text)
+            if match.is_whole or (match.is_word and match.word not in names)
+        ]
 
     def _words_in_error(self, error: str) -> list[str]:
         """Return the words that match, except the names of fields that only contain the text."""
         names = self._declarations.names
-        return [word for word, is_whole in self._matches(error) if is_whole or word not in names]
+        matches = self._matches(error)
+        return [match.word for match in matches if match.is_whole or match.word not in names]
 
     def _words_in_value(self, value: str | bytes) -> list[str]:
         return [match.word for match in self._matches(value)]
@@ -368,8 +398,9 @@ class PersonSearch:
             for found in reading.pattern.finditer(reading.folded):
                 edges = found.span()
                 if not any(_is_inside_span(wholes, edge) for edge in edges):
+                    is_word = not any(_is_inside_word(reading, edge) for edge in edges)
                     is_whole = not any(_is_inside_name(reading.folded, edge) for edge in edges)
-                    matches.add(_Match(_word_around(reading, *edges), is_whole))
+                    matches.add(_Match(_word_around(reading, *edges), is_word, is_whole))
         return matches
 
 
@@ -408,9 +439,17 @@ def _is_inside_name(folded: str, position: int) -> bool:
     return position > 0 and bool(_TWO_LETTERS_OF_ONE_NAME.match(folded, position - 1))
 
 
+def _is_inside_word(reading: Reading, position: int) -> bool:
+    return position > 0 and bool(_TWO_LETTERS_OF_ONE_WORD.match(_as_written(reading), position - 1))
+
+
+def _as_written(reading: Reading) -> str:
+    """Return the text with its case, unless folding has moved its characters."""
+    return reading.text if len(reading.text) == len(reading.folded) else reading.folded
+
+
 def _word_around(reading: Reading, start: int, end: int) -> str:
-    """Return the word that has a match; as it was written, unless folding has moved it."""
-    text = reading.text if len(reading.text) == len(reading.folded) else reading.folded
+    text = _as_written(reading)
     reversed_before = text[max(0, start - _MAX_SHOWN_NEIGHBOURS) : start][::-1]
     before = _WORD_CHARACTERS.findall(reversed_before)[0][::-1]
     after = _WORD_CHARACTERS.findall(text[end : end + _MAX_SHOWN_NEIGHBOURS])[0]

@@ -51,7 +51,7 @@ class _Outcomes(ErasableData):
         finds = [
             search.is_in_values(row.command_id, row.subject_id, related_ids),
             search.is_in_type(row.type or ""),
-            search.is_in_name(outcome.get("routing_key") or ""),
+            search.is_in_routing_key(outcome.get("routing_key") or ""),
         ]
         first = [OutgoingMessage.from_stored(outcome)] if outcome else []
         for message in (*first, *decode_details(outcome).further_events):

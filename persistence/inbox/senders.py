@@ -25,7 +25,7 @@ class _SenderCounts(DeletableData):
 
     def _has_value(self, row: Row[Any], search: PersonSearch) -> bool:
         is_label = row.sender in (OVERFLOW_SENDERS_LABEL, UNNAMED_SENDER_LABEL)
-        return not is_label and search.is_in_name(row.sender)
+        return not is_label and search.is_in_sender(row.sender)
 
 
 SENDER_PERSONAL_DATA = _SenderCounts(senders)

@@ -99,7 +99,7 @@ class DatabaseOutage(OutageRetrier):
             while not take_lock():
                 # To the active consumer, a count that an outage has left would look like a crash.
                 self._processor.lower_crash_counts()
-                # The dry runs stay: else two consumers would take turns at a batch that fails.
+                self._forget_stored_batches()
                 self._record_reachable()
                 self._sleep(LOCK_POLL_SECONDS)
             check_database_writable(self._database)
@@ -107,6 +107,15 @@ class DatabaseOutage(OutageRetrier):
         except errors.UnsuitableDatabase as error:
             # Only at the start does an unsuitable database end the process.
             raise errors.DatabaseUnavailable(str(error)) from error
+
+    def _forget_stored_batches(self) -> None:
+        """Keep the dry runs of a standby until another consumer has stored their commands.
+
+        Without them, two consumers would take turns at a failing batch, up to its delivery limit.
+        """
+        for batch in list(self._batches_for_dry_runs):
+            if self._processor.is_stored(batch):
+                self._batches_for_dry_runs.remove(batch)
 
     def _dry_run_next_batch(self) -> None:
         """Test whether an outage is over: run a batch that failed in it, and roll that back."""

@@ -184,6 +184,12 @@ class Processor:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
             return self._run_transaction(unit, batch, decide)
 
+    def is_stored(self, batch: MessageBatch) -> bool:
+        """Tell whether the inbox knows all commands of a batch."""
+        command_ids = {item.command_id for item in batch if item.command_id}
+        with self._component.unit_of_work() as unit:
+            return len(unit.inbox.stored_ids_among(command_ids)) == len(command_ids)
+
     def lower_crash_counts(self) -> None:
         """Undo the precautionary increments of commands' crash counts that are still stored."""
         self._activity.crash_counts.lower_counts(self._component.database)

@@ -42,7 +42,7 @@ def _replace(name: str, columns: list[str], where: sa.TextClause | None) -> None
         )
         # One statement, so that the name never is without an index.
         op.execute(
-            f"DO $$ BEGIN ALTER INDEX {name} RENAME TO {old};"
+            f"DO $$ BEGIN ALTER INDEX IF EXISTS {name} RENAME TO {old};"
             f" ALTER INDEX {new} RENAME TO {name}; END $$"
         )
-        op.drop_index(old, postgresql_concurrently=True)
+        op.drop_index(old, if_exists=True, postgresql_concurrently=True)

@@ -100,24 +100,45 @@ def found(*words: str) -> dict[str, int]:
 
 
 @on_sqlite
-def test_short_names_match_neither_the_name_of_a_service_nor_our_diagnoses(club):
-    service = {"user_id": "billing", "app_id": "frontend", "reply_to": "checkout.replies"}
+def test_no_part_of_a_technical_word_matches(club):
+    service = {"user_id": "CN=billing", "app_id": "Frontend 2", "reply_to": "frankfurt.checkout"}
     club.join(properties={"headers": NEXT_YEAR, **service})
     club.join(OTHER, timestamp="today")
     club.deliver("member.Join", b"{", message_id=str(uuid4()))
-    club.publish({"datacontenttype": "application/json"})
+    club.publish({"datacontenttype": "application/json", "changelog": 1}, "bill.challenged")
     assert "timestamp: Not a valid" in str(club.stored())
-    for text in ("Lin", "Ron", "Eck", "Tim", "Stamp", "Val", "Son", "Cat"):
+    for text in (
+        "Lin",
+        "Ron",
+        "Eck",
+        "Tim",
+        "Stamp",
+        "Val",
+        "Son",
+        "Cat",
+        "Frank",
+        "Angel",
+        "Allen",
+    ):
         assert run("forget", text, "--dry-run") == "Nothing to forget.\n", text
 
 
 @on_sqlite
 def test_a_longer_name_is_found_inside_technical_names(club):
     club.publish({}, "bill.max_mustermann")
-    club.publish({"by_user": {"max-mustermann": 1}})
+    club.publish({"by_user": {"maxMustermann": 1}})
     club.join(max_mustermann=1, erika_mustermann=2)
-    club.join(properties={"headers": NEXT_YEAR, "user_id": "mmustermann"})
+    club.join(properties={"headers": NEXT_YEAR, "user_id": "m-mustermann"})
     assert found("mustermann") == {"retries": 1, "dead_letters": 3, "inbox": 1}
+
+
+@pytest.mark.parametrize("key", ["Anna-Lena Berg", "anna_berg", "annaberg@example.org"])
+@on_sqlite
+def test_the_key_of_a_mapping_is_erased_from_the_diagnosis_that_quotes_it(club, key):
+    club.join(visits={key: {"estimate": "x"}})
+    assert key in str(club.stored()[2])
+    run("forget", "Anna", "--yes")
+    assert key not in str(club.stored())
 
 
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)

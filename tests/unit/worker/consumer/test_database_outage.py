@@ -128,6 +128,16 @@ def test_a_consumer_that_has_stood_by_meanwhile_still_tries_what_failed(harness)
     assert harness.pauses[0] is None, "A standby is ready."
 
 
+def test_a_standby_forgets_what_another_consumer_has_applied(harness, sqlite):
+    harness.fail_dry_runs_with()
+    batch = commands(1)
+    harness.outage.note_failure(GONE, "worker", batch)
+    Processor(component(sqlite)).apply(batch)
+    has_lock = iter([False, True])
+    harness.outage.wait_until_active(lambda: next(has_lock))
+    assert harness.dry_run_sizes == []
+
+
 def test_a_dry_run_is_rolled_back(harness, sqlite):
     harness.outage.note_failure(GONE, "worker", commands(3))
     harness.outage.wait_until_active(lambda: True)
