@@ -5,10 +5,10 @@ cost the same, and the planner takes any. So a wrong way must be closed, not jus
 docs/decisions/0053-look-ups-by-id.md has the rules.
 """
 
+from collections.abc import Mapping
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.dialects import postgresql
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
@@ -41,13 +41,12 @@ def _compile_with_alternative(key: ByKey, compiler: SQLCompiler, **options: Any)
     return f"({compiler.process(sa.or_(*key.clauses), **options)})"
 
 
-def equals_without_index_order(
-    column: sa.Column[Any], value: sa.ColumnElement[Any]
+def has_listed_key(
+    table: sa.Table, values: Mapping[str, sa.ColumnElement[Any]]
 ) -> sa.ColumnElement[bool]:
-    """Build PostgreSQL's join condition for the first column of a key.
-
-    With a plain `=`, the planner may read the whole index, since a merge join can use its order.
-    """
-    for_index_search = column == sa.any_(postgresql.array([value]))
-    for_hash_join = sa.func.coalesce(column) == value
-    return for_index_search & for_hash_join
+    """Build PostgreSQL's look-up of keys, given the column of another query for each key column."""
+    conditions = []
+    for name, column in values.items():
+        listed = sa.select(column).correlate(None).scalar_subquery()
+        conditions.append(table.c[name] == sa.any_(sa.func.array(listed)))
+    return ByKey(table, *conditions) if len(conditions) > 1 else conditions[0]

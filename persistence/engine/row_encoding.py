@@ -23,7 +23,7 @@ from domain.plain_errors import plain_error
 from persistence.columns import FiniteFloat
 from persistence.engine.errors import StatementRefused
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
-from persistence.engine.lookups import equals_without_index_order
+from persistence.engine.lookups import has_listed_key
 
 # Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
 EXPECTED_OLD_VALUE_KEY_PREFIX = "was_"
@@ -50,7 +50,8 @@ def build_bulk_write_from_json(
     parameter = sa.bindparam(_json_parameter_name(table, column_keys), type_=NullType())
     records = sa.func.json_to_recordset(parameter).table_valued(*record_columns)
     given = records.render_derived(f"given_{table.name}", with_types=True)
-    fields = _expected_to_be_few(given).c if key else given.c
+    # An update reads the rows several times, but they should be parsed only once.
+    fields = sa.select(given).cte().c if key else given.c
     values = {
         name: sa.cast(fields[name], types[name]) if name in json_keys else fields[name]
         for name in column_keys
@@ -58,20 +59,10 @@ def build_bulk_write_from_json(
     if not key:
         return table.insert().from_select(column_keys, sa.select(*values.values()))
     update = table.update().values({name: values[name] for name in column_keys if name not in key})
-    first, *others = key
-    return update.where(
-        equals_without_index_order(table.c[first], values[first]),
-        *(column_for_row_key(table, name) == values[name] for name in others),
-    )
-
-
-def _expected_to_be_few(rows: sa.FromClause) -> sa.Subquery:
-    """Make the planner expect 10 rows of a function, by a limit that it cannot see.
-
-    It would expect 100, and read a table of some hundred pages whole to update one row.
-    """
-    no_limit = sa.select(sa.cast(sa.null(), sa.Integer)).scalar_subquery()
-    return sa.select(rows).limit(no_limit).subquery()
+    # COALESCE keeps the join from an index, all of which might be read for the sake of its order.
+    matches = [sa.func.coalesce(column_for_row_key(table, name)) == values[name] for name in key]
+    ids = {name: values[name] for name in key if name in table.c}
+    return update.where(has_listed_key(table, ids), *matches)
 
 
 def encode_rows_as_json_parameter(

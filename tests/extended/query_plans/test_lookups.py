@@ -1,16 +1,21 @@
 """A look-up by id reads only its rows, whatever the statistics say about the tables."""
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import timedelta
 from uuid import UUID, uuid4
 
 import pytest
-from sqlalchemy import Connection, event, text
+from sqlalchemy import Column, Connection, Integer, MetaData, Table, event, text
 
 from persistence.aggregates.identity_map import RemovedVersions
 from persistence.engine.database import Database, Transaction
 from persistence.engine.marks import EARLIEST_TIME
+from persistence.engine.row_encoding import (
+    build_bulk_write_from_json,
+    encode_rows_as_json_parameter,
+)
 from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
 from persistence.inbox.purge import INBOX_PURGE_RULE
 from persistence.inbox.reader import CommandReader
@@ -211,3 +216,22 @@ def test_a_wait_list_is_found_by_its_aggregate_if_hardly_any_row_seems_due(
         with recording_scans(database, "force_custom_plan") as scans:
             assert notes.apply(notes.sent("plain")) == {"applied": 1}
         assert scans == []
+
+
+def test_an_update_does_not_compare_each_row_of_the_table_with_each_new_one(postgresql_database):
+    table = Table("numbers", MetaData(), Column("id", Integer), Column("number", Integer))
+    rows = [{"id": number, "number": 1} for number in range(100)]
+    with connect(postgresql_database) as owner:
+        for step in (
+            "CREATE TABLE numbers (id int PRIMARY KEY, number int) WITH (autovacuum_enabled = off)",
+            "INSERT INTO numbers SELECT generate_series(1, 100)",
+            "DELETE FROM numbers",
+            "ANALYZE numbers",
+            "INSERT INTO numbers SELECT generate_series(1, 3000)",
+        ):
+            owner.execute(text(step))
+        update = build_bulk_write_from_json(table, ("id", "number"), ("id",)).compile(owner)
+        parameters = encode_rows_as_json_parameter(table, rows)
+        plan = "\n".join(owner.exec_driver_sql(f"EXPLAIN ANALYZE {update}", parameters).scalars())
+    compared = re.findall(r"Rows Removed by Join Filter: (\d+)", plan)
+    assert sum(map(int, compared)) <= len(rows) ** 2, plan
