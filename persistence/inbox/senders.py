@@ -21,7 +21,7 @@ SENDER_COUNTS_PURGE_RULE = small_table_purge_rule(senders.c.last_seen)
 
 
 class _SenderCounts(DeletableData):
-    """The labels for senders without a name of their own are nobody's."""
+    """Finds the senders that match, but not the labels that stand for unnamed ones."""
 
     def _has_value(self, row: Row[Any], search: PersonSearch) -> bool:
         is_label = row.sender in (OVERFLOW_SENDERS_LABEL, UNNAMED_SENDER_LABEL)

@@ -37,7 +37,7 @@ _SELECT_STATUS = select_in_one_row(
 
 
 class _UnsentMessages(PersonalData):
-    """No message is changed on its way. So one whose reason has the person is waited for, too."""
+    """Erasure changes no unsent message, so it also waits for one with a match in its reason."""
 
     def _has_value(self, row: sa.Row[Any], search: PersonSearch) -> bool:
         properties = row._asdict() | {"headers": parse_column(row.headers)}

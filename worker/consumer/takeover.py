@@ -256,7 +256,7 @@ class Takeover:
             return Occupancy.PROBABLY_FREE
         token_name = self._read_token_name()
         seen = QueueState(
-            # A token whose name is unknown proves as little as one that we may not use.
+            # Without the token's name, only the count of consumers can be judged.
             token=inspect_token(broker, token_name) if token_name else Token.REFUSED,
             consumers=status.consumers,
             ready_messages=status.messages,
@@ -334,7 +334,7 @@ class Takeover:
 
     @contextmanager
     def _reporting_wait(self) -> Iterator[None]:
-        """Withdraw, at the end of the block, what was reported of a long wait in it."""
+        """Clear the report of a long wait when the block ends."""
         try:
             yield
         finally:

@@ -67,7 +67,7 @@ def with_corrected_body(
     assert decoded is not None
     if decoded.error:  # The project's own classes have raised it, so no attempt could succeed.
         raise NotReplayable(f"{type(decoded.error).__name__}: {decoded.error}")
-    future_date(component, new_letter, decoded)  # A check must refuse what the replay would.
+    future_date(component, new_letter, decoded)  # Raises for a date that the replay refuses.
     return new_letter, decoded
 
 
