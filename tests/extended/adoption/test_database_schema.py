@@ -125,6 +125,7 @@ def test_running_processes_wait_for_a_schema_that_they_have_lost(
     relay, consumer = twin.start("relay"), twin.start("consume")
     twin.sender().send([create()])
     wait_for(lambda: len(subscriber.all()) == 1, "the first event")
+    wait_for(lambda: not twin.count(f"{GUEST}.outbox"), "its deletion, or it would come twice")
 
     twin.execute(fault)
     twin.sender().send([create() for _ in range(5)])
