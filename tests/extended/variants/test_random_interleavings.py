@@ -379,6 +379,8 @@ class Interleavings(RuleBasedStateMachine):
     @rule(data=strategies.data())
     def replay(self, data: strategies.DataObject) -> None:
         letter = data.draw(strategies.sampled_from(self._rows(dead_letters)))
+        if "x-delay" in letter["properties"]["headers"]:
+            self.let_time_pass()  # A replay keeps a future date, and the model has no clock.
         replay_dead_letter(self._component, letter["id"], "ann")
         (row,) = [row for row in self._rows(retries) if row["command_id"] == letter["command_id"]]
         # A `Create` that names no thing gets a new id each time that it is decoded.
