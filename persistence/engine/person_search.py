@@ -54,6 +54,7 @@ _WORD_CHARACTERS = re.compile(rf"\w{{0,{_MAX_SHOWN_NEIGHBOURS}}}")
 # The form of a field's name, a header, a type or a routing key. `Ann Lee` or an address is data.
 _TECHNICAL_NAME = re.compile(r"@?[\w$.:/#*+-]*", re.ASCII)
 _MEDIA_TYPE = re.compile(r"(application|text)/[a-z0-9.+-]+(; ?charset=[\w-]+)?")
+_MAIL_DOMAIN = re.compile(r"@[\w-]+\.\w")
 _HEX_TOKEN = re.compile("[0-9a-f]{32,}", re.IGNORECASE)
 _PATH_OF_FIELD = re.compile(r"(?<![\w.])(?P<field>\w+)[.[](?P<rest>.{1,1000}?)(?=: |$)")
 _QUOTED_KEY = re.compile(rb'"(\w+)"\s*:')
@@ -356,16 +357,24 @@ class PersonSearch:
             yield from self._separate_words(name)
 
     def _words_in_sender(self, name: str) -> list[str]:
-        is_own = name in self._declarations.types or name.startswith(_BROKER_QUEUE_PREFIX)
-        return [] if is_own else self._separate_words(name)
+        if name in self._declarations.types or name.startswith(_BROKER_QUEUE_PREFIX):
+            return []
+        if self._is_declared and _TECHNICAL_NAME.fullmatch(name):
+            return []
+        return [*self._separate_words(name), *self._words_in_mail_addresses(name)]
 
     def _words_in_diagnosis(self, diagnosis: str) -> list[str]:
         """Search our own sentence, and the path of a field before it, which has a sender's keys."""
-        words = self._separate_words(diagnosis)
+        words = [*self._separate_words(diagnosis), *self._words_in_mail_addresses(diagnosis)]
         for path in _PATH_OF_FIELD.finditer(diagnosis):
             if path["field"] in self._declarations.names:
                 words += self._words_in_error(path["rest"])
         return words
+
+    def _words_in_mail_addresses(self, text: str) -> Iterator[str]:
+        for token in text.split():
+            if _MAIL_DOMAIN.search(token):
+                yield from self._words_in_error(token)
 
     def _separate_words(self, text: str) -> list[str]:
         names = self._declarations.names

@@ -141,6 +141,17 @@ def test_the_key_of_a_mapping_is_erased_from_the_diagnosis_that_quotes_it(club, 
     assert key not in str(club.stored())
 
 
+@on_sqlite
+def test_a_mail_address_is_searched_whole_in_a_sender_and_in_a_diagnosis(club):
+    address = "hmustermann@example.org"
+    club.join(properties={"headers": NEXT_YEAR, "user_id": address})
+    club.join(OTHER, {"headers": NEXT_YEAR, "app_id": "sponsor_service"})
+    club.join(**{address: 1})
+    assert found("Sponsor") == {}
+    shown = as_json("forget", "mustermann", "--dry-run")
+    assert (shown["rows"]["retries"], shown["errors"]) == (1, {"inbox": 1})
+
+
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)
 def test_an_imported_header_that_postgresql_cannot_read_stops_no_erasure(club, tmp_path):
     club.join()
