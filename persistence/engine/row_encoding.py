@@ -49,9 +49,8 @@ def build_bulk_write_from_json(
     ]
     parameter = sa.bindparam(_json_parameter_name(table, column_keys), type_=NullType())
     records = sa.func.json_to_recordset(parameter).table_valued(*record_columns)
-    given = records.render_derived(f"given_{table.name}", with_types=True)
-    # An update reads the rows several times, but they should be parsed only once.
-    fields = sa.select(given).cte().c if key else given.c
+    # Not a CTE, although an update parses the rows twice: a table with a rule refuses WITH.
+    fields = records.render_derived(f"given_{table.name}", with_types=True).c
     values = {
         name: sa.cast(fields[name], types[name]) if name in json_keys else fields[name]
         for name in column_keys

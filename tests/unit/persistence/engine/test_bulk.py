@@ -352,7 +352,7 @@ def test_a_batch_is_one_statement_on_postgresql(postgresql, number, verb):
         rows = [{"shelf": "a", "id": UUID(int=n), **EMPTY} for n in range(number)]
         insert_rows(transaction, goods, rows)
         update_rows(transaction, goods, ["shelf", "id"], rows)
-    assert [statement.split()[0] for statement in statements] == [verb, "WITH"]
+    assert [statement.split()[0] for statement in statements] == [verb, "UPDATE"]
     assert not any("VALUES" in statement for statement in statements)
 
 
