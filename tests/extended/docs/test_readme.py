@@ -139,7 +139,7 @@ def make_commands() -> list[str]:
 
 def test_ci_runs_the_test_command() -> None:
     _, test_command = make_commands()
-    assert test_command in (ROOT / ".ci" / "run").read_text().splitlines()
+    assert f"stage {test_command}" in (ROOT / ".ci" / "run").read_text().splitlines()
 
 
 @pytest.mark.long
