@@ -4,11 +4,15 @@ PYTHON := .venv/bin/python
 MKDOCS := NO_MKDOCS_2_WARNING=1 $(PYTHON) -m mkdocs
 MINUTES ?= 3
 VERSION = 3.14
-PROCESSES ?= 3
+PROCESSES ?= 4
 PARALLEL = -m pytest --numprocesses $(PROCESSES) --dist worksteal
 ARGS ?=
 # The folders that `test` leaves to `test-extended`.
 EXTENDED = tests/chaos tests/extended tests/upgrades
+# What another version of Python can change: annotations, coroutines and the checks of certificates.
+BY_PYTHON = tests/features tests/unit/domain tests/unit/schemas tests/unit/test_derived.py \
+	tests/unit/worker/definition tests/unit/worker/tasks tests/unit/worker/amqp/test_authorities.py \
+	tests/extended/operations/test_json_lines.py tests/extended/console/test_routes.py
 # Servers and files of tests live in memory where there are 8 GB for it: no test cuts the power.
 IN_MEMORY = $(shell $(PYTHON) -c 'import os; s = os.statvfs("/dev/shm"); \
 	print("TMPDIR=/dev/shm" * (s.f_bavail * s.f_frsize > 8e9 and not s.f_flag & os.ST_NOEXEC))' 2>/dev/null)
@@ -53,10 +57,10 @@ run: .venv/runnable ## keep the component running, always with what was saved la
 	@echo "Starting ..."
 	@$(PYTHON) -m tools.run
 
-test: setup ## the tests of every promise (or ARGS="-k some"), PROCESSES (3) at a time
+test: setup ## unit tests, scenarios and every promise (or ARGS="-k some"), PROCESSES (4) at a time
 	@$(TEST) $(or $(ARGS),-m "not long" $(addprefix --ignore=,$(EXTENDED)))
 
-test-extended: setup ## the tests of tools, migrations and upgrades, which `test` leaves out
+test-extended: setup ## the tests of further features, tools and upgrades, which `test` leaves out
 	@$(TEST) -m "not long" --durations=20 $(EXTENDED) $(ARGS)
 
 test-all: ## both of these, as CI runs them
@@ -64,8 +68,8 @@ test-all: ## both of these, as CI runs them
 	@$(MAKE) --no-print-directory test-extended
 
 test-python: PYTHON := .venv/python-$(VERSION)/bin/python
-test-python: .venv/python-$(VERSION)/installed ## the tests that need no server, on Python VERSION (3.14)
-	@$(TEST) $(or $(ARGS),-m "not server and not long")
+test-python: .venv/python-$(VERSION)/installed ## the tests whose result can differ on Python VERSION (3.14)
+	@$(TEST) $(or $(ARGS),-m "not server and not long" $(BY_PYTHON))
 
 .venv/python-%/installed: .venv/installed
 	@python="$$(sh tools/python.sh $*)" && PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)

@@ -18,6 +18,7 @@ from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import turn_off_fsync
 from tests.sample.things import make_table
+from tests.support import forking
 from tests.support.postgresql import MigratedDatabase, PostgreSQLServer
 from tests.support.shared_broker import SharedBroker, shared_url
 from tests.support.statement_cache import share_compiled
@@ -43,10 +44,7 @@ _BROKER = pytest.StashKey[SharedBroker]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Register a mark, and prepare signals and ports for the processes that tests start."""
-    config.addinivalue_line(
-        "markers", "new_processes: tests how processes begin or end, so `system` forks none"
-    )
+    """Prepare signals and ports for the processes that tests start."""
     # A shell ignores SIGINT in a background job, and the processes under test would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
@@ -99,8 +97,9 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """Fail a test that starts a server without having the mark `server`."""
+    """Fail a test that starts a server without having the mark `server`, and allow forks."""
     with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(forking, "IS_ALLOWED", not item.get_closest_marker("new_processes"))
         if not item.get_closest_marker("server"):
             patch.setattr(ServerProcess, "__init__", _refuse_to_start_server)
         return (yield)

@@ -61,7 +61,6 @@ def system_on_private_database(amqp_url: str) -> Iterator[tuple[System, PostgreS
         server, database = stack.enter_context(private_postgresql(folder))
         database_url = stack.enter_context(server.database())
         system = stack.enter_context(running_system(amqp_url, database_url, folder))
-        system.reuses_imports = True
         system.migrate()
         system.execute(_CREATE_TABLE)
         yield system, database

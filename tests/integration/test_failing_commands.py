@@ -1,4 +1,4 @@
-"""Commands that fail through bugs, refused statements or crashes, and undeliverable replies."""
+"""Commands that fail through bugs, refused statements or crashes."""
 
 import json
 from pathlib import Path
@@ -78,7 +78,6 @@ def test_a_command_that_the_database_refuses_costs_only_itself(system: System) -
     assert system.query("SELECT kind FROM dead_letters") == [("failed",)]
 
 
-@pytest.mark.long
 def test_a_poison_command_ends_as_a_dead_letter_and_its_neighbours_are_applied(
     system: System,
 ) -> None:
@@ -136,6 +135,7 @@ def test_an_attempt_that_two_consumers_have_is_applied_once(
     assert system.count("retries") == 0
 
 
+@pytest.mark.new_processes  # The second consumer knows the repeats under another hash seed.
 def test_a_waiting_command_needs_no_queue(either_system: System) -> None:
     system = either_system
     subscriber, thing = system.subscriber(), str(uuid4())
@@ -173,30 +173,6 @@ def test_another_content_under_a_known_command_id_is_a_dead_letter(either_system
     assert created.body["command_id"] == later.command_id
     assert system.query("SELECT kind FROM dead_letters") == [("command-id-reused",)]
     assert json.loads(system.call("show", thing))["value"] == "first"
-
-
-def test_a_reply_queue_that_is_gone_costs_nothing(either_system: System) -> None:
-    system = either_system
-    subscriber = system.subscriber()
-    relay = system.start("relay")
-    system.start("consume")
-    sent = [create(reply_to=f"gone-{uuid4()}") for _ in range(20)]
-    system.sender().send(sent)
-    wait_for(lambda: len(subscriber.heard) == 20, "the events")
-    wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
-    relay.wait_for_log("no queue takes this reply")
-    assert relay.log().count("no queue takes this reply") == 1
-
-
-def test_events_that_nobody_subscribes_to_do_not_stay(either_system: System) -> None:
-    system = either_system
-    relay = system.start("relay")
-    system.start("consume")
-    system.sender().send([create() for _ in range(20)])
-    wait_for(lambda: system.count("inbox") == 20, "the commands")
-    wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
-    relay.wait_for_log("no queue takes this event")
-    assert relay.log().count("no queue takes this event") == 1
 
 
 def test_a_replayed_dead_letter_is_applied_and_answered(either_system: System) -> None:
@@ -242,28 +218,3 @@ def test_a_dead_letter_of_a_command_that_ended_well_is_not_replayed(
     )
     assert system.call("dead", "purge", "--older-than", "0", "--yes") == "Purged 1 dead letters.\n"
     assert len(subscriber.heard) == 1
-
-
-def test_a_reply_queue_that_is_full_does_not_hold_up_events(system: System) -> None:
-    subscriber, replies = system.subscriber(), system.full_queue()
-    relay = system.start("relay")
-    system.start("consume")
-    system.sender().send([create(reply_to=replies) for _ in range(600)])
-    wait_for(lambda: subscriber.distinct() == 600, "the events")
-    wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
-    relay.wait_for_log("no queue takes this reply")
-
-
-def test_a_forged_reply_address_does_not_hold_up_events(either_system: System) -> None:
-    system = either_system
-    subscriber = system.subscriber()
-    forged = "amq.rabbitmq.reply-to.g2dkAA5ub2RlQGxvY2FsaG9zdAAAAAAAAAAAAAAAAA==.abc"
-    commands = [create() for _ in range(60)]
-    commands[30] = create(reply_to=forged)
-    relay = system.start("relay")
-    system.sender().send(commands)
-    system.start("consume")
-    wait_for(lambda: subscriber.distinct() == 60, "the events", 60)
-    wait_for(lambda: system.count("outbox") == 0, "an empty outbox", 60)
-    if system.broker_version() < (4,):  # from 4.0 on, the broker just drops such a message
-        relay.wait_for_log("this reply cannot be sent and is set aside")

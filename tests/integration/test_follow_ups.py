@@ -1,30 +1,14 @@
 """Follow-ups and deadlines with a real broker and real processes."""
 
 import json
-from types import ModuleType
-from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
 
 from domain.ids import derive_command_id
-from persistence.engine.database import Database
-from tests.sample import with_deadlines, with_endless_follow_ups, with_new_fields
-from tests.support.foreign import SentCommand
-from tests.support.retrying import make_due
-from tests.support.system import Process, System
+from tests.sample import with_deadlines, with_endless_follow_ups
+from tests.support.samples import command, start_sample
 from tests.support.waiting import wait_for
-
-
-def command(type: str, properties: dict[str, Any] | None = None, **fields: Any) -> SentCommand:
-    return SentCommand(type, {"command_id": str(uuid4()), **fields}, properties or {})
-
-
-def start_sample(system: System, sample: ModuleType) -> Process:
-    """Create the table of a sample, and start a relay and a consumer; return the consumer."""
-    with Database(system.database_url) as database:
-        sample.make_table(database.engine)
-    return system.work(AGGREGATES=sample.__name__)
 
 
 def test_an_unpaid_ticket_expires_and_an_obsolete_deadline_publishes_nothing(either_system):
@@ -110,54 +94,3 @@ def test_a_follow_up_that_causes_itself_starves_no_command_and_prevents_no_drain
     assert consumer.stop() == 0, consumer.log()
     assert consumer.complaints() == 0, consumer.log()
     assert system.query("SELECT starts FROM retries") == [(0,)]
-
-
-def begin_plans(system: System, *plan_ids: int, **settings: str) -> None:
-    """Store a task and a deadline for each plan, stop the consumer, and let the deadlines pass."""
-    with Database(system.database_url) as database:
-        with_new_fields.make_table(database.engine)
-    system.sender().send([command("plan.Begin", plan_id=plan_id) for plan_id in plan_ids])
-    consumer = system.start("consume", AGGREGATES=with_new_fields.__name__, **settings)
-    wait_for(lambda: system.count("retries") == 2 * len(plan_ids), "the follow-ups")
-    assert consumer.stop() == 0, consumer.log()
-    with Database(system.database_url) as database:
-        make_due(database)
-
-
-def test_after_a_rollback_the_older_release_ignores_new_fields_with_a_default(either_system):
-    system = either_system
-    begin_plans(system, 1, RELEASE="2")
-    bodies = b"".join(bytes(body) for (body,) in system.query("SELECT body FROM retries"))
-    assert b'"months":12' in bodies
-    assert b'"language":"en"' in bodies
-
-    consumer = system.start("consume", AGGREGATES=with_new_fields.__name__)
-    tasks = system.start("tasks", AGGREGATES=with_new_fields.__name__)
-    wait_for(lambda: system.count("retries") == 0, "the deadline and the task")
-    assert system.count("dead_letters") == 0
-    assert system.query("SELECT renewals FROM plans") == [(1,)]
-    tasks.wait_for_log("Welcome to plan 1")
-    assert '"field": "months"' in consumer.log()
-
-
-@pytest.mark.parametrize(
-    ("trap", "exit_code", "reason"),
-    [
-        ("exit", 9, "The cause is its class, its handler, or loading aggregate 13 from plans."),
-        ("hang", 70, "timed out 2 times"),
-    ],
-)
-def test_a_deadline_whose_class_ends_the_process_fails_alone(system, trap, exit_code, reason):
-    begin_plans(system, 12, with_new_fields.TRAPPED_PLAN, 14)
-    settings = {"AGGREGATES": with_new_fields.__name__, "TRAP": trap, "MAX_ATTEMPTS": "2"}
-    settings |= {"RETRY_DELAYS": "0", "AMQP_URL": f"{system.amqp_url}?heartbeat=4"}
-    for _ in range(2):  # first in a batch with the others, and then alone
-        assert system.start("consume", **settings).wait() == exit_code
-
-    consumer = system.start("consume", **settings)
-    wait_for(lambda: system.count("retries", "reason <> 'task'") == 0, "the end of all deadlines")
-    assert system.query("SELECT id, renewals FROM plans ORDER BY id") == [(12, 1), (13, 0), (14, 1)]
-    ((kind, stored_reason),) = system.query("SELECT kind, reason FROM dead_letters")
-    assert kind == "crash"
-    assert reason in stored_reason
-    assert consumer.stop() == 0, consumer.log()

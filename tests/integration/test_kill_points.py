@@ -1,6 +1,5 @@
 """Processes that are killed at chosen points, where a crash is most dangerous."""
 
-from collections.abc import Callable
 from pathlib import Path
 from uuid import uuid4
 
@@ -12,8 +11,6 @@ from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
-pytestmark = pytest.mark.long
-
 WAVE = 20
 # At the others nothing is written yet, or all is over: one state for a file.
 WRITTEN = ("before commit", "after commit before ack", "after confirm before delete")
@@ -22,7 +19,7 @@ WRITTEN = ("before commit", "after commit before ack", "after confirm before del
 @pytest.mark.parametrize(
     ("either_system", "point"),
     [("postgresql", point) for point in (*CONSUMER_POINTS, *RELAY_POINTS)]
-    + [("sqlite", point) for point in WRITTEN],
+    + [pytest.param("sqlite", point, marks=pytest.mark.long) for point in WRITTEN],
     indirect=["either_system"],
 )
 def test_processes_killed_anywhere_lose_nothing_and_double_nothing(
@@ -64,27 +61,3 @@ def test_processes_killed_anywhere_lose_nothing_and_double_nothing(
     assert check(system, sent, subscriber.heard).problems == []
     if point in ("after publish before confirm", "after confirm before delete"):
         assert len(subscriber.heard) > len(sent), "nothing was published again"
-
-
-def test_a_migration_that_is_killed_anywhere_is_mended_by_the_next(
-    make_system: Callable[..., System], empty_database_url: str, tmp_path: Path
-) -> None:
-    system = make_system(empty_database_url)
-    for table in range(1, 6):
-        mark = tmp_path / f"mark {table}"
-        killed = system.start(
-            "migrate",
-            module="tests.support.kill_points",
-            DATABASE_URL=system.database_url,  # as the owner of the tables
-            KILL_POINT="during migration",
-            KILL_AT=str(table),
-            KILL_MARK=str(mark),
-        )
-        assert killed.wait() == -9, killed.log()
-        assert mark.read_text() == "during migration"
-    assert "up to date" in system.migrate()
-    subscriber, sent = system.subscriber(), [create() for _ in range(20)]
-    system.work()
-    system.sender().send(sent)
-    wait_for(lambda: subscriber.distinct() == 20, "the events")
-    assert check(system, sent, subscriber.heard).problems == []

@@ -7,16 +7,12 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.sample import with_reactions
-from tests.support.foreign import SentCommand
+from tests.support.samples import command
 from tests.support.waiting import wait_for
 
 SAMPLE = {"AGGREGATES": with_reactions.__name__}
 BOOK_COUNT = 3
 PATRON_COUNT = 18
-
-
-def command(type, **fields):
-    return SentCommand(type, {"command_id": str(uuid4()), **fields}, {})
 
 
 @pytest.fixture

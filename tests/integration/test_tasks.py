@@ -1,25 +1,20 @@
-"""The process `worker tasks`, with real processes on both databases."""
+"""A task runs until it succeeds or is given up, and its result takes effect once."""
 
-import os
 import signal
 from contextlib import closing
-from pathlib import Path
 
 import pytest
 from sqlalchemy import make_url
 
-from persistence.engine.database import Database
-from tests.integration.test_follow_ups import command, start_sample
-from tests.sample import odd_errors, with_tasks
+from tests.sample import with_steered_tasks, with_tasks
 from tests.sample.with_scripted_tasks import CUSTOMER, PASSWORD
-from tests.support.errands import Errands, log_lines
-from tests.support.health import get, metric
+from tests.sample.with_steered_tasks import GIVEN_UP, HOLD_FILE
+from tests.support.errands import Errands, file_exists, log_lines
+from tests.support.health import get
 from tests.support.postgresql import as_worker
-from tests.support.processes import alive
 from tests.support.proxy import Proxy
-from tests.support.span_collector import TRACE, collector
-from tests.support.system import ROOT, Process
-from tests.support.waiting import hold, wait_for
+from tests.support.samples import command, start_sample
+from tests.support.waiting import wait_for
 from worker.tooling.dev.ports import find_free_port
 
 SAMPLE = {"AGGREGATES": with_tasks.__name__}
@@ -48,22 +43,6 @@ def test_the_result_of_each_task_is_applied_once(either_system):
     assert len(subscriber.of_type("booking.Declined")) == 50
     assert system.count("inbox", "status = 'applied'") == system.count("inbox") == 300
     assert system.count("retries") == 0
-
-
-def test_a_backlog_of_two_types_that_share_threads_is_claimed_oldest_first(errands):
-    errands.request(*["wait+ok"] * 8)
-    errands.request("mail")
-    errands.request(*["wait+ok"] * 8)
-    errands.start(ONE_CLASS="1")
-    for errand_id in range(1, 9):
-        errands.wait_for_attempt(errand_id)
-        hold(0.1)  # longer than the due times are trusted
-        errands.open_gate(errand_id)
-
-    assert 9 in errands.wait_for_results(9)
-
-
-# Failures
 
 
 def test_a_provider_that_is_down_for_long_causes_no_dead_letter_and_delays_nothing(errands):
@@ -112,79 +91,6 @@ def test_a_task_that_keeps_failing_is_a_dead_letter_that_names_the_cause(errands
     assert len(log_lines(tasks, "task attempt failed, task given up")) == 5
 
 
-def test_any_exception_is_an_ordinary_failure_that_names_it(errands):
-    errands.request(*odd_errors.CLASSES)
-    tasks = errands.start(CALL_RETRY_FOR="0", CALL_THREADS="1")
-    errands.wait_until_nothing_waits()
-
-    assert tasks.stop() == 0
-    reasons = [reason.removeprefix("Quit: ") for _, reason, _ in errands.dead_letters()]
-    assert {reason.split()[0].rstrip(":.") for reason in reasons} == set(odd_errors.CLASSES)
-
-
-def test_each_attempt_begins_with_the_context_that_its_handler_was_created_in(errands):
-    errands.request("context context ok")
-    errands.start(CALL_THREADS="1")
-    errands.wait_for_results(1)
-    assert [attempt["context"] for attempt in errands.attempts(1)] == [["the handler's", 20]] * 3
-
-
-@pytest.mark.parametrize("script", ["globals", "rewrap"])
-def test_a_task_may_change_the_working_folder_and_the_streams(
-    make_system, migrated_sqlite_url, script
-):
-    errands = Errands(make_system(migrated_sqlite_url))
-    folder = errands.system.folder
-    (folder / "elsewhere").mkdir()
-    errands.request(script, "query")
-    tasks = errands.start(
-        root=folder, PYTHONPATH=str(ROOT), DATABASE_URL="sqlite:///component.db", CALL_THREADS="1"
-    )
-    assert errands.wait_for_results(2) == {1: "attempt 1", 2: "saw open"}
-    assert tasks.stop() == 0
-    assert log_lines(tasks, "stopped")
-
-
-def test_a_forked_child_ends_when_it_returns_from_the_task(errands):
-    errands.request("fork")
-    tasks = errands.start(PYTHONWARNINGS="ignore")
-    assert errands.wait_for_results(1) == {1: "attempt 1"}
-    assert "the child returns" in tasks.log()
-
-
-@pytest.mark.parametrize(
-    ("target", "number"),
-    [("run", signal.SIGTERM), ("run", signal.SIGKILL), ("tasks", signal.SIGKILL)],
-)
-def test_a_program_that_a_task_has_started_ends_with_its_process(errands, target, number):
-    errands.request("program ok")
-    supervisor = errands.system.start("run", DRAIN_TIMEOUT="1", **errands.settings)
-    pid_file = errands.system.folder / "program"
-    wait_for(pid_file.exists, "the program", 60)
-    program = int(pid_file.read_text())
-    assert alive(program)
-
-    os.kill(supervisor.pid if target == "run" else errands.attempts(1)[0]["pid"], number)
-    wait_for(lambda: not alive(program), "the end of the program", 30)
-    if number == signal.SIGTERM:
-        assert supervisor.wait() == 0
-
-
-def test_a_domain_error_is_a_dead_letter_at_once_and_no_denial_of_an_earlier_attempt(errands):
-    errands.request("reject", "fail reject")
-    errands.start()
-    errands.wait_until_nothing_waits()
-
-    assert [len(errands.attempts(errand_id)) for errand_id in (1, 2)] == [1, 2]
-    dead_letters = errands.dead_letters()
-    assert [reason.endswith(MAY_HAVE_BEEN_DONE) for _, reason, _ in dead_letters] == [False, True]
-    for kind, reason, traceback in dead_letters:
-        assert kind == "rejected"
-        assert reason.startswith("card-blocked: No answer")
-        assert "in _misbehave" in traceback
-    assert PASSWORD not in str(dead_letters)
-
-
 def test_a_task_that_hangs_is_a_dead_letter_and_its_neighbours_are_not(errands):
     errands.request("wait+ok", *["ok"] * 6)
     tasks = errands.start(CALL_TIMEOUT="1", CALL_RETRY_FOR="0.5")
@@ -228,55 +134,6 @@ def test_a_task_that_kills_its_process_is_a_dead_letter_and_its_neighbours_are_n
     assert set(errands.results()) == {2, 3, 4, 5}
 
 
-# Timeouts and stops
-
-
-def test_a_class_whose_threads_all_hang_claims_nothing_while_others_go_on(errands):
-    errands.request("wait+ok", "wait+ok", "ok")
-    tasks = errands.start(CALL_THREADS="2", CALL_TIMEOUT="0.2", RETRY_DELAYS="600")
-    tasks.wait_for_log("all threads of a task handler hang")
-    errands.request("mail")
-    assert errands.wait_for_results(1) == {4: "mailed"}
-    assert errands.attempts(3) == []
-    timed_out = "error LIKE 'TaskTimeout%' AND starts = 0 AND task_lease IS NULL"
-    assert errands.system.count("retries", timed_out) == 2
-
-    errands.open_gate(1)
-    assert set(errands.wait_for_results(3)) == {1, 3, 4}
-    assert tasks.stop() == 0
-
-
-def test_without_another_class_the_process_exits_with_70_and_a_late_success_counts(errands):
-    errands.request("wait+ok")
-    tasks = errands.start(CALL_THREADS="1", CALL_TIMEOUT="0.1", RETRY_DELAYS="600", ONE_CLASS="1")
-    tasks.wait_for_log("draining")
-    assert errands.system.count("retries", "error LIKE 'TaskTimeout%'") == 1
-    hold(0.3, lambda: tasks.code is None)
-
-    errands.open_gate(1)
-    assert tasks.wait() == 70
-    assert errands.wait_for_results(1) == {1: "attempt 1"}
-
-
-def test_a_stop_waits_for_running_tasks_claims_no_more_and_counts_no_crash(errands):
-    errands.request("wait+ok", "wait+ok ok", "ok")
-    tasks = errands.start(CALL_THREADS="2", DRAIN_TIMEOUT="2")
-    errands.wait_for_attempt(2)
-    tasks.signal(signal.SIGTERM)
-    tasks.wait_for_log("draining")
-    errands.open_gate(1)
-
-    assert tasks.wait() == 0
-    assert errands.wait_for_results(1) == {1: "attempt 1"}
-    assert errands.attempts(3) == []
-    assert errands.system.count("retries", "starts = 0 AND task_lease IS NULL") == 2
-    errands.start()
-    assert errands.wait_for_results(3) == {1: "attempt 1", 2: "attempt 2", 3: "attempt 1"}
-
-
-# Leases
-
-
 def test_of_overlapping_attempts_a_success_counts_once_and_a_failure_only_under_its_lease(errands):
     system = errands.system
     errands.request("wait+fail wait+ok", "wait+ok wait+ok")
@@ -298,49 +155,6 @@ def test_of_overlapping_attempts_a_success_counts_once_and_a_failure_only_under_
     second.wait_for_log("a task succeeded after it had ended")
     errands.wait_until_nothing_waits()
     assert errands.results() == {1: "attempt 2", 2: "attempt 1"}
-
-
-def test_the_result_of_a_task_that_was_cancelled_during_its_attempt_is_dropped(errands):
-    errands.request("wait+ok")
-    tasks = errands.start()
-    errands.wait_for_attempt(1)
-    task_id = errands.attempts(1)[0]["command_id"]
-    errands.system.call("waiting", "cancel", task_id, "--yes", **errands.settings)
-    errands.open_gate(1)
-
-    tasks.wait_for_log("a task succeeded after it had ended")
-    assert errands.system.count("retries") == 0
-    assert errands.results() == {}
-    assert [kind for kind, _, _ in errands.dead_letters()] == ["cancelled"]
-
-
-def test_two_processes_share_the_tasks_and_each_thread_has_its_own_handler(errands):
-    errands.request(*["wait+ok"] * 8, *["ok"] * 100)
-    processes = [errands.start(), errands.start()]
-    for errand_id in range(1, 9):
-        errands.wait_for_attempt(errand_id)
-    errands.open_all_gates()
-
-    assert set(errands.wait_for_results(108).values()) == {"attempt 1"}
-    attempts = [attempt for errand_id in range(1, 109) for attempt in errands.attempts(errand_id)]
-    assert len(attempts) == 108
-    assert len({attempt["instance"] for attempt in attempts}) == 8
-    assert len({(each["pid"], each["thread"], each["instance"]) for each in attempts}) == 8
-    assert [process.complaints() for process in processes] == [0, 0]
-
-
-def test_a_row_whose_task_has_ended_or_has_no_inbox_entry_does_not_run_forever(errands):
-    errands.request("ok", "reject")
-    errands.system.execute("DELETE FROM inbox WHERE status = 'retrying'")
-    errands.request("ok")
-    errands.system.execute("UPDATE inbox SET status = 'failed' WHERE status = 'retrying'")
-    errands.start()
-
-    errands.wait_until_nothing_waits()
-    assert errands.results() == {1: "attempt 1"}
-
-
-# The database
 
 
 def test_results_stay_in_memory_during_an_outage_of_the_database(system):
@@ -365,157 +179,40 @@ def test_results_stay_in_memory_during_an_outage_of_the_database(system):
         assert tasks.stop() == 0
 
 
-@pytest.mark.long  # SQLite waits for its lock for seconds.
-def test_results_stay_in_memory_while_sqlite_is_locked(make_system, migrated_sqlite_url):
-    errands = Errands(make_system(migrated_sqlite_url))
-    errands.request("wait+ok")
-    tasks = errands.start(AMQP_URL=with_short_heartbeat(errands.system.amqp_url))
-    errands.wait_for_attempt(1)
-    with Database(migrated_sqlite_url) as database, database.engine.begin():
-        errands.open_gate(1)
-        tasks.wait_for_log("the database is away")
-
-    assert errands.wait_for_results(1) == {1: "attempt 1"}
-
-
-def with_short_heartbeat(amqp_url: str) -> str:
-    return f"{amqp_url.partition('?')[0]}?heartbeat=5"
-
-
-def test_a_locked_row_delays_only_its_own_task(system):
-    errands = Errands(system)
-    errands.request("ok", "wait+ok", "wait+ok")
-    first_row, second_row, _ = (
-        row for (row,) in system.query("SELECT id FROM retries ORDER BY id")
-    )
-    with system.locked_row("retries", first_row):
-        tasks = errands.start()
-        errands.wait_for_attempt(2)
-        with system.locked_row("retries", second_row):
-            errands.open_gate(2)
-            errands.open_gate(3)
-            assert errands.wait_for_results(1) == {3: "attempt 1"}
-        assert set(errands.wait_for_results(2)) == {2, 3}
-        assert errands.attempts(1) == []
-
-    assert set(errands.wait_for_results(3).values()) == {"attempt 1"}
-    assert tasks.complaints() == 0
-
-
-def test_a_locked_row_does_not_make_a_stop_count_as_a_crash_of_other_tasks(system):
-    errands = Errands(system)
-    errands.request("wait+ok", "wait+ok")
-    tasks = errands.start(DRAIN_TIMEOUT="0")
-    errands.wait_for_attempt(2)
-    ((row_id,),) = system.query("SELECT min(id) FROM retries")
-    with system.locked_row("retries", row_id):
-        assert tasks.stop() == 0
-        assert system.query("SELECT starts FROM retries ORDER BY id") == [(1,), (0,)]
-
-
-def test_follow_ups_that_the_database_refuses_fail_only_their_own_attempt(system):
-    errands = Errands(system)
-    system.execute("ALTER TABLE retries ADD CONSTRAINT no_mail CHECK (task_type <> 'task.Mail')")
-    try:
-        errands.request("task ok", "ok", "ok")
-        tasks = errands.start()
-        assert errands.wait_for_results(3) == {1: "attempt 2", 2: "attempt 1", 3: "attempt 1"}
-        assert log_lines(tasks, "task attempt failed")[0]["error"] == "StatementRefused"
-    finally:
-        system.execute("ALTER TABLE retries DROP CONSTRAINT no_mail")
-
-
-# Results and queries
-
-
-def test_a_task_may_return_nothing_a_task_or_a_dated_task_and_reads_no_replica(errands, tmp_path):
-    errands.request("none", "tomorrow", "task", "soon", "query")
-    tasks = errands.start(READ_DATABASE_URL=f"sqlite:///{tmp_path / 'empty-replica.db'}")
-
-    assert errands.wait_for_results(3) == {3: "mailed", 4: "mailed", 5: "saw open"}
-    assert tasks.stop() == 0
-    assert tasks.complaints() == 0
-    assert errands.system.query("SELECT task_type, starts FROM retries") == [("task.Mail", 0)]
-
-
-# Monitoring
-
-
-def test_health_metrics_and_the_table_of_processes_show_the_work_without_a_broker(errands):
+def test_giving_up_takes_effect_once_also_if_a_replay_fails_again(either_system):
+    errands = Errands(either_system, with_steered_tasks)
     system = errands.system
-    port = find_free_port()
-    errands.request("fail ok", "reject", *["wait+ok"] * 3)
-    with closing(Proxy()) as no_broker:
-        amqp_url = f"amqp://guest:guest@127.0.0.1:{no_broker.port}/"
-        tasks = errands.start(HTTP_PORT=str(port), AMQP_URL=amqp_url)
-        errands.wait_for_results(1)
-        assert (get(port, "/livez")[0], get(port, "/readyz")[0]) == (200, 200)
+    errands.request("fail", "reject")
+    errands.start(CALL_RETRY_FOR="0.1")
+    assert errands.wait_for_results(2) == {1: GIVEN_UP, 2: GIVEN_UP}
+    for errand_id, (_, reason, _) in enumerate(sorted(errands.dead_letters()), 1):
+        task_id = errands.attempts(errand_id)[0]["command_id"]
+        assert errands.notes("give-up", errand_id) == [{"command_id": task_id, "reason": reason}]
 
-    assert metric(port, "task_threads", 'handler="Calls"') == 4
-    assert metric(port, "task_threads_busy", 'handler="Calls"') == 3
-    assert metric(port, "task_threads_overdue") == 0
-    assert metric(port, "task_seconds_count", 'type="task.Call"') == 3
-    for result in ("applied", "retrying", "failed"):
-        assert metric(port, "commands_total", f'"{result}",type="task.Call"') == 1
-    assert "component_broker_connected{" not in get(port, "/metrics")[1]
-    is_loaded = "role = 'tasks' AND held = 3 AND busy > 0.1"
-    wait_for(lambda: system.count("processes", is_loaded), "the load of the process", 30)
-    errands.open_all_gates()
-    assert tasks.stop() == 0
-    assert system.query("SELECT held FROM processes WHERE role = 'tasks'") == [(0,)]
+    system.execute("DELETE FROM inbox WHERE status = 'applied'")  # as the retention does
+    for (letter_id,) in system.query("SELECT id FROM dead_letters"):
+        errands.call("dead", "replay", str(letter_id))
+    errands.wait_until_nothing_waits()
+    assert len(errands.attempts(2)) == len(errands.dead_letters()) == 2
+    assert [len(errands.notes("give-up", errand_id)) for errand_id in (1, 2)] == [1, 1]
 
 
-def test_a_trace_continues_from_the_command_through_the_task_to_the_event(system):
-    errands = Errands(system)
-    subscriber = system.subscriber()
-    system.start("relay")
-    senders_parent = f"00-{TRACE}-b7ad6b7169203331-01"
-    errands.request("fail ok", headers={"traceparent": senders_parent})
-    with collector() as (address, requests):
-        tasks = errands.start(
-            OTEL_TRACES_EXPORTER="otlp",
-            OTEL_EXPORTER_OTLP_ENDPOINT=address,
-            OTEL_EXPORTER_OTLP_COMPRESSION="none",
-        )
-        wait_for(lambda: subscriber.of_type("errand.Finished"), "the event of the result")
-        assert tasks.stop() == 0
+def test_a_task_that_kills_its_process_is_given_up_once_although_that_is_killed_too(either_system):
+    errands = Errands(either_system, with_steered_tasks)
+    errands.request("kill")
+    for _ in range(3):
+        assert errands.start(MAX_ATTEMPTS="1").wait() == -signal.SIGKILL
+        errands.end_leases()
+    with file_exists(errands.system.folder / HOLD_FILE):
+        tasks = errands.start(MAX_ATTEMPTS="1")
+        wait_for(lambda: errands.notes("give-up", 1), "the method to begin")
+        tasks.signal(signal.SIGKILL)
+        assert tasks.wait() == -signal.SIGKILL
+    errands.end_leases()
+    errands.start()
 
-    spans = b"".join(requests)
-    (finished,) = subscriber.of_type("errand.Finished")
-    _, trace_id, parent_span_id, _ = finished.headers["traceparent"].split("-")
-    assert trace_id == TRACE
-    assert bytes.fromhex(parent_span_id) in spans
-    assert spans.count(b"process task.Call") == 2
-    assert CUSTOMER.encode() not in spans
-
-
-def measure_main_thread(process: Process) -> tuple[int, int]:
-    """Return how often the main thread has gone to sleep, and its CPU time in clock ticks."""
-    folder = Path(f"/proc/{process.pid}/task/{process.pid}")
-    status = dict(line.split(":", 1) for line in (folder / "status").read_text().splitlines())
-    user_ticks, system_ticks = (folder / "stat").read_text().rpartition(")")[2].split()[11:13]
-    return int(status["voluntary_ctxt_switches"]), int(user_ticks) + int(system_ticks)
-
-
-@pytest.mark.parametrize("waiting_tasks", [0, 6], ids=["idle", "all threads taken"])
-def test_the_main_loop_sleeps_while_it_can_start_nothing(errands, waiting_tasks):
-    errands.request("ok", *["wait+ok"] * waiting_tasks)
-    tasks = errands.start()
-    errands.wait_for_results(1)
-
-    sleeps_before, ticks_before = measure_main_thread(tasks)
-    hold(0.7)
-    sleeps, ticks = measure_main_thread(tasks)
-    assert sleeps - sleeps_before < 100
-    assert ticks - ticks_before < 10
-
-
-@pytest.mark.long  # It keeps a core busy for seconds.
-def test_the_watchdog_keeps_restarting_its_cpu_timer_among_many_busy_threads(errands):
-    errands.request(*["wait+spin"] * 32)
-    tasks = errands.start(CALL_THREADS="32", AMQP_URL=with_short_heartbeat(errands.system.amqp_url))
-    errands.wait_for_attempt(32)
-    errands.open_all_gates()
-
-    assert set(errands.wait_for_results(32).values()) == {"attempt 1"}
-    assert tasks.stop() == 0
+    errands.wait_until_nothing_waits()
+    assert errands.results() == {1: GIVEN_UP}
+    assert [note["reason"][:24] for note in errands.notes("give-up", 1)] == [
+        "The process died 3 times"
+    ] * 2

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from types import ModuleType
 from typing import Any
 from uuid import uuid4
@@ -144,3 +145,10 @@ def log_lines(process: Process, event: str) -> list[dict[str, Any]]:
     """Return the lines of a process's log that have this event."""
     lines = [json.loads(line) for line in process.log().splitlines() if line.startswith("{")]
     return [line for line in lines if line["event"] == event]
+
+
+@contextmanager
+def file_exists(path: Path) -> Iterator[None]:
+    path.touch()
+    yield
+    path.unlink()

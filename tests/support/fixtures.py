@@ -10,18 +10,12 @@ from tests.support.system import System, running_system
 
 
 @pytest.fixture
-def make_system(
-    request: pytest.FixtureRequest, amqp_url: str, tmp_path: Path
-) -> Iterator[Callable[..., System]]:
+def make_system(amqp_url: str, tmp_path: Path) -> Iterator[Callable[..., System]]:
     """Return a function that creates a component on a database, with settings of its own."""
     with ExitStack() as stack:
 
         def make(database_url: str, **settings: str) -> System:
-            system = stack.enter_context(
-                running_system(amqp_url, database_url, tmp_path, **settings)
-            )
-            system.reuses_imports = not request.node.get_closest_marker("new_processes")
-            return system
+            return stack.enter_context(running_system(amqp_url, database_url, tmp_path, **settings))
 
         yield make
 

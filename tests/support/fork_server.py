@@ -1,84 +1,111 @@
-"""Start a consumer or a relay from the fork server of `multiprocessing`, to save the imports.
+"""A program that imports modules once, and then forks a `python -m` for each request.
 
-A new process spends 0.8 CPU seconds on imports, and the tests start several hundred of them.
-A fork does not begin or exit exactly as a new process does, so tests of that do not use it.
+Its arguments are the descriptor of a socket, the checkout, and the modules to import. It imports
+nothing of `tests`, because a fork may run another checkout, which has a package of that name too.
 """
 
-import multiprocessing.connection
+import atexit
+import gc
+import json
 import os
-import pkgutil
 import runpy
+import signal
+import socket
 import sys
+import tempfile
 import threading
 import warnings
-from collections.abc import Mapping, Sequence
-from contextlib import ExitStack, chdir, suppress
-from pathlib import Path
-from subprocess import TimeoutExpired
-from unittest.mock import patch
+from importlib import import_module
+from typing import NamedTuple
 
-import worker.cli
-from tests.support.project import ROOT
-
-# Variables with these prefixes take effect during the imports, which a fork does not repeat.
-_READ_AT_IMPORT = ("COVERAGE", "OTEL_PROPAGATORS", "OTEL_PYTHON", "PROMETHEUS", "STARTED_BY_DEV")
-_DATABASE_DRIVERS = ("psycopg", "sqlalchemy.dialects.postgresql", "sqlalchemy.dialects.sqlite")
-_CLI_MODULES = [module.name for module in pkgutil.iter_modules(worker.cli.__path__, "worker.cli.")]
-
-_CONTEXT = multiprocessing.get_context("forkserver")
-_CONTEXT.set_forkserver_preload([__name__, *_DATABASE_DRIVERS, *_CLI_MODULES])
-# An exit code can be read only once, and starting a process reads those of all the others.
-_EXIT_CODE_LOCK = threading.Lock()
+MAX_REQUEST_BYTES = 200_000
 
 
-def can_fork(environment: Mapping[str, str]) -> bool:
-    """Return whether a fork behaves like a new process that has this environment."""
-    return not any(name.startswith(_READ_AT_IMPORT) for name in environment)
+class Request(NamedTuple):
+    """What to run. It comes with three descriptors: for the status, the output and the errors."""
+
+    arguments: list[str]
+    environment: dict[str, str]
+    folder: str
 
 
-class ForkedProcess:
-    """`python -m` in a fork, with the part of the interface of `Popen` that the tests use."""
-
-    def __init__(self, arguments: Sequence[str], environment: Mapping[str, str], log: Path) -> None:
-        self._arguments = arguments
-        self._process = _CONTEXT.Process(
-            target=_run_module, args=(arguments, dict(environment), log), daemon=True
-        )
-        with _EXIT_CODE_LOCK, chdir(ROOT):
-            self._process.start()
-        self.pid = self._process.pid
-
-    def poll(self) -> int | None:
-        with _EXIT_CODE_LOCK:
-            return self._process.exitcode
-
-    def wait(self, timeout: float) -> int:
-        multiprocessing.connection.wait([self._process.sentinel], timeout)
-        exit_code = self.poll()
-        if exit_code is None:
-            raise TimeoutExpired(self._arguments, timeout)
-        return exit_code
-
-    def send_signal(self, number: int) -> None:
-        if self.poll() is None:
-            with suppress(ProcessLookupError):
-                os.kill(self.pid, number)
+def preload(checkout: str, modules: list[str]) -> None:
+    gc.disable()
+    sys.path.insert(0, checkout)
+    for module in modules:
+        import_module(module)
+    sys.path.remove(checkout)
+    gc.freeze()  # Otherwise each fork's first collection would copy all memory.
+    gc.enable()
 
 
-def _run_module(arguments: Sequence[str], environment: Mapping[str, str], log: Path) -> None:
-    """Do in the fork what `python -m` does, with both output streams going to `log`."""
-    with log.open("wb") as file:
-        os.dup2(file.fileno(), 1)
-        os.dup2(file.fileno(), 2)
+def serve(requests: socket.socket) -> Request:
+    """Fork for each request, and return it in the fork. Exit when the socket is closed."""
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+    while True:
+        message, descriptors, _, _ = socket.recv_fds(requests, MAX_REQUEST_BYTES, 3)
+        if not message:
+            sys.exit()
+        if os.fork() == 0:
+            break
+        for descriptor in descriptors:
+            os.close(descriptor)
+    requests.close()
+    status, output, errors = descriptors
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    # Only a parent learns an exit code, so each fork gets a parent that waits for it alone.
+    if pid := os.fork():
+        report_and_exit(pid, status)
+    os.dup2(output, 1)
+    os.dup2(errors, 2)
+    for descriptor in descriptors:
+        os.close(descriptor)
+    return Request(*json.loads(message))
+
+
+def report_and_exit(pid: int, status: int) -> None:
+    """Write the child's pid to the pipe `status`, and then its exit code."""
+    try:
+        os.write(status, b"%d\n" % pid)
+        _, wait_status = os.waitpid(pid, 0)
+        os.write(status, b"%d\n" % os.waitstatus_to_exitcode(wait_status))
+    finally:
+        os._exit(0)
+
+
+def run(request: Request) -> None:
+    """Do what the interpreter does with its arguments and its environment."""
+    environment = request.environment
+    os.chdir(request.folder)
     os.environ.clear()
     os.environ.update(environment)
-    if environment.get("PYTHONWARNINGS") == "error":
-        warnings.simplefilter("error")
-    sys.argv[:] = arguments
-    # `multiprocessing` skips the `atexit` handlers, and the worker flushes its log in one.
-    with ExitStack() as exit_handlers, patch("atexit.register", exit_handlers.callback):
-        try:
-            runpy.run_module(arguments[0], run_name="__main__", alter_sys=True)
-        except Exception:
-            sys.excepthook(*sys.exc_info())
-            sys.exit(1)
+    tempfile.tempdir = None
+    python_path = filter(None, environment.get("PYTHONPATH", "").split(os.pathsep))
+    sys.path[:0] = map(os.path.abspath, [".", *python_path])
+    sys.dont_write_bytecode = bool(environment.get("PYTHONDONTWRITEBYTECODE"))
+    sys.stdout.reconfigure(line_buffering=bool(environment.get("PYTHONUNBUFFERED")))
+    if action := environment.get("PYTHONWARNINGS"):
+        warnings.simplefilter(action)
+    sys.argv[:] = request.arguments
+    runpy.run_module(request.arguments[0], run_name="__main__", alter_sys=True)
+
+
+def exit_without_teardown() -> None:
+    """Exit as the interpreter does, but without freeing each object, which takes 0.1 seconds."""
+    threading._shutdown()
+    atexit._run_exitfuncs()
+    for stream in (sys.stdout, sys.stderr):
+        if not stream.closed:
+            stream.flush()
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    preload(sys.argv[2], sys.argv[3:])
+    request = serve(socket.socket(fileno=int(sys.argv[1])))
+    try:
+        run(request)
+    except SystemExit as ending:
+        if ending.code:
+            raise  # Tests of errors check all output, also the warnings of the teardown.
+    exit_without_teardown()

@@ -1,12 +1,40 @@
-"""Run a module or a script in a new Python process, and capture its output."""
+"""Run a module or a script in another Python process, and capture its output."""
 
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from tempfile import TemporaryFile
+from typing import IO
 
+from tests.support.forking import ForkedProcess, can_fork
 from tests.support.project import ROOT
+
+Started = subprocess.Popen[bytes] | ForkedProcess
+
+
+def start(
+    arguments: Sequence[str],
+    environment: Mapping[str, str],
+    folder: Path,
+    python: str,
+    *,
+    output: IO[bytes],
+    errors: IO[bytes],
+) -> Started:
+    """Start `python -m` with these arguments in `folder`: as a fork, where that is the same."""
+    if python == sys.executable and can_fork(environment):
+        return ForkedProcess(arguments, environment, folder, output, errors)
+    return subprocess.Popen(
+        [python, "-m", *arguments],
+        env=environment,
+        cwd=folder,
+        stdin=subprocess.DEVNULL,
+        stdout=output,
+        stderr=errors,
+    )
 
 
 def run(
@@ -17,16 +45,19 @@ def run(
     seconds: float = 240,
 ) -> subprocess.CompletedProcess[str]:
     """Run `python -m` with these arguments in `folder`; kill it after `seconds`."""
-    return subprocess.run(
-        [python, "-m", *arguments],
-        env=environment,
-        cwd=folder,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        encoding="utf-8",
-        timeout=seconds,
-        check=False,
-    )
+    with TemporaryFile() as output, TemporaryFile() as errors:
+        process = start(arguments, environment, folder, python, output=output, errors=errors)
+        try:
+            exit_code = process.wait(seconds)
+        finally:
+            process.send_signal(signal.SIGKILL)
+            process.wait(30)
+        return subprocess.CompletedProcess(arguments, exit_code, _read(output), _read(errors))
+
+
+def _read(file: IO[bytes]) -> str:
+    file.seek(0)
+    return file.read().decode()
 
 
 def script(source: str, environment: Mapping[str, str]) -> subprocess.CompletedProcess[str]:

@@ -1,6 +1,7 @@
 """A project that `worker init` has made, in which a test runs the shell commands of a page."""
 
 import os
+import shlex
 import subprocess
 from pathlib import Path
 
@@ -50,3 +51,19 @@ class NewProject:
         )
         assert result.returncode == 0, result.stdout + result.stderr
         return result.stdout
+
+    def call(self, *lines: str) -> str:
+        """Run each line with `python -m`, which is faster than a shell. Return their output."""
+        results = [self._run_module(line) for line in lines]
+        output = "".join(result.stdout for result in results)
+        assert [result.stderr for result in results if result.returncode] == [], output
+        return output
+
+    def refusal(self, line: str) -> str:
+        """Run a line that must fail, as `call` does. Return all that it has printed."""
+        result = self._run_module(line)
+        assert result.returncode != 0, result.stdout
+        return result.stdout + result.stderr
+
+    def _run_module(self, line: str) -> subprocess.CompletedProcess[str]:
+        return interpreter.run(shlex.split(line), self._variables, self.folder)

@@ -6,6 +6,7 @@ from typing import Any
 from uuid import uuid4
 
 import psycopg
+from psycopg.sql import SQL, Identifier
 from sqlalchemy import Connection, NullPool, create_engine, make_url, text
 
 _VERSION = "alembic_version"
@@ -73,21 +74,27 @@ _END_SESSIONS = """
 """
 _TABLES = """
     SELECT relname FROM pg_class
-    WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') ORDER BY relname
+    WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')
 """
-# The versions of the schema, and all else that a test may leave behind: columns, triggers,
-# functions, settings of the database. The views of `information_schema` would take much longer.
+# The versions of the schema, and all else that a test may leave behind: columns, indexes, types,
+# triggers, settings of the database. The views of `information_schema` would take much longer.
 _STRUCTURE = f"""
     SELECT version_num::text AS what FROM {_VERSION}
-    UNION ALL SELECT concat_ws(' ', attrelid::regclass, attname, atttypid) FROM pg_attribute
-    WHERE attnum > 0 AND NOT attisdropped AND attrelid = ANY (ARRAY(
+    UNION ALL SELECT concat_ws(' ', attrelid::regclass, attname, atttypid, atttypmod, attnotnull)
+    FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND attrelid = ANY (ARRAY(
         SELECT oid FROM pg_class
         WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p', 'v', 'f')
     ))
     UNION ALL SELECT concat_ws(' ', adrelid::regclass, adnum, adbin) FROM pg_attrdef
-    UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal
-    UNION ALL SELECT proname FROM pg_proc
-    WHERE oid >= 16384 AND pronamespace = 'public'::regnamespace -- lower ones are built in
+    UNION ALL SELECT concat_ws(' ', relname, relacl, reloptions, relhasrules, relrowsecurity)
+    FROM pg_class WHERE oid >= 16384 -- lower ones are built in
+    UNION ALL SELECT conname FROM pg_constraint WHERE oid >= 16384
+    UNION ALL SELECT typname FROM pg_type WHERE oid >= 16384
+    UNION ALL SELECT concat(nspname, nspacl) FROM pg_namespace
+    UNION ALL SELECT defaclacl::text FROM pg_default_acl
+    UNION ALL SELECT concat(tgname, tgenabled) FROM pg_trigger WHERE NOT tgisinternal
+    UNION ALL SELECT concat(proname, prosrc) FROM pg_proc
+    WHERE oid >= 16384 AND pronamespace = 'public'::regnamespace
     UNION ALL SELECT setconfig::text FROM pg_db_role_setting
     WHERE setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
     ORDER BY what
@@ -105,19 +112,25 @@ class MigratedDatabase:
         self.url = url
         self._session = self._connect()
         self._migrated = self._session.execute(_STRUCTURE).fetchall()
-        tables = [table for (table,) in self._session.execute(_TABLES) if table != _VERSION]
+        self._tables = self._read_tables()
+        tables = sorted(self._tables - {_VERSION})
         # What the audit's trigger forbids to everybody, a replica may do.
         settings = "SET session_replication_role = replica", "SET synchronous_commit = off"
         self._delete = "; ".join([*settings, *(f'DELETE FROM "{table}"' for table in tables)])
 
     def clean(self) -> bool:
-        """Delete all rows; return False where a test has changed more than rows."""
+        """Delete all rows and new tables; return False if a test has changed the structure.
+
+        Sequences and statistics stay as they are.
+        """
         try:
             self._session.execute(_END_SESSIONS)
         except psycopg.OperationalError:  # the test has ended all sessions
             self.close()
             self._session = self._connect()
             self._session.execute(_END_SESSIONS)
+        for table in self._read_tables() - self._tables:
+            self._session.execute(SQL("DROP TABLE IF EXISTS {} CASCADE").format(Identifier(table)))
         if self._session.execute(_STRUCTURE).fetchall() != self._migrated:
             return False
         self._session.execute(self._delete)
@@ -125,6 +138,9 @@ class MigratedDatabase:
 
     def close(self) -> None:
         self._session.close()
+
+    def _read_tables(self) -> set[str]:
+        return {table for (table,) in self._session.execute(_TABLES)}
 
     def _connect(self) -> psycopg.Connection[Any]:
         address = self.url.replace("+psycopg", "", 1)

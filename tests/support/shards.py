@@ -63,7 +63,6 @@ def two_shards(amqp_url: str, database_urls: tuple[str, str], folder: Path) -> I
                 "SHARD_KEYS": keys,
             }
             system = stack.enter_context(running_system(amqp_url, url, own_folder, **settings))
-            system.reuses_imports = True
             stack.callback(channel.queue_delete, f"{system.name}.subscriptions")
             for claim in ("commands.lock1", "subscriptions.lock"):
                 stack.callback(channel.exchange_delete, f"{system.name}.{claim}")

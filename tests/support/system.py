@@ -2,7 +2,6 @@
 
 import os
 import signal
-import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
@@ -14,26 +13,13 @@ from sqlalchemy import NullPool, create_engine, make_url, text
 
 from tests.sample.things import make_table
 from tests.support import interpreter
-from tests.support.command_line import output_of
 from tests.support.foreign import Sender, SentCommand, Subscriber, parameters_without_heartbeat
-from tests.support.fork_server import ForkedProcess, can_fork
 from tests.support.postgresql import as_worker
 from tests.support.waiting import wait_for
 
 ROOT = Path(__file__).parents[2]
 AS_OWNER = ("migrate", "new")  # commands that change tables
 DEFAULT_AGGREGATES = "tests.sample.things"
-# Commands with which tests prepare or inspect a component, and which they expect to succeed.
-IN_PROCESS_COMMANDS = (
-    ("migrate",),
-    ("declare",),
-    ("show",),
-    ("dead", "list"),
-    ("dead", "show"),
-    ("dead", "groups"),
-    ("dead", "operations"),
-)
-FORKED_COMMANDS = ("consume", "relay", "tasks")
 
 
 class System:
@@ -48,9 +34,6 @@ class System:
         self.folder = folder
         self.python = sys.executable  # of the environment in which the component is installed
         self.module = "worker"
-        # Whether to save the imports of a new process, where the result is the same: then
-        # `IN_PROCESS_COMMANDS` run in the test's process, and `FORKED_COMMANDS` in forks.
-        self.reuses_imports = False
         self._environment = {
             **os.environ,
             "AMQP_URL": amqp_url,
@@ -77,31 +60,10 @@ class System:
         environment = {**self._environment, **settings}
         if arguments[0] in AS_OWNER and "DATABASE_URL" not in settings:
             environment["DATABASE_URL"] = self.database_url
-        if self._can_call_in_process(arguments, environment, root):
-            return output_of(arguments, environment)
         command = [self.module, *arguments]
         result = interpreter.run(command, environment, root, self.python, seconds=60)
         result.check_returncode()
         return result.stdout
-
-    def _can_reuse_imports(self, environment: dict[str, str], root: Path) -> bool:
-        """Return whether that is allowed, and a new process would import this very checkout."""
-        return (
-            self.reuses_imports
-            and (root, self.python) == (ROOT, sys.executable)
-            and environment.get("PYTHONPATH") == os.environ.get("PYTHONPATH")
-        )
-
-    def _can_call_in_process(
-        self, arguments: tuple[str, ...], environment: dict[str, str], root: Path
-    ) -> bool:
-        return (
-            self._can_reuse_imports(environment, root)
-            and self.module == "worker"
-            # Other modules of aggregates may patch classes or add tables when they are imported.
-            and environment.get("AGGREGATES") == DEFAULT_AGGREGATES
-            and any(arguments[: len(command)] == command for command in IN_PROCESS_COMMANDS)
-        )
 
     def migrate(self) -> str:
         """Migrate, and make the table of the aggregate; return what was printed."""
@@ -139,21 +101,10 @@ class System:
         log.touch()
         command = [module or self.module, *arguments]
         environment = {**self._environment, **settings}
-        if (
-            arguments[0] in FORKED_COMMANDS
-            and self._can_reuse_imports(environment, root)
-            and can_fork(environment)
-        ):
-            popen = ForkedProcess(command, environment, output or log)
-        else:
-            with (output or log).open("wb") as file:
-                popen = subprocess.Popen(
-                    [self.python, "-m", *command],
-                    env=environment,
-                    cwd=root,
-                    stdout=file,
-                    stderr=file,
-                )
+        with (output or log).open("wb") as file:
+            popen = interpreter.start(
+                command, environment, root, self.python, output=file, errors=file
+            )
         self._processes.append(Process(arguments[0], popen, log))
         return self._processes[-1]
 
@@ -320,9 +271,7 @@ class System:
 class Process:
     """A process under test."""
 
-    def __init__(
-        self, role: str, popen: subprocess.Popen[bytes] | ForkedProcess, log: Path
-    ) -> None:
+    def __init__(self, role: str, popen: interpreter.Started, log: Path) -> None:
         self.role = role
         self._popen = popen
         self._log = log

@@ -1,6 +1,7 @@
 """Fixtures for tests that run this release and an earlier one on the same component."""
 
 from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -26,10 +27,20 @@ def make_bare_system(amqp_url: str, tmp_path: Path) -> Iterator[Callable[[str], 
         system.close()
 
 
+@pytest.fixture(scope="session")
+def code_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Release], Path]:
+    """Return what checks out a release. Tests share the folder, and so its compiled files."""
+
+    @cache
+    def check_out(release: Release) -> Path:
+        if not release.is_in_history:
+            pytest.skip(f"{release.commit} is not in this clone")
+        return release.check_out(tmp_path_factory.mktemp(release.commit))
+
+    return check_out
+
+
 @pytest.fixture
-def old(release: Release, tmp_path: Path) -> Path:
+def old(release: Release, code_of: Callable[[Release], Path]) -> Path:
     """The folder of an earlier release's own code."""
-    if not release.is_in_history:
-        pytest.skip(f"{release.commit} is not in this clone: only what it left behind was tried")
-    (tmp_path / "old").mkdir()
-    return release.check_out(tmp_path / "old")
+    return code_of(release)

@@ -44,12 +44,15 @@ class Origin:
 
 INIT_OPTIONS = "--component", "https://git.test/ddd"
 LAST_WITHOUT_PARTS = Origin(Release("7b8521ac"), INIT_OPTIONS, extend_derived_order)
+OLDEST = Origin(Release("17cdd0c"), (), extend_explicit_order)
+NEWEST = Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order)
 ORIGINS = [
-    Origin(Release("17cdd0c"), (), extend_explicit_order),
+    OLDEST,
     Origin(Release("9cf2ed87"), INIT_OPTIONS, extend_derived_order),
-    pytest.param(LAST_WITHOUT_PARTS, marks=pytest.mark.long),
-    Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order),
+    LAST_WITHOUT_PARTS,
+    NEWEST,
 ]
+IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]
 
 
 class Project:
@@ -116,17 +119,9 @@ def state_in(content: dict[str, Any]) -> dict[str, Any]:
     return {name: content[name] for name in STATE}
 
 
-@pytest.fixture(scope="module", params=ORIGINS, ids=lambda origin: origin.release.commit)
-def origin(request: pytest.FixtureRequest) -> Origin:
-    origin: Origin = request.param
-    if not origin.release.is_in_history:
-        pytest.skip(f"{origin.release.commit} is not in this clone")
-    return origin
-
-
-@pytest.fixture(scope="module")
-def earlier_code(origin: Origin, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return origin.release.check_out(tmp_path_factory.mktemp("release"))
+@pytest.fixture
+def earlier_code(origin: Origin, code_of: Callable[[Release], Path]) -> Path:
+    return code_of(origin.release)
 
 
 @pytest.fixture
@@ -151,7 +146,19 @@ def database_url(kind: str, request: pytest.FixtureRequest) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
+@pytest.mark.parametrize(
+    ("origin", "kind"),
+    [
+        pytest.param(
+            origin,
+            kind,
+            id=f"{origin.release.commit}-{kind}",
+            marks=() if (origin, kind) in IN_CI else pytest.mark.long,
+        )
+        for origin in ORIGINS
+        for kind in ("sqlite", "postgresql")
+    ],
+)
 def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
     origin: Origin, earlier_code: Path, folder: Path, system: System
 ) -> None:
@@ -192,7 +199,7 @@ def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], indirect=True, ids=["7b8521ac"])
+@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], ids=["7b8521ac"])
 @pytest.mark.parametrize("kind", ["sqlite"])
 def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_write_one(
     origin: Origin, earlier_code: Path, folder: Path, system: System

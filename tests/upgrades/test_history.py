@@ -27,7 +27,6 @@ def system(request, make_bare_system, tmp_path):
     if request.param == "postgresql":
         url = request.getfixturevalue("postgresql_database")
     system = make_bare_system(url)
-    system.reuses_imports = True
     system.declare()
     return system
 

@@ -1,6 +1,7 @@
 """Deadlines, tasks, schedules and subscriptions take effect once, across a change of release."""
 
 import json
+import shutil
 import signal
 from collections import Counter
 from collections.abc import Callable
@@ -52,7 +53,6 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
     request: pytest.FixtureRequest,
 ) -> None:
     system = make_bare_system(request.getfixturevalue(f"{kind}_database"))
-    system.reuses_imports = True
     release.declare(system, "4")
     known = release.left_behind(f"{kind}{STORED_WORK}", system)
     tasks = [row for row in known["waiting"] if row["type"] == "task.Charge"]
@@ -100,7 +100,6 @@ def test_the_histories_the_shard_keys_and_the_pause_of_a_release_still_hold(
     request: pytest.FixtureRequest,
 ) -> None:
     system = make_bare_system(request.getfixturevalue(f"{kind}_database"))
-    system.reuses_imports = True
     release.declare(system, "4")
     known = release.left_behind(f"{kind}{STORED_WORK}", system)
     system.call("migrate")
@@ -252,7 +251,7 @@ def test_a_rolling_update_and_its_rollback_neither_lose_nor_repeat_work(
     postgresql_database: str,
 ) -> None:
     system = make_bare_system(postgresql_database)
-    system.reuses_imports = True
+    old = shutil.copytree(old, system.folder / "old")  # Other tests need it unchanged.
     copy_component_into(old)
     for command in ("migrate", "declare"):
         system.call(command, root=old)

@@ -32,7 +32,6 @@ Publish = Callable[[str, dict[str, Any]], None]
 def system(make_bare_system: Callable[[str], System], postgresql_database: str) -> System:
     """A component with one entity and one delivery."""
     system = make_bare_system(postgresql_database)
-    system.reuses_imports = True
     system.declare()
     system.call("migrate")
     with Database(system.database_url) as database:

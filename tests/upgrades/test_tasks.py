@@ -32,7 +32,6 @@ IS_TASK = "task_type IS NOT NULL"
 @pytest.fixture
 def system(make_bare_system: Callable[[str], System], postgresql_database: str) -> System:
     system = make_bare_system(postgresql_database)
-    system.reuses_imports = True
     system.declare()
     system.call("migrate")
     with Database(system.database_url) as database:

@@ -87,7 +87,7 @@ def test_a_project_in_a_src_folder_gets_aggregates_and_migrations(tmp_path: Path
     assert "create  src/shop/persistence/migrations/0002_colour.py" in output
     assert " passed" in project.run("pytest tests/test_order.py -k 'sqlite and not rule'")
     project.write("src/shop/report.py", "import shop.domain.order\n")
-    assert "needed by src/shop/report.py" in project.run("! shop remove aggregate order 2>&1")
+    assert "needed by src/shop/report.py" in project.refusal("shop remove aggregate order")
     project.run("rm src/shop/report.py; shop remove aggregate order --yes; shop migrate")
     assert not (project.folder / "shop").exists()
     assert "orders" not in tables_in(tmp_path)
@@ -96,7 +96,7 @@ def test_a_project_in_a_src_folder_gets_aggregates_and_migrations(tmp_path: Path
 def test_a_module_that_would_hide_the_folder_of_aggregates_is_named(tmp_path: Path) -> None:
     project = NewProject(tmp_path)
     project.write("shop/domain.py", "")
-    assert "shop/domain.py would hide" in project.run("! shop new aggregate order 2>&1")
+    assert "shop/domain.py would hide" in project.refusal("shop new aggregate order")
 
 
 @pytest.mark.parametrize(
@@ -109,22 +109,22 @@ def test_a_module_that_would_hide_the_folder_of_aggregates_is_named(tmp_path: Pa
 )
 def test_all_commands_agree_on_a_numeric_column(tmp_path: Path, metadata: str, cause: str) -> None:
     project = NewProject(tmp_path)
-    project.run("shop migrate")
+    project.call("shop migrate")
     add_to_component(project, WITH_MAPPED_PURSE.format(metadata=metadata))
     for command in ("new migration purses", "migrate", "run"):
-        assert cause in project.run(f"! shop {command} 2>&1")
+        assert cause in project.refusal(f"shop {command}")
 
 
 def test_a_new_database_has_no_table_of_the_sample(tmp_path: Path) -> None:
     project = NewProject(tmp_path)
-    project.run("shop migrate")
+    project.call("shop migrate")
     assert {"inbox", "entities"} & tables_in(tmp_path) == {"inbox"}
-    assert "Use the command of the project" in project.run("! python -m worker run 2>&1")
+    assert "Use the command of the project" in project.refusal("worker run")
 
 
 def test_an_existing_table_of_the_sample_stays(tmp_path: Path) -> None:
     project = NewProject(tmp_path)
-    output = project.run("python -m worker migrate; shop migrate; shop new migration nothing")
+    output = project.call("worker migrate", "shop migrate", "shop new migration nothing")
     assert "No migration is needed" in output
     assert "entities" in tables_in(tmp_path)
 
@@ -134,7 +134,7 @@ def test_a_project_that_lists_the_sample_gets_its_table(tmp_path: Path, before: 
     project = NewProject(tmp_path)
     project.run(before)
     add_to_component(project, WITH_SAMPLE)
-    assert "No migration is needed" in project.run("shop migrate; shop new migration nothing")
+    assert "No migration is needed" in project.call("shop migrate", "shop new migration nothing")
 
 
 @pytest.mark.parametrize(
@@ -149,7 +149,7 @@ def test_a_projects_migration_may_drop_or_create_that_table(
 ) -> None:
     project = NewProject(tmp_path)
     project.write("shop/persistence/migrations/0001_old.py", MIGRATION.format(step=step))
-    project.run("shop migrate")
+    project.call("shop migrate")
     assert ("entities" in tables_in(tmp_path)) == remains
 
 
@@ -163,12 +163,12 @@ def test_a_projects_tables_tests_and_alembic_stay_in_its_schema(
     drop = 'op.drop_table("orders", if_exists=True)'
     project.write("shop/persistence/migrations/0001_old.py", MIGRATION.format(step=drop))
 
-    project.run("shop new aggregate order; shop migrate; shop verify; alembic check")
-    assert "skipped" not in project.run("pytest tests/test_order.py -k 'not rule'")
-    project.run("alembic downgrade -1")
-    assert 'SET search_path = "guest";' in project.run("alembic upgrade 0001_old:head --sql")
-    assert "behind" in project.run("! shop verify 2>&1")
-    project.run("alembic upgrade head; shop verify")
+    project.call("shop new aggregate order", "shop migrate", "shop verify", "alembic check")
+    assert "skipped" not in project.call("pytest tests/test_order.py -k 'not rule'")
+    project.call("alembic downgrade -1")
+    assert 'SET search_path = "guest";' in project.call("alembic upgrade 0001_old:head --sql")
+    assert "behind" in project.refusal("shop verify")
+    project.call("alembic upgrade head", "shop verify")
     assert read_public_schema(postgresql_database) == before
 
 
@@ -180,9 +180,9 @@ def test_a_foreign_key_to_an_applications_table_is_migrated_once(
     project = NewProject(tmp_path, DATABASE_URL=postgresql_database, DATABASE_SCHEMA="guest")
     notes = 'sa.Table("notes", metadata, sa.Column("purse", sa.ForeignKey(purses.c.id)))'
     add_to_component(project, WITH_MAPPED_PURSE.format(metadata="sa.MetaData()") + notes)
-    project.run("shop new migration notes")
+    project.call("shop new migration notes")
     project.run("sed -i s/purses.id/public.purses.id/ shop/persistence/migrations/0001_notes.py")
-    assert "No migration is needed" in project.run("shop migrate; shop new migration nothing")
+    assert "No migration is needed" in project.call("shop migrate", "shop new migration nothing")
 
 
 @pytest.mark.parametrize("driver", ["asyncpg", "psycopg2"])

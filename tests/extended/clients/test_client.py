@@ -16,7 +16,7 @@ import pytest
 from opentelemetry import trace
 
 from domain.messages import CancelCommand
-from tests.integration.test_forks import each_fork
+from tests.extended.clients.test_forks import each_fork
 from tests.sample.thing import Create, UpdateValue, new_thing_id
 from tests.support import interpreter
 from tests.support.project import environment

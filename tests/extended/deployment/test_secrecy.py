@@ -31,7 +31,7 @@ KINDS = {
 }
 
 
-@pytest.fixture(params=["sqlite", "postgresql"])
+@pytest.fixture(params=[pytest.param("sqlite", marks=pytest.mark.long), "postgresql"])
 def system(request: pytest.FixtureRequest, make_system: Callable[..., System]) -> System:
     return make_system(request.getfixturevalue(f"migrated_{request.param}_url"))
 

@@ -193,7 +193,14 @@ def actions(url) -> dict[str, Callable[[], object]]:
     )
 
 
-@pytest.fixture(params=["sqlite", "fresh statistics", "old statistics", "no statistics"])
+@pytest.fixture(
+    params=[
+        "sqlite",
+        "old statistics",
+        pytest.param("fresh statistics", marks=pytest.mark.long),
+        pytest.param("no statistics", marks=pytest.mark.long),
+    ]
+)
 def tables(request, monkeypatch):
     """The URL of a database, a function that counts the rows read, and one that adds rows.
 

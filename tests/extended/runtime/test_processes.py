@@ -32,8 +32,6 @@ from worker.runtime.supervisor import ChildProcess
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tooling.dev.ports import find_free_port
 
-pytestmark = pytest.mark.new_processes
-
 
 def children_of(pid: int) -> list[int]:
     children = subprocess.run(
@@ -63,6 +61,7 @@ def test_a_stopping_consumer_settles_what_was_delivered(either_system: System, n
     assert '"duplicate"' not in with_count.log()
 
 
+@pytest.mark.new_processes
 def test_a_stop_that_everybody_is_told_of_twice_is_a_drain(system: System) -> None:
     supervisor = system.start("run", "--consumers", "2", BATCH_SIZE="25", PREFETCH_COUNT="300")
     supervisor.wait_for_log('"consuming"')
@@ -112,6 +111,7 @@ def inner(pid: int) -> int:
     ("command", "code"),
     [("run", 0), ("consume", 0), ("relay", 0), ("tasks", 0), ("dev", 0), ("migrate", 143)],
 )
+@pytest.mark.new_processes
 def test_a_stop_in_the_first_moment_ends_at_once(
     system: System, command: str, code: int, module: str
 ) -> None:
@@ -121,6 +121,7 @@ def test_a_stop_in_the_first_moment_ends_at_once(
     assert process.log() == ""
 
 
+@pytest.mark.new_processes
 def test_what_our_parent_has_done_with_signals_changes_nothing(system: System) -> None:
     supervisor = system.start("run", module="tests.support.blocked_signals")
     wait_for(lambda: '"relaying"' in supervisor.log(), "the relay")
@@ -137,6 +138,7 @@ def listens_to(pid: int, number: int) -> bool:
 
 
 @as_process_1_too
+@pytest.mark.new_processes
 def test_a_migration_that_waits_for_its_turn_ends_at_once(system: System, module: str) -> None:
     database = Database(system.database_url)
     ours = "datname = current_database() AND backend_type = 'client backend'"  # no autovacuum
@@ -210,6 +212,7 @@ def broken_log(request: pytest.FixtureRequest) -> Path:
 
 
 @pytest.mark.long
+@pytest.mark.new_processes
 def test_a_log_that_takes_nothing_costs_nothing(system: System, broken_log: Path) -> None:
     supervisor = system.start("run", output=broken_log, LOG_LEVEL="debug")
     wait_for(lambda: len(children_of(supervisor.pid)) == 2, "a consumer and a relay")
@@ -253,6 +256,7 @@ def test_a_handler_that_never_returns_costs_its_neighbours_only_time(system: Sys
     assert "in update" in str(stack)
 
 
+@pytest.mark.new_processes
 def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: System) -> None:
     processes = [system.start("consume"), system.start("relay")]
     processes[0].wait_for_log('"consuming"')
@@ -268,6 +272,7 @@ def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: Syste
     assert told.count("summary") < 5
 
 
+@pytest.mark.new_processes
 def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "thread")])
@@ -277,6 +282,7 @@ def test_a_thread_of_a_handler_keeps_no_process_that_has_drained(system: System)
     assert "in the middle of something" not in consumer.log()
 
 
+@pytest.mark.new_processes
 def test_a_process_that_a_handler_forks_does_not_go_on_with_our_work(system: System) -> None:
     thing = str(uuid4())
     system.sender().send([create(thing), update(thing, "fork"), *(create() for _ in range(10))])
@@ -413,6 +419,7 @@ def test_each_child_of_run_says_once_and_by_its_name_that_the_broker_is_away(
 
 
 @pytest.mark.slow
+@pytest.mark.new_processes
 def test_every_command_refuses_a_wrong_setting_in_one_line() -> None:
     assert '"BATCH_SIZE"' in worker_error("consume", BATCH_SIZE="many")
     assert '"AMQP_URL"' in worker_error("run", AMQP_URL="http://x")
@@ -472,6 +479,7 @@ def test_a_queue_with_other_arguments_is_refused_with_a_sentence(system: System)
     assert "Traceback" not in consumer.log()
 
 
+@pytest.mark.new_processes
 def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     system = either_system
     watch = system.start("watch")

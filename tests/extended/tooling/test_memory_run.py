@@ -48,7 +48,7 @@ def test_an_account_is_created(world):
 @pytest.fixture
 def project(tmp_path):
     project = NewProject(tmp_path)
-    project.run("shop new aggregate account")
+    project.call("shop new aggregate account")
     project.write("shop/tables.py", TABLES)
     with (project.folder / "shop/component.py").open("a") as component:
         component.write("\nfrom shop import tables\n")
@@ -65,11 +65,11 @@ def test_it_needs_no_migration_and_survives_a_table_for_postgresql(project):
     project.write("shop/tables.py", TABLES + POSTGRESQL_TABLE)
     project.write("tests/test_rows.py", TEST.format(table="mails", rows=[]))
     project.write("tests/test_key.py", UNIQUE_KEY_TEST)
-    assert "2 passed" in project.run("pytest tests/test_rows.py tests/test_key.py -k memory")
+    assert "2 passed" in project.call("pytest tests/test_rows.py tests/test_key.py -k memory")
 
 
 def test_it_has_the_rows_that_a_migration_inserts(project):
-    project.run("shop new migration currencies")
+    project.call("shop new migration currencies")
     with migration_files(project)[-1].open("a") as migration:
         migration.write(
             "\n\ndef upgrade(create=upgrade):\n"
@@ -77,4 +77,4 @@ def test_it_has_the_rows_that_a_migration_inserts(project):
             "    op.execute(\"INSERT INTO currencies VALUES ('EUR')\")\n"
         )
     project.write("tests/test_rows.py", TEST.format(table="currencies", rows=[("EUR",)]))
-    assert "1 passed" in project.run("pytest tests/test_rows.py -k memory")
+    assert "1 passed" in project.call("pytest tests/test_rows.py -k memory")

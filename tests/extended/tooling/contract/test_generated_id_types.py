@@ -19,7 +19,10 @@ def run_module(folder: Path, *arguments: str, **settings: str) -> subprocess.Com
     return interpreter.run(arguments, environment(**settings), folder, seconds=120)
 
 
-@pytest.mark.parametrize(("id_type", "printed_id"), [("int", r"\d+"), ("str", r"'\w{12}'")])
+@pytest.mark.parametrize(
+    ("id_type", "printed_id"),
+    [pytest.param("int", r"\d+", marks=pytest.mark.long), ("str", r"'\w{12}'")],
+)
 def test_the_migration_the_scenarios_and_the_example_work(
     tmp_path: Path,
     make_system: Callable[..., System],

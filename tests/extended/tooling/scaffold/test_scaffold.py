@@ -253,7 +253,7 @@ def test_new_and_remove_leave_everything_as_it_was(copy):
     assert "neither applied nor committed, so it was deleted too" in said
 
 
-@pytest.mark.parametrize("id_type", ["int", "str"])
+@pytest.mark.parametrize("id_type", ["int", pytest.param("str", marks=pytest.mark.long)])
 def test_an_aggregate_with_another_id_type_works_and_can_be_removed(copy, id_type):
     before = copy.files()
     copy.worker("new", "aggregate", "account", "--id", id_type)

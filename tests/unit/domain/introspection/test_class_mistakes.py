@@ -1,10 +1,9 @@
 """Mistakes in the classes of a project are reported at the start, with their place."""
 
-import subprocess
-
 import pytest
 
-from tests.support.project import PYTHON, ROOT, environment
+from tests.support import interpreter
+from tests.support.project import environment
 from tests.unit.domain.introspection.conftest import source_of
 from tests.unit.domain.introspection.helpers import ID
 
@@ -87,15 +86,7 @@ def test_the_command_line_prints_one_line(tmp_path, arguments, parts, beginning)
         DATABASE_URL=f"sqlite:///{tmp_path / 'bank.db'}",
         AMQP_URL="amqp://guest:guest@127.0.0.1:1/%2F",
     )
-    ended = subprocess.run(
-        [PYTHON, "-m", "worker", *arguments],
-        cwd=tmp_path,
-        env={**variables, "PYTHONPATH": f"{ROOT}:{tmp_path}"},
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
+    ended = interpreter.run(["worker", *arguments], variables, tmp_path)
     (line,) = ended.stderr.splitlines()
     assert line.startswith(f"Error: {beginning}")
     assert ended.returncode == 1

@@ -81,14 +81,19 @@ compose(
 """
 
 
-def test_annotations_that_we_do_not_need_may_use_it():
-    result = interpreter.script(PREAMBLE + PROJECT, environment())
+def run(source, folder):
+    (folder / "project.py").write_text(PREAMBLE + source)
+    return interpreter.run(["project"], environment(), folder)
+
+
+def test_annotations_that_we_do_not_need_may_use_it(tmp_path):
+    result = run(PROJECT, tmp_path)
     assert result.returncode == 0, result.stderr
 
 
 @pytest.mark.parametrize("needed", ["lines: list[Line]", "line: Line | None", "event: Line"])
-def test_an_annotation_that_we_need_is_named_in_the_error(needed):
+def test_an_annotation_that_we_need_is_named_in_the_error(needed, tmp_path):
     source = PROJECT.replace(needed, needed.replace("Line", "Hidden"))
-    error = interpreter.script(PREAMBLE + source, environment()).stderr.splitlines()[-1]
+    error = run(source, tmp_path).stderr.splitlines()[-1]
     assert needed.partition(":")[0] in error
     assert "not under `TYPE_CHECKING`" in error

@@ -1,6 +1,5 @@
 """Each mistake in the parts of an aggregate is reported at the start, in a sentence of its own."""
 
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -9,8 +8,9 @@ from types import ModuleType
 import pytest
 
 from persistence.columns import metadata
+from tests.support import interpreter
 from tests.support.component import settings
-from tests.support.project import PYTHON, ROOT, environment
+from tests.support.project import ROOT, environment
 from worker.cli.errors import message_for_user_fixable_error
 from worker.composition import compose
 from worker.runtime.health import require_schema
@@ -250,13 +250,5 @@ def test_consume_says_the_sentence_and_ends(tmp_path: Path, migrated_sqlite_url)
     words = next(iter(MISTAKES))
     (tmp_path / "account.py").write_text(mistaken(words))
     given = {"AGGREGATES": "account", "DATABASE_URL": migrated_sqlite_url}
-    ended = subprocess.run(
-        [PYTHON, "-m", "worker", "consume"],
-        cwd=ROOT,
-        env={**environment(**given), "PYTHONPATH": f"{ROOT}:{tmp_path}"},
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
+    ended = interpreter.run(["worker", "consume"], environment(**given), tmp_path)
     assert (ended.returncode, ended.stderr) == (1, f"Error: {SENTENCES[words]}\n")

@@ -1,208 +1,30 @@
 """Lines: whatever happens, each command ends once, and those of one aggregate in their order."""
 
 import json
-from collections import defaultdict
-from collections.abc import Callable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from random import Random
 from typing import Any
 from unittest.mock import patch
 from uuid import UUID, uuid4
 
 import pytest
 
-from domain.messages import Command, CommandID
-from persistence.columns import metadata
-from persistence.engine.database import Database
+from domain.messages import Command
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.crash_counts import CommandCrashCounts
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.kinds import Dated, WaitingCommand
-from tests.sample.thing_table import things
-from tests.support.batch_loops import LoopParts
-from tests.support.component import component, rows
-from tests.support.messages import CREATE, UPDATE, create, message, read, update
+from tests.support.component import rows
+from tests.support.messages import CREATE, create, message, read
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
-from worker.amqp.intake import Delivery
-from worker.amqp.wire import ReceivedMessage
-from worker.definition.aggregate import AggregateKindAndId
-from worker.dispatch import Dispatcher
+from tests.support.wait_lists import THINGS, Crash, WaitListHarness, empty
 from worker.operations.replaying import replay_dead_letter
 from worker.processing import scheduler
-from worker.processing.builtin import BuiltinHandlers, NotWaiting
 from worker.processing.decisions import wait_after_database_error
-from worker.processing.decoding import DecodedMessage
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists
 
-THINGS = [UUID(int=2**100 + i) for i in range(3)]
-MAX_STEPS = 500
-ROUNDS = 60  # after which whatever waits must have ended
-
-
-class Crash(BaseException):
-    """The process dies here."""
-
-
-class WaitListHarness:
-    """A queue, consumers, and others who lock things."""
-
-    def __init__(self, database: Database, seed: int, consumers: int = 1, **settings: Any) -> None:
-        self.database = database
-        self.chance = Random(seed)
-        self.locked: set[UUID] = set()
-        self.broken: set[UUID] = set()
-        self.queue: list[ReceivedMessage] = []
-        self.sent: dict[UUID, list[str]] = defaultdict(list)
-        settings = {"max_attempts": 1000, **settings}
-        self.component = component(database, self._sabotage, **settings)
-        self.consumers = [self._consumer() for _ in range(consumers)]
-        for thing in THINGS:
-            self.queue.append(message(CREATE, create(thing)))
-        self.take()
-
-    def _sabotage(self, command: Command) -> None:
-        if getattr(command, "thing_id", None) in self.broken:
-            raise RuntimeError("the handler has a bug")
-
-    def send(self, thing: UUID, **headers: Any) -> str:
-        content = update(thing, f"{len(self.sent[thing])}")
-        self.sent[thing].append(content["command_id"])
-        self.queue.append(message(UPDATE, content, headers=headers))
-        return content["command_id"]
-
-    def line(self, thing: UUID, length: int) -> None:
-        """Make a line of commands that have found a lock, which is free again."""
-        self.locked = {thing}
-        for _ in range(length):
-            self.send(thing)
-            self.take()
-        assert len(self.waiting()) == length
-        self.locked.clear()
-
-    def cancel(self, command_id: str) -> str:
-        """Send the wish to cancel a command, and return its id."""
-        content = {"command_id": str(uuid4()), "cancels": command_id}
-        self.queue.append(message("CancelCommand", content))
-        return content["command_id"]
-
-    def _consumer(self) -> LoopParts:
-        return LoopParts(self.component)
-
-    def take(self, count: int = 1000, *, acks: bool = True) -> None:
-        """Apply what is first in the queue; without `acks`, it comes again."""
-        consumer = self.chance.choice(self.consumers)
-        consumer.scheduler.wake_up()
-        consumer.intake.waiting += [Delivery(1, False, one) for one in self.queue[:count]]
-        self._work(consumer)
-        if acks:
-            del self.queue[:count]
-
-    def take_due(self) -> None:
-        """Let the time of all have come that wait for one, and apply what is due."""
-        make_due(self.database)
-        consumer = self.chance.choice(self.consumers)
-        consumer.scheduler.wake_up()
-        self._work(consumer)
-
-    def _work(self, consumer: LoopParts) -> None:
-        """Let a consumer do all that it can now; things that others have locked are left out."""
-        lock = Dispatcher.lock
-
-        def leave_out(
-            handlers: Dispatcher, commands: Any, **options: Any
-        ) -> set[AggregateKindAndId]:
-            taken = {("thing", thing) for thing in self.locked}
-            return taken | lock(handlers, commands, **options)
-
-        with patch.object(Dispatcher, "lock", leave_out):
-            for _ in range(MAX_STEPS):
-                if consumer.loop.seconds_until_work:
-                    return
-                consumer.loop.step()
-        raise AssertionError("The consumer does not come to rest.")
-
-    def keep_busy(self, thing: UUID, batch_size: int, batches: int) -> list[int]:
-        """Keep the queue full of commands for a thing; return its list's length at each batch.
-
-        The scheduler is never given a share of the time, so it only applies the rows that it owes.
-        """
-        (consumer,) = self.consumers
-        lengths = []
-        with patch.object(scheduler.Scheduler, "take_due", return_value=[]):
-            while len(lengths) < batches:
-                if not consumer.intake:
-                    lengths.append(len(self.waiting()))
-                    for _ in range(batch_size):
-                        self.send(thing)
-                    consumer.intake.waiting += [Delivery(1, False, one) for one in self.queue]
-                    self.queue.clear()
-                consumer.loop.step()
-        return lengths
-
-    def die(self, do: Callable[[], None]) -> None:
-        """A consumer dies before its commit; another one begins, which has counted nothing."""
-        with patch.object(UnitOfWork, "write", self.end_process), suppress(Crash):
-            do()
-        self.consumers = [self._consumer() for _ in self.consumers]
-
-    def end_process(self, *_: Any) -> None:
-        for consumer in self.consumers:  # nobody lowers the counts that were raised
-            consumer.activity.crash_counts = CommandCrashCounts()
-        raise Crash
-
-    def waiting(self) -> list[dict[str, Any]]:
-        return rows(self.database, retries)
-
-    def applied(self, thing: UUID) -> list[str]:
-        """Return the commands that have changed it, in the order of its versions."""
-        events = [row for row in rows(self.database, outbox) if row["aggregate_id"] == thing]
-        events.sort(key=lambda row: row["headers"]["aggregate-version"])
-        return [json.loads(row["body"])["command_id"] for row in events][1:]  # but its creation
-
-    def end(self) -> None:
-        """Let every fault be over, and all end that waits."""
-        self.locked.clear()
-        self.broken.clear()
-        for _ in range(ROUNDS):
-            self.take()
-            if not self.waiting():
-                break
-            DueCommands(self.database, "tests").restart_stalled_lists()
-            self.take_due()
-        assert not self.waiting()
-        self.take()
-        assert {*self.endings().values()} <= {"applied", "rejected", "failed"}
-
-    def endings(self) -> dict[str, str]:
-        return {str(row["command_id"]): row["status"] for row in rows(self.database, inbox)}
-
-
-@pytest.fixture
-def empty(database: Database) -> Iterator[Callable[[], Database]]:
-    """Return what empties the database for another run."""
-
-    def clean() -> Database:
-        with database.engine.begin() as connection:
-            for table in (*metadata.sorted_tables, things):
-                connection.execute(table.delete())
-        return database
-
-    return clean
-
-
-@pytest.fixture(params=["half", pytest.param("rest", marks=pytest.mark.long)])
-def seeds(request: pytest.FixtureRequest, database: Database) -> Callable[[int], range]:
-    """Return the seeds below a number: one half on SQLite, the other on PostgreSQL.
-
-    `make long` runs the rest, too, so that each seed is tried on both.
-    """
-    is_first = database.is_postgresql is (request.param == "rest")
-    return lambda count: range(count // 2) if is_first else range(count // 2, count)
+__all__ = ["empty"]
 
 
 def pass_by(harness: WaitListHarness, seconds: float) -> None:
@@ -212,40 +34,6 @@ def pass_by(harness: WaitListHarness, seconds: float) -> None:
         for row in waiting:
             this = retries.update().where(retries.c.id == row["id"])
             connection.execute(this.values(due_at=row["due_at"] - timedelta(seconds=seconds)))
-
-
-def trouble(harness: WaitListHarness) -> None:
-    """Do one thing of many."""
-    chance = harness.chance
-    thing = chance.choice(THINGS)
-    what = chance.random()
-    if what < 0.4:
-        harness.send(thing)
-    elif what < 0.6:
-        harness.take(chance.randint(1, 8), acks=chance.random() < 0.9)
-    elif what < 0.7:
-        harness.locked ^= {thing}
-    elif what < 0.75:
-        harness.broken ^= {thing}
-    elif what < 0.8:
-        make_due(harness.database)
-        harness.take(chance.randint(1, 8))
-    elif what < 0.85:
-        harness.die(chance.choice([harness.take, harness.take_due]))
-    else:
-        harness.take_due()
-
-
-@pytest.mark.parametrize("consumers", [1, 2])
-def test_each_command_ends_once_and_the_lines_keep_their_order(empty, consumers, seeds):
-    """One queue, and each delivery is settled before the next: so this is the order they came."""
-    for seed in seeds(12 if consumers == 1 else 6):
-        harness = WaitListHarness(empty(), seed, consumers)
-        for _ in range(60):
-            trouble(harness)
-        harness.end()
-        for thing in THINGS:
-            assert harness.applied(thing) == harness.sent[thing], f"seed {seed}"
 
 
 def test_a_new_command_waits_for_the_rest_of_a_line_whose_first_is_due(empty):
@@ -340,39 +128,6 @@ def test_a_long_line_is_applied_a_command_at_a_time_where_each_takes_long(empty)
     harness.send(thing)
     harness.take()
     assert harness.applied(thing) == harness.sent[thing]
-
-
-def anything(harness: WaitListHarness) -> None:
-    """Do one thing of more: send with a date, cancel, or send a copy."""
-    chance, thing = harness.chance, harness.chance.choice(THINGS)
-    known = [command for commands in harness.sent.values() for command in commands]
-    what = chance.random()
-    if what < 0.15:
-        harness.send(thing, **{"x-delay": chance.choice([-5, 1000, 10**9])})
-    elif what < 0.3 and known:
-        harness.cancel(chance.choice(known))
-    elif what < 0.4 and harness.queue:
-        harness.queue.append(chance.choice(harness.queue))
-    else:
-        trouble(harness)
-
-
-@pytest.mark.parametrize("consumers", [1, 2])
-def test_each_command_is_applied_or_cancelled_and_never_both(empty, consumers, seeds):
-    for seed in seeds(8):
-        harness = WaitListHarness(empty(), seed, consumers, ordered_retries=seed % 2 == 0)
-        for _ in range(80):
-            anything(harness)
-        harness.end()
-        endings, letters = harness.endings(), rows(harness.database, dead_letters)
-        cancelled = {str(letter["command_id"]) for letter in letters}
-        assert {letter["kind"] for letter in letters} <= {"cancelled"}
-        for thing in THINGS:
-            applied = harness.applied(thing)
-            assert len(applied) == len(set(applied))
-            assert set(applied) | cancelled >= set(harness.sent[thing])
-            assert not set(applied) & cancelled
-            assert {endings[command] for command in applied} <= {"applied"}
 
 
 def test_a_command_with_a_date_waits_for_it_and_holds_nobody_back(empty):
@@ -515,18 +270,6 @@ def test_a_line_that_others_have_locked_is_not_begun(empty):
     assert {row["starts"] for row in harness.waiting()} == {0}
 
 
-find_waiting = BuiltinHandlers._find_waiting
-
-
-def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
-    """Cancel whatever has become of the command."""
-    try:
-        return find_waiting(handlers, command_id)
-    except NotWaiting:
-        row = WaitingCommand(0, command_id, 1, Dated(None, datetime.now(UTC)), None)
-        return read(UPDATE, update(THINGS[0]))._replace(command_id=CommandID(command_id), row=row)
-
-
 @pytest.mark.parametrize(
     ("mutant", "finds"),
     [
@@ -544,14 +287,8 @@ def careless(handlers: BuiltinHandlers, command_id: UUID) -> DecodedMessage:
                 test_a_list_empties_although_each_batch_brings_new_commands_for_it, batch_size=7
             ),
         ),
-        (
-            patch.object(BuiltinHandlers, "_find_waiting", careless),
-            partial(
-                test_each_command_is_applied_or_cancelled_and_never_both, consumers=1, seeds=range
-            ),
-        ),
     ],
-    ids=["no look for lines", "nothing owed", "one row owed", "cancel without condition"],
+    ids=["no look for lines", "nothing owed", "one row owed"],
 )
 def test_a_mutant_is_caught(empty, mutant, finds):
     with mutant, pytest.raises(AssertionError):

@@ -31,7 +31,6 @@ DAY_SECONDS = 24 * 3600
 def system(amqp_url: str, postgresql_database: str, tmp_path: Path) -> Iterator[System]:
     """A component whose database no later test uses, because a restore replaces it."""
     with running_system(amqp_url, postgresql_database, tmp_path) as system:
-        system.reuses_imports = True
         system.migrate()
         yield system
     url = make_url(postgresql_database)
@@ -43,7 +42,6 @@ def system(amqp_url: str, postgresql_database: str, tmp_path: Path) -> Iterator[
 def publisher(amqp_url: str, sqlite_database: str, tmp_path: Path) -> Iterator[System]:
     (folder := tmp_path / "publisher").mkdir()
     with running_system(amqp_url, sqlite_database, folder) as system:
-        system.reuses_imports = True
         system.migrate()
         yield system
 

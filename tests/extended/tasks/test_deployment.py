@@ -9,10 +9,10 @@ import pytest
 
 from persistence.engine.database import Database
 from tests.extended.runtime.test_processes import children_of
-from tests.integration.test_follow_ups import command, start_sample
 from tests.sample import with_tasks
 from tests.support.health import get
 from tests.support.postgresql import as_worker
+from tests.support.samples import command, start_sample
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer

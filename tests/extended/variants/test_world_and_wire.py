@@ -10,10 +10,13 @@ from sqlalchemy import text
 
 from domain import FollowUp
 from persistence.engine.database import Database
+from tests.features.library.conftest import world
 from tests.sample import with_reactions
 from tests.sample.with_reactions import CancelHold, PlaceHold, Recall, RecordDemand, Release
 from worker.testing import Wire, World
 from worker.testing.facade import Facade
+
+__all__ = ["world"]
 
 DAY = timedelta(days=1)
 TYPES = {PlaceHold: "patron.PlaceHold", CancelHold: "patron.CancelHold", Recall: "book.Recall"}

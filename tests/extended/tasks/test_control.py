@@ -2,7 +2,6 @@
 
 import json
 import signal
-from contextlib import contextmanager
 from subprocess import CalledProcessError
 
 import pytest
@@ -10,9 +9,9 @@ import pytest
 from persistence.engine.database import Database
 from persistence.processes.reports import list_processes
 from persistence.processes.task_reports import read_last_successes
-from tests.sample import odd_errors, with_steered_tasks
+from tests.sample import with_steered_tasks
 from tests.sample.with_steered_tasks import GIVEN_UP, HOLD_FILE
-from tests.support.errands import LONG_AGO, Errands, log_lines, recorded_claims
+from tests.support.errands import Errands, file_exists, log_lines, recorded_claims
 from tests.support.health import metric
 from tests.support.waiting import hold, wait_for
 from worker.tooling.dev.ports import find_free_port
@@ -29,13 +28,6 @@ def errands(either_system):
 def most_in_any_period(times, seconds):
     """Return the greatest number of times in a period of this length, with both its ends."""
     return max(sum(start <= time <= start + seconds for time in times) for start in times)
-
-
-@contextmanager
-def file_exists(path):
-    path.touch()
-    yield
-    path.unlink()
 
 
 # Rates
@@ -133,26 +125,6 @@ def test_a_deferral_is_no_failure_and_does_not_lengthen_the_backoff(errands):
     assert (waiting["wait_state"], waiting["error"]) == ("planned", None)
 
 
-def test_after_a_deferral_beyond_retry_for_the_next_attempt_is_the_last(errands):
-    errands.request("later=0.5 ok", "later=0.5", "later=0.5 fail")
-    errands.start(CALL_RETRY_FOR="0")
-    assert errands.wait_for_results(3) == {1: "attempt 2", 2: GIVEN_UP, 3: GIVEN_UP}
-
-    for errand_id in (1, 2, 3):
-        first, second = errands.attempts(errand_id)
-        assert second["time"] - first["time"] >= 0.5
-    reasons = [reason.partition(":")[0] for _, reason, _ in errands.dead_letters()]
-    assert reasons == ["ConnectionError", "RetryLater"]
-
-
-def test_a_deferred_task_that_is_run_early_keeps_the_rest_of_its_time(errands):
-    errands.request("later=7200 fail later=0 ok")
-    errands.start()
-    wait_for(lambda: errands.system.count("retries", "attempt = 2"), "the deferral")
-    errands.call("waiting", "now", "--all", "--yes")
-    assert errands.wait_for_results(1) == {1: "attempt 4"}
-
-
 # Pauses
 
 
@@ -178,19 +150,6 @@ def test_a_paused_type_waits_across_restarts_while_others_go_on(errands):
     assert len(errands.results()) == 5
 
 
-def test_paused_time_does_not_count_against_retry_for(errands):
-    errands.request("fail fail ok")
-    errands.start(RETRY_DELAYS="3000,0.05")
-    wait_for(lambda: errands.system.count("retries", "error IS NOT NULL"), "the first failure")
-    errands.call("pause", CALL)
-    errands.system.execute(f"UPDATE task_pauses SET paused_at = {LONG_AGO}")
-    errands.system.execute(
-        f"UPDATE retries SET task_began_at = {LONG_AGO}, task_due_at = {LONG_AGO}"
-    )
-    errands.call("resume", CALL)
-    assert errands.wait_for_results(1) == {1: "attempt 3"}
-
-
 def test_a_replay_of_many_stops_at_a_paused_type(system):
     errands = Errands(system, with_steered_tasks)
     errands.request("reject ok", "reject ok")
@@ -205,23 +164,6 @@ def test_a_replay_of_many_stops_at_a_paused_type(system):
 # Giving up
 
 
-def test_giving_up_takes_effect_once_also_if_a_replay_fails_again(errands):
-    system = errands.system
-    errands.request("fail", "reject")
-    errands.start(CALL_RETRY_FOR="0.1")
-    assert errands.wait_for_results(2) == {1: GIVEN_UP, 2: GIVEN_UP}
-    for errand_id, (_, reason, _) in enumerate(sorted(errands.dead_letters()), 1):
-        task_id = errands.attempts(errand_id)[0]["command_id"]
-        assert errands.notes("give-up", errand_id) == [{"command_id": task_id, "reason": reason}]
-
-    system.execute("DELETE FROM inbox WHERE status = 'applied'")  # as the retention does
-    for (letter_id,) in system.query("SELECT id FROM dead_letters"):
-        errands.call("dead", "replay", str(letter_id))
-    errands.wait_until_nothing_waits()
-    assert len(errands.attempts(2)) == len(errands.dead_letters()) == 2
-    assert [len(errands.notes("give-up", errand_id)) for errand_id in (1, 2)] == [1, 1]
-
-
 def test_a_replay_that_succeeds_takes_effect_too(errands):
     errands.request("reject ok")
     errands.start()
@@ -230,26 +172,6 @@ def test_a_replay_that_succeeds_takes_effect_too(errands):
     errands.call("dead", "replay", str(letter_id))
     errands.wait_until_nothing_waits()
     assert errands.system.query("SELECT result, version FROM errands") == [("attempt 2", 3)]
-
-
-def test_a_task_that_kills_its_process_is_given_up_once_although_that_is_killed_too(errands):
-    errands.request("kill")
-    for _ in range(3):
-        assert errands.start(MAX_ATTEMPTS="1").wait() == -signal.SIGKILL
-        errands.end_leases()
-    with file_exists(errands.system.folder / HOLD_FILE):
-        tasks = errands.start(MAX_ATTEMPTS="1")
-        wait_for(lambda: errands.notes("give-up", 1), "the method to begin")
-        tasks.signal(signal.SIGKILL)
-        assert tasks.wait() == -signal.SIGKILL
-    errands.end_leases()
-    errands.start()
-
-    errands.wait_until_nothing_waits()
-    assert errands.results() == {1: GIVEN_UP}
-    assert [note["reason"][:24] for note in errands.notes("give-up", 1)] == [
-        "The process died 3 times"
-    ] * 2
 
 
 def test_a_cancelled_or_unreadable_task_is_not_given_up(errands):
@@ -322,15 +244,6 @@ def test_a_coroutine_that_hangs_is_cancelled_and_frees_its_thread(errands):
     assert tasks.stop() == 0
 
 
-def test_the_calls_that_a_failed_coroutine_leaves_behind_are_cancelled(errands):
-    errands.request("ok", "gather")
-    errands.start(CALL_ASYNC="1", CALL_THREADS="1")
-    wait_for(lambda: errands.notes("cleanup", 2), "the cancellation")
-    errands.request("ok")
-    assert set(errands.wait_for_results(2)) == {1, 3}
-    assert errands.attempts(1)[0]["instance"] != errands.attempts(3)[0]["instance"]
-
-
 def test_a_call_that_hangs_in_another_thread_makes_its_own_overdue(errands):
     errands.request("thread")
     tasks = errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_TIMEOUT="0.1")
@@ -342,21 +255,6 @@ def test_busy_coroutines_of_another_class_do_not_put_off_the_exit(errands):
     errands.request("wait+ok", "mail", "mail", "mail")
     hanging = {"CALL_THREADS": "1", "CALL_TIMEOUT": "0.1", "MAX_STUCK_SECONDS": "0.5"}
     assert errands.start(MAIL_ASYNC="1", DRAIN_TIMEOUT="0.1", **hanging).wait() == 70
-
-
-def test_a_coroutine_may_raise_anything_and_leaves_no_context_behind(errands):
-    # Python itself replaces a `StopIteration` that leaves a coroutine.
-    odd_names = set(odd_errors.CLASSES) - {"Exhausted"}
-    errands.request(*odd_names, "exit", "context context ok", "later=0 ok")
-    errands.start(CALL_ASYNC="1", CALL_THREADS="1", CALL_RETRY_FOR="1", RETRY_DELAYS="0.3")
-    errands.wait_until_nothing_waits()
-
-    reasons = [reason.removeprefix("Quit: ") for _, reason, _ in errands.dead_letters()]
-    names = {reason.split()[0].rstrip(":.") for reason in reasons}
-    assert names >= {*odd_names, "SystemExit"}
-    attempts = errands.attempts(len(odd_names) + 2)
-    assert {tuple(attempt["context"]) for attempt in attempts} == {("the handler's", 20)}
-    assert errands.results()[len(odd_names) + 3] == "attempt 2"
 
 
 @pytest.mark.parametrize("kind", [{}, {"CALL_ASYNC": "1"}], ids=["thread", "blocking coroutine"])

@@ -3,8 +3,8 @@
 import pytest
 
 from persistence.engine.database import Database
-from tests.integration.test_follow_ups import command, start_sample
 from tests.sample import with_tasks
+from tests.support.samples import command, start_sample
 from tests.support.waiting import wait_for
 from worker.operations.tasks import is_task_process_running
 

@@ -91,6 +91,7 @@ def guest(node, migrated_postgresql_url, tmp_path):
         yield system
 
 
+@pytest.mark.long
 def test_a_restart_of_the_broker_loses_no_event_of_a_transient_exchange(node, guest):
     shared = f"{guest.name}.direct"  # The component also subscribes to it.
 
