@@ -15,7 +15,7 @@ def test_an_outage_costs_time_only(proxied: ProxiedSystem, server: str) -> None:
     proxy.down()
     assert proxy.cut > 0
     for process in (proxied.consumer, proxied.relay):
-        process.wait_for_log(f"the {server} is away")
+        process.wait_for_log(f'"event": "the {server} is away"')
     proxied.wait_until_not_ready()
     gauge = {"broker": "broker_connected", "database": "database_available"}[server]
     assert [metric(port, gauge) for port in proxied.ports] == [0, 0]
@@ -26,7 +26,7 @@ def test_an_outage_costs_time_only(proxied: ProxiedSystem, server: str) -> None:
     proxied.check()
     counter = {"broker": "broker_reconnects_total", "database": "database_errors_total"}[server]
     for process, port in zip((proxied.consumer, proxied.relay), proxied.ports, strict=True):
-        assert lines(process, f"the {server} is away") == 1
+        assert lines(process, f'"event": "the {server} is away"') == 1
         assert lines(process, f"the {server} is back") == 1
         assert metric(port, gauge) == 1
         assert metric(port, counter) >= 1
