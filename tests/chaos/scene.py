@@ -131,7 +131,8 @@ class Scene:
         def works() -> bool:
             for role in among:
                 now = metric(self.ports[role], "commands_total")
-                now = 0 if isnan(now) else now
+                if isnan(now):  # It has not answered, which says nothing about its count.
+                    continue
                 if now > settled.get(role, now):
                     found.append(role)
                 settled[role] = now

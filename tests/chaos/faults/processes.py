@@ -5,8 +5,9 @@ import signal
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from time import monotonic
 
-from tests.chaos.scene import CONSUMERS, OF_OTHER_RELEASE, RELAYS, Scene
+from tests.chaos.scene import CONSUMERS, HEARTBEAT, OF_OTHER_RELEASE, RELAYS, Scene
 from tests.chaos.worker import SLOW_MARK
 from tests.support.health import get
 from tests.support.kill_points import CONSUMER_POINTS, RELAY_POINTS
@@ -75,10 +76,17 @@ def _wait_until_alive(scene: Scene, role: str) -> None:
 
 def freeze_the_working_consumer(scene: Scene) -> None:
     """It stands still with what it has taken, and its session stays open meanwhile."""
-    role = scene.working_consumer()
-    with scene.frozen(role):
-        scene.working_consumer([other for other in CONSUMERS if other != role], seconds=240)
-        before = scene.signs()
+    for _ in range(3):
+        role = scene.working_consumer()
+        with scene.frozen(role):
+            frozen_at = monotonic()
+            scene.working_consumer([other for other in CONSUMERS if other != role], seconds=240)
+            # Its lock would have lasted longer, so a quick successor shows that it stood by.
+            was_active = monotonic() - frozen_at > HEARTBEAT
+            before = scene.signs()
+        if was_active:
+            break
+    assert was_active, "only consumers that stood by were frozen"
     wait_for(lambda: scene.signs() > before, "the frozen one to notice", 60)
 
 
