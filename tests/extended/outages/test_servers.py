@@ -61,8 +61,8 @@ def test_connections_torn_in_the_middle_of_a_frame_cost_nothing(
     sender = Thread(target=proxied.send, args=(1500,))
     sender.start()
     for expected in range(1, 6):
-        wait_for(lambda: proxied.subscriber.distinct() > 200 + 200 * expected, "some more events")  # noqa: B023
-        wait_for(lambda: proxy.tear() or proxy.torn >= expected, "a torn connection")  # type: ignore[func-returns-value]  # noqa: B023
+        wait_for(lambda: proxied.subscriber.distinct() > 200 + 200 * expected, "some more events")  # noqa: B023 - called at once
+        wait_for(lambda: proxy.tear() or proxy.torn >= expected, "a torn connection")  # noqa: B023 - called at once
     sender.join()
     proxied.wait_until_settled()
     proxied.check()
@@ -289,9 +289,9 @@ def test_connections_reset_in_the_middle_cost_nothing(proxied: ProxiedSystem, se
     sender = Thread(target=proxied.send, args=(1500,))
     sender.start()
     for expected in range(1, 6):
-        wait_for(lambda: len(proxied.subscriber.heard) > 200 + 100 * expected, "some more events")  # noqa: B023
+        wait_for(lambda: len(proxied.subscriber.heard) > 200 + 100 * expected, "some more events")  # noqa: B023 - called at once
         before = proxy.cut
-        wait_for(lambda: proxy.reset() or proxy.cut > before, "a connection to cut")  # type: ignore[func-returns-value]  # noqa: B023
+        wait_for(lambda: proxy.reset() or proxy.cut > before, "a connection to cut")  # noqa: B023 - called at once
     sender.join()
     proxied.wait_until_settled()
     proxied.check()
