@@ -1,3 +1,4 @@
+# This goes with the sample aggregate.
 """The aggregate `entity`, changed so that each update sets a deadline: a module of `AGGREGATES`."""
 
 from dataclasses import dataclass

@@ -1,3 +1,4 @@
+# This goes with the sample aggregate.
 """The aggregate `entity`, changed so that each update causes a task: a module of `AGGREGATES`."""
 
 import os

@@ -1,3 +1,4 @@
+# This goes with the sample aggregate.
 """The aggregate `entity`, changed so that each update waits in SQL: a module of `AGGREGATES`."""
 
 from dataclasses import dataclass

@@ -1,3 +1,4 @@
+# This goes with the sample aggregate.
 """Entities and deliveries that events change: `AGGREGATES=tests.upgrades.subscribed_entities`.
 
 Earlier releases know the commands of entities, but not those of deliveries.

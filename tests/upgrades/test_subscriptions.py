@@ -1,3 +1,4 @@
+# This goes with the sample aggregate.
 """What release 0.4, which has no subscriptions, does with events and with their commands."""
 
 import json

@@ -30,7 +30,7 @@ OPTIONAL_AGGREGATE_FILE_PATHS = (
     "persistence/entity.py",
     "persistence/entity",
 )
-# Removing the sample also deletes these paths, and each test file that begins with the marker.
+# Removing the sample also deletes these paths, and tests and benchmarks that begin with the marker.
 PATHS_DELETED_WITH_SAMPLE_AGGREGATE = (
     "worker/tooling/scaffold/sample_files",
     "contract/0.1.0.json",
@@ -145,7 +145,8 @@ def possible_aggregate_file_paths(name: names.NameSpellings) -> list[str]:
     if name.package == SAMPLE_AGGREGATE_NAME:
         result += PATHS_DELETED_WITH_SAMPLE_AGGREGATE
         root = project.project_root_folder()
-        for file in sorted((root / "tests").rglob("test_*.py")):
+        files = [*root.glob("tests/**/*.py"), *root.glob("benchmarks/*.py")]
+        for file in sorted(files):
             if read_python_source_file(file).startswith(SAMPLE_TEST_FILE_HEADER_COMMENT):
                 result.append(str(file.relative_to(root)))
     return result
