@@ -127,13 +127,15 @@ class _Scene:
         """Request errands, and enter the block while a method under `@on_give_up` is running."""
         hold_file = self._system.folder / HOLD_FILE
         hold_file.touch()
-        called_before = set(self._system.folder.glob("give-up-*"))
+        called_before = self._noted_calls()
         self.errands.request(*scripts)
-        self._wait_for(
-            lambda: set(self._system.folder.glob("give-up-*")) > called_before, "a held method"
-        )
+        self._wait_for(lambda: self._noted_calls() > called_before, "a held method")
         yield hold_file
         hold_file.unlink(missing_ok=True)
+
+    def _noted_calls(self) -> set[Path]:
+        # A kill must not come between the creation of a file and its first line.
+        return {file for file in self._system.folder.glob("give-up-*") if file.stat().st_size}
 
     def _settle(self) -> None:
         self._wait_for(lambda: not self._system.count("retries"), "all tasks and results")
