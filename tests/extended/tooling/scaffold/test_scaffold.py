@@ -392,11 +392,15 @@ def test_without_git_a_person_is_warned_and_a_migration_drops_the_table(with_acc
         shutil.move(with_account.folder.parent / "git", with_account.folder / ".git")
 
 
+def test_no_file_that_imports_the_sample_outlives_it(with_account):
+    said = with_account.worker("remove", "aggregate", "entity", "--yes")
+    assert "update it yourself" not in said
+
+
 @pytest.mark.long
 def test_the_sample_can_go_once_there_is_another(with_account):
     copy = with_account
-    said = copy.worker("remove", "aggregate", "entity", "--yes")
-    assert "update it yourself" not in said
+    copy.worker("remove", "aggregate", "entity", "--yes")
     assert lint(copy) == ""
     copy.worker("migrate")
     assert "There is no account" in copy.refusal("show", str(uuid4()))
