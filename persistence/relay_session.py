@@ -10,6 +10,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
 from persistence.engine.marks import LowWaterMark, ScanStart
+from persistence.engine.own_schema import qualify
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
 from persistence.inbox.purge import (
@@ -77,7 +78,8 @@ class RelaySession(LockSession):
         if not self._database.is_postgresql:
             return set()  # SQLite has one writer at a time, so ids are committed in order.
         # A writer locks the table before it draws an id, and holds the lock until it ends.
-        return {writer for (writer,) in self._query(SELECT_OPEN_OUTBOX_TRANSACTIONS)}
+        outbox = qualify("outbox", self._connection.dialect)
+        return {writer for (writer,) in self._query(SELECT_OPEN_OUTBOX_TRANSACTIONS, outbox=outbox)}
 
     def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""

@@ -13,6 +13,7 @@ from sqlalchemy.sql.functions import FunctionElement
 
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.scalars import OrjsonColumnType, exact_text_type
+from persistence.engine.own_schema import worker_table_names
 from persistence.engine.personal_data import PERSONAL_DATA_COLUMN_MARKER
 
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
@@ -498,3 +499,4 @@ processes = sa.Table(
 
 # All tables of this module.
 WORKER_TABLES = frozenset(table for table in vars().values() if isinstance(table, sa.Table))
+worker_table_names.update(table.name for table in WORKER_TABLES)

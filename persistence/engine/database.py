@@ -17,12 +17,16 @@ from persistence.config.environment import parse_database_url, reload_url_if_fro
 from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
-from persistence.engine.own_schema import OwnSchema
+from persistence.engine.own_schema import OwnSchema, foreign_metadata
 
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
 _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
 _SERVER_TIME_QUERY = "SELECT extract(epoch FROM clock_timestamp())::float8"
-_MAKE_SESSION_READ_ONLY = "SELECT set_config('default_transaction_read_only', 'on', false)"
+_MAKE_SESSION_READ_ONLY = """
+    SELECT set_config(CASE
+        WHEN %(is_local)s THEN 'transaction_read_only' ELSE 'default_transaction_read_only'
+    END, 'on', %(is_local)s)
+"""
 _PREFER_INDEX_SCANS = sa.text(  # until the end of the transaction
     "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)"
 )
@@ -231,7 +235,7 @@ class Database(AbstractContextManager["Database"]):
 
     def _make_session_read_only(self, connection: Any, record: object) -> None:
         if self.is_postgresql:
-            connection.query_scalar(_MAKE_SESSION_READ_ONLY)
+            connection.configure(_MAKE_SESSION_READ_ONLY)
         else:
             connection.execute("PRAGMA query_only = ON")
 
@@ -259,11 +263,16 @@ class Database(AbstractContextManager["Database"]):
         if url.get_backend_name() != self.url.get_backend_name():
             raise sessions.UrlUnavailable(_DATABASE_KIND_CHANGED_MESSAGE)
         url = _resolve_paths(url, self._folder)
-        session = sessions.open_postgresql(url, self._deadline, self._lock_timeout)
+        is_migration = self._deadline is None
+        # An application's triggers and defaults must get the local time that they always get.
+        keeps_time_zone = bool(foreign_metadata) and not is_migration
+        session = sessions.open_postgresql(
+            url, self._deadline, self._lock_timeout, keeps_time_zone=keeps_time_zone
+        )
         with ExitStack() as close_on_error:
             close_on_error.callback(session.close)
             if self._own_schema:
-                self._own_schema.enter(session)
+                self._own_schema.enter(session, is_migration=is_migration)
             close_on_error.pop_all()
         return session
 

@@ -1,16 +1,14 @@
 """Checks that the database is one that the worker can use."""
 
 import os
-from contextlib import closing
 from typing import Any
 
 import sqlalchemy as sa
 
-from persistence.engine import errors
+from persistence.engine import errors, poolers
 from persistence.engine.database import Database, sqlite_file_path
 from persistence.engine.errors import translate_driver_errors
 
-_POOLER_CHECK_ROUNDS = 20
 _BAD_SQLITE_FILE_HINT = "Correct DATABASE_URL, or the file that it names."
 
 
@@ -72,42 +70,21 @@ def _check_postgresql_version_and_pooler(database: Database) -> None:
     try:
         with translate_driver_errors(), database.autocommit_connection() as connection:
             _check_minimum_database_version(connection)
-            require_own_session(database, connection)
+            require_own_session(connection)
     except errors.DatabaseUnavailable as error:
         if "statement pooling mode" not in str(error):  # PgBouncer's refusal of a BEGIN
             raise
-        raise shared_session_error() from None
+        raise poolers.shared_session_error() from None
 
 
-def require_own_session(database: Database, connection: sa.Connection) -> int:
+def require_own_session(connection: sa.Connection) -> int:
     """Check that no pooler shares the session of an autocommit connection, and return its id.
 
     Raises:
         UnsuitableDatabase: The connection gets another session, or another connection gets its own.
     """
     own: Any = connection.connection.driver_connection
-    session_id = read_session_id(own)
-    if session_id == own.info.backend_pid:  # A pooler announces an id that it has made up.
-        return session_id
-    # A pooler hands out the session that was used last, or the one that has been idle the longest.
-    # A round detects both, unless other clients come between its queries.
-    with closing(database.open_session()) as other:
-        for _ in range(_POOLER_CHECK_ROUNDS):
-            own_ids = {read_session_id(own), read_session_id(own)}
-            if own_ids != {session_id} or read_session_id(other) == session_id:
-                raise shared_session_error()
-    return session_id
-
-
-def read_session_id(driver_connection: Any) -> int:
-    """Return the id of the server process that answers a PostgreSQL connection now."""
-    return int(driver_connection.query_scalar("SELECT pg_backend_pid()"))
-
-
-def shared_session_error() -> errors.UnsuitableDatabase:
-    return errors.UnsuitableDatabase(
-        "The database is behind a pooler that gives each transaction another session (PgBouncer"
-        " with pool_mode transaction or statement): locks and prepared statements need a fixed"
-        " session.",
-        "Set pool_mode = session, or connect to PostgreSQL itself.",
-    )
+    if own.is_shared or poolers.is_shared(own):  # The pooler's mode may have changed since.
+        connection.invalidate()  # A new connection notices when the mode is corrected.
+        raise poolers.shared_session_error()
+    return poolers.read_session_id(own)

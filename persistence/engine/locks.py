@@ -16,12 +16,10 @@ from typing import IO, Any, Self
 from sqlalchemy import Connection, func, select, text
 
 from persistence.engine.database import Database, sqlite_file_path
-from persistence.engine.database_checks import (
-    read_session_id,
-    require_own_session,
-    shared_session_error,
-)
+from persistence.engine.database_checks import require_own_session
 from persistence.engine.errors import PersistenceError, translate_driver_errors
+from persistence.engine.own_schema import schema_of
+from persistence.engine.poolers import read_session_id, shared_session_error
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 
 LOCK_POLL_INTERVAL_SECONDS = 0.3
@@ -89,7 +87,7 @@ class _AdvisoryLock(InterProcessLock):
     def __init__(self, connection: Connection, name: str) -> None:
         self._connection = connection
         # Advisory locks are global to a database, so the name includes any schema but `public`.
-        schema = connection.scalar(select(func.current_schema()))
+        schema = schema_of(connection) or connection.scalar(select(func.current_schema()))
         full_name = name if schema in (None, "public") else f"{schema}.{name}"
         self._key = int.from_bytes(sha256(full_name.encode()).digest()[:8], signed=True)
 
@@ -158,7 +156,7 @@ class LockSession:
             self._connection = database.autocommit_connection()
         self._name = name
         self._locks: dict[str, InterProcessLock] = {}
-        self._session_id: int | None = None  # on PostgreSQL, from the first request for a lock
+        self._session_id: int | None = None  # on PostgreSQL, once it is known to be ours
 
     def __enter__(self) -> Self:
         return self
@@ -211,11 +209,14 @@ class LockSession:
             return self._lock(self._name).is_held()
 
     def _lock(self, name: str) -> InterProcessLock:
-        if self._database.is_postgresql and self._session_id is None:
-            self._session_id = require_own_session(self._database, self._connection)
+        self._require_own_session()
         if name not in self._locks:
             self._locks[name] = create_inter_process_lock(self._database, self._connection, name)
         return self._locks[name]
+
+    def _require_own_session(self) -> None:
+        if self._database.is_postgresql and self._session_id is None:
+            self._session_id = require_own_session(self._connection)
 
     def _require_same_session(self) -> None:
         """Raise if a pooler has replaced the session that has the locks: its mode can change."""
@@ -244,6 +245,7 @@ class LockSession:
         if self._database.is_postgresql:
             name = self._connection.dialect.identifier_preparer.quote_identifier(channel)
             with self._translating_errors():
+                self._require_own_session()
                 self._connection.execute(text(f"LISTEN {name}"))
 
     def fileno(self) -> int | None:

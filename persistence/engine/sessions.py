@@ -1,8 +1,8 @@
 """Opens connections to PostgreSQL and SQLite, with the settings that the guarantees need.
 
 Every wait has a timeout, and no default of a role or a server can weaken durability or isolation.
-Two settings are left to the administrator: the search path (but see own_schema.py), and read-only
-mode, which must show up as an outage.
+Three settings are left to the administrator: the search path (but see own_schema.py), read-only
+mode, which must show up as an outage, and the time zone where an application's triggers need it.
 """
 
 import json
@@ -10,6 +10,7 @@ import os
 import re
 import sqlite3
 from contextlib import ExitStack, suppress
+from math import inf
 from pathlib import Path
 from time import monotonic
 from typing import Any, LiteralString
@@ -20,7 +21,9 @@ from psycopg import errors, pq
 from sqlalchemy import URL
 
 from persistence.config import hosts
+from persistence.engine import poolers
 from persistence.engine.errors import NoAnswer, UnsuitableDatabase
+from persistence.engine.time_zones import UtcLoader
 
 # The server ends a session that holds locks after it was idle for this long, because its process
 # may be frozen. A long statement does not count as idle.
@@ -40,7 +43,6 @@ _REQUIRED_SESSION_SETTINGS = {
     "client_encoding": "UTF8",
     "DateStyle": "ISO, MDY",
     "IntervalStyle": "postgres",
-    "TimeZone": "UTC",
     "bytea_output": "hex",
     "extra_float_digits": "3",
     "array_nulls": "on",
@@ -63,18 +65,20 @@ _REQUIRED_SESSION_SETTINGS = {
 _APPLY_SETTINGS_SQL = """
     SELECT count(set_config(name, CASE
         WHEN name = 'synchronous_commit' AND found = 'remote_apply' THEN found ELSE value
-    END, false))
-    FROM json_each_text(%s::json) AS wanted (name, value), current_setting(name, true) AS found
+    END, %(is_local)s))
+    FROM json_each_text(%(settings)s::json) AS wanted (name, value),
+        current_setting(name, true) AS found
     WHERE found <> value OR found IS NOT NULL
     AND (name <> 'session_replication_role' OR current_setting('is_superuser') = 'on')
 """
 _STARTUP_OPTION_PATTERN = re.compile(r"(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)")
 _APPLY_ONE_SETTING_SQL = """
-    SELECT set_config(name, value, false) FROM (VALUES (%s, %s)) AS asked (name, value)
+    SELECT set_config(name, value, %(is_local)s)
+    FROM (VALUES (%(name)s, %(value)s)) AS asked (name, value)
     WHERE current_setting(name, true) <> value
 """
 _END_STATEMENTS_WITH_CLIENT_SQL = (
-    "SELECT set_config('client_connection_check_interval', '1s', false)"
+    "SELECT set_config('client_connection_check_interval', '1s', %(is_local)s)"
 )
 
 # Without a deadline, these detect a vanished server within about a minute.
@@ -100,7 +104,7 @@ def timeout_startup_options(deadline: float | None) -> str:
 
 
 def _check_encoding_and_set_up_session(
-    session: "PostgresConnection", lock_timeout: float | None
+    session: "PostgresConnection", lock_timeout: float | None, keeps_time_zone: bool
 ) -> None:
     """Check that the database uses UTF-8, and apply the required PostgreSQL session settings."""
     encoding = session.info.parameter_status("server_encoding")
@@ -112,8 +116,15 @@ def _check_encoding_and_set_up_session(
     settings = _REQUIRED_SESSION_SETTINGS | _server_timeouts_for_deadline(session.deadline)
     if lock_timeout is not None:
         settings["lock_timeout"] = str(int(lock_timeout * 1000))
+    # Not given when connecting, because a pooler would pass it on to clients without a name.
+    if "application_name" not in session.info.get_parameters():
+        settings["application_name"] = f"{APPLICATION_NAME} {os.getpid()}"
+    if keeps_time_zone:
+        session.adapters.register_loader("timestamptz", UtcLoader)
+    else:
+        settings["TimeZone"] = "UTC"
     try:
-        session.query_scalar(_APPLY_SETTINGS_SQL, json.dumps(settings))
+        session.configure(_APPLY_SETTINGS_SQL, settings=json.dumps(settings))
     except errors.InsufficientPrivilege as error:
         raise UnsuitableDatabase(
             f"A setting of the role or the database is unsafe, and cannot be overridden: {error}.",
@@ -122,7 +133,7 @@ def _check_encoding_and_set_up_session(
     if session.deadline is None:
         # No timeout would end the statement of a stopped process, and it would keep its locks.
         try:
-            session.query_scalar(_END_STATEMENTS_WITH_CLIENT_SQL)
+            session.configure(_END_STATEMENTS_WITH_CLIENT_SQL)
         except errors.InvalidParameterValue:  # A server on Windows cannot check its clients.
             session.autocommit = False  # The failed query has left it on.
 
@@ -157,20 +168,48 @@ class PostgresConnection(psycopg.Connection[Any]):
 
     libpq's timeouts do not detect a hung server whose system still acknowledges packets, or a proxy
     that drops them. So the client limits the wait itself.
+
+    Attributes:
+        is_shared: A pooler gives its session to other programs between transactions. So nothing
+            may outlast one: no setting, no lock and no prepared statement.
     """
 
     deadline: float | None = None  # seconds
-    _discard_plans_at = 0.0
+    is_shared = False
+    _discard_plans_at = inf
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         self._process_id = os.getpid()
+        self._transaction_settings: list[tuple[LiteralString, dict[str, Any]]] = []
+
+    def detect_pooler(self) -> None:
+        """Find out whether the session is shared. Call this before anything changes it."""
+        self.is_shared = poolers.is_shared(self)
+        if self.is_shared:
+            self.prepare_threshold = None
+        else:
+            self._discard_plans_at = 0.0
+
+    def configure(self, query: LiteralString, **parameters: str) -> None:
+        """Change settings for the session or, if that is shared, for each of our transactions.
+
+        The query passes the parameter `is_local` to `set_config`.
+        """
+        values = {**parameters, "is_local": self.is_shared}
+        if self.is_shared:
+            self._transaction_settings.append((query, values))
+        else:
+            self.query_scalar(query, values)
 
     def close(self) -> None:
         if self._process_id == os.getpid():  # A forked process would end its parent's session.
             super().close()
 
     def cursor(self, *arguments: Any, **options: Any) -> Any:
+        if self._transaction_settings and self._begins_transaction():
+            for query, values in self._transaction_settings:
+                super().cursor().execute(query, values)
         # The server caches plans. One made for an empty table would scan it after it has grown.
         if (
             monotonic() > self._discard_plans_at
@@ -180,12 +219,16 @@ class PostgresConnection(psycopg.Connection[Any]):
             super().cursor().execute("DISCARD PLANS")
         return super().cursor(*arguments, **options)
 
-    def query_scalar(self, query: LiteralString, *parameters: str) -> Any:
-        """Run a query outside any transaction, and return its first value."""
+    def _begins_transaction(self) -> bool:
+        return not self.autocommit and self.info.transaction_status == pq.TransactionStatus.IDLE
+
+    def query_scalar(self, query: LiteralString, parameters: dict[str, Any] | None = None) -> Any:
+        """Run a query between two transactions, and return its first value."""
         was_autocommit = self.autocommit
-        self.autocommit = True
+        self.autocommit = not self._transaction_settings
         # Not prepared, so that it also works through a pooler that shares sessions.
         row = self.execute(query, parameters, prepare=False).fetchone()
+        self.commit()
         self.autocommit = was_autocommit
         return row and row[0]
 
@@ -202,7 +245,11 @@ class PostgresConnection(psycopg.Connection[Any]):
 
 
 def open_postgresql(
-    url: URL, deadline: float | None, lock_timeout: float | None = None
+    url: URL,
+    deadline: float | None,
+    lock_timeout: float | None = None,
+    *,
+    keeps_time_zone: bool = False,
 ) -> PostgresConnection:
     """Connect to PostgreSQL and configure the session. `deadline` is None for migrations."""
     url_options = hosts.libpq_options_from_url(url)
@@ -211,7 +258,6 @@ def open_postgresql(
         "connect_timeout": max(2, int((deadline or 0) / 2)),
         **url_options,
     }
-    options["fallback_application_name"] = f"{APPLICATION_NAME} {os.getpid()}"
     with_timeouts = options
     user_options = str(options.get("options") or os.environ.get("PGOPTIONS", ""))
     if "service" not in options:  # A service file may set `options`, which must not be replaced.
@@ -228,12 +274,14 @@ def open_postgresql(
     session.deadline = deadline
     with ExitStack() as close_on_error:
         close_on_error.callback(session.close)
+        session.detect_pooler()
+        if session.is_shared and deadline is None:  # A migration can change its session.
+            raise poolers.shared_session_error()
         # A pooler may have dropped the startup options.
-        for name, value in _STARTUP_OPTION_PATTERN.findall(user_options):
-            session.query_scalar(
-                _APPLY_ONE_SETTING_SQL, name.replace("-", "_"), re.sub(r"\\(.)", r"\1", value)
-            )
-        _check_encoding_and_set_up_session(session, lock_timeout)
+        for name, escaped in _STARTUP_OPTION_PATTERN.findall(user_options):
+            value = re.sub(r"\\(.)", r"\1", escaped)
+            session.configure(_APPLY_ONE_SETTING_SQL, name=name.replace("-", "_"), value=value)
+        _check_encoding_and_set_up_session(session, lock_timeout, keeps_time_zone)
         close_on_error.pop_all()
     return session
 

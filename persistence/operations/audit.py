@@ -14,6 +14,7 @@ from typing import Any
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
+from persistence.engine.own_schema import OwnFunction, qualify
 from persistence.engine.paging import read_query_in_pages
 from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import RedactableData
@@ -37,7 +38,7 @@ AUDIT_PURGE_RULE = PurgeRule(
         .where(_AUDIT_ENTRY_EXPIRED_CONDITION, audit.c.action == REDACTION_PLACEHOLDER)
         .returning(audit.c.id),
     ),
-    on_postgresql=(sa.select(sa.func.audit_ended(*_AUDIT_PURGE_BIND_PARAMETERS)),),
+    on_postgresql=(sa.select(OwnFunction("audit_ended", *_AUDIT_PURGE_BIND_PARAMETERS)),),
 )
 
 
@@ -69,11 +70,12 @@ def store_audit_retention_days(database: Database, days: float | None) -> None:
     """
     if not database.is_postgresql:
         return
-    ((stored_days,),) = database.read(sa.select(sa.func.audit_days()))
+    ((stored_days,),) = database.read(sa.select(OwnFunction("audit_days")))
     if stored_days == days:
         return
     sql_value = "NULL" if days is None else float(days)
-    signature = "audit_days() RETURNS float LANGUAGE sql IMMUTABLE"
+    name = qualify("audit_days", database.engine.dialect)
+    signature = f"{name}() RETURNS float LANGUAGE sql IMMUTABLE"
     database.write(
         sa.text(f"CREATE OR REPLACE FUNCTION {signature} AS 'SELECT {sql_value}::float'")
     )
@@ -166,7 +168,7 @@ class _AuditParameters(RedactableData):
     ) -> None:
         if connection.dialect.name == "postgresql":
             parameters = sa.cast(self._redacted_columns(row, search)["parameters"], sa.JSON)
-            connection.execute(sa.select(sa.func.audit_masked(row.key_id, parameters)))
+            connection.execute(sa.select(OwnFunction("audit_masked", row.key_id, parameters)))
         else:
             super().redact(connection, component_name, row, search)
 

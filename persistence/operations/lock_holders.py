@@ -30,7 +30,7 @@ _SELECT_LOCK_HOLDERS = sa.text("""
     FROM pg_locks JOIN pg_class ON pg_class.oid = relation JOIN pg_stat_activity USING (pid)
     WHERE database = datid AND datname = current_database() AND usename IS NOT NULL
         AND relkind IN ('r', 'p') AND relnamespace <> 'pg_catalog'::regnamespace
-        AND pg_table_is_visible(relation)
+        AND (pg_table_is_visible(relation) OR relnamespace = to_regnamespace(quote_ident(:schema)))
         AND (mode <> 'AccessShareLock' OR relation IN (SELECT relation FROM waits))
         AND pid NOT IN (SELECT pid FROM waits WHERE mode <> 'AccessExclusiveLock')
         AND coalesce(xact_start < now() - interval '2 s', application_name NOT LIKE :ours)
@@ -64,7 +64,8 @@ def find_lock_holders(
     """Return the sessions that block these wait lists or, if that is unknown, all lock holders."""
     if not database.is_postgresql:
         return []
-    holders = [LockHolder(*row) for row in database.read(_SELECT_LOCK_HOLDERS)]
+    rows = database.read(_SELECT_LOCK_HOLDERS, {"schema": database.schema})
+    holders = [LockHolder(*row) for row in rows]
     if not wait_lists or len(holders) <= 1:
         return holders
     locked_tables = {name for holder in holders for name in holder.tables}

@@ -50,8 +50,9 @@ HOSTILE = {
 
 
 @pytest.fixture
-def hostile(postgresql_database: str) -> Iterator[Database]:
-    """A database whose administrator has set everything otherwise."""
+def hostile(postgresql_database: str, monkeypatch: pytest.MonkeyPatch) -> Iterator[Database]:
+    """A database whose administrator has set everything otherwise. No table is foreign."""
+    monkeypatch.setattr("persistence.engine.database.foreign_metadata", set())
     name = postgresql_database.rpartition("/")[2]
     with connect(postgresql_database) as connection:
         for setting, (value, _) in HOSTILE.items():
@@ -85,7 +86,10 @@ def test_no_inherited_timeout_ends_a_session_before_it_is_ours(postgresql_databa
 
 
 @pytest.mark.parametrize("given", ["on", "remote_apply"])
-def test_no_session_follows_a_server_that_is_told_otherwise_later(postgresql_database, given):
+def test_no_session_follows_a_server_that_is_told_otherwise_later(
+    postgresql_database, monkeypatch, given
+):
+    monkeypatch.setattr("persistence.engine.database.foreign_metadata", set())
     url = f"{postgresql_database}?options=-csynchronous_commit%3D{given}"
     followed = text("SELECT name FROM pg_settings WHERE name = ANY(:ours) AND source <> 'session'")
     with Database(url) as database, database.engine.connect() as connection:

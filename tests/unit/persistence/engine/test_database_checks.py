@@ -12,7 +12,7 @@ import pytest
 from sqlalchemy import Column, Integer, Table, text
 
 from persistence.columns import metadata
-from persistence.engine import database_checks
+from persistence.engine import poolers
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
 from persistence.engine.errors import (
@@ -276,8 +276,8 @@ def test_a_session_that_ends_during_the_check_is_an_outage_and_no_pooler(
                 assert other.scalar(text(f"SELECT pg_terminate_backend({sessions[-1]}, 5000)"))
         return read_session_id(connection)
 
-    read_session_id = database_checks.read_session_id
-    monkeypatch.setattr(database_checks, "read_session_id", end_the_session)
+    read_session_id = poolers.read_session_id
+    monkeypatch.setattr(poolers, "read_session_id", end_the_session)
     with (
         pgbouncer(postgresql_database, "session") as url,
         Database(url) as database,

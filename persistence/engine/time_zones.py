@@ -1,0 +1,34 @@
+"""Reads PostgreSQL's times in UTC, whatever the time zone of the session is."""
+
+from datetime import UTC, datetime
+
+import psycopg
+from psycopg.abc import Buffer
+from psycopg.adapt import Loader
+
+_CALENDAR_CYCLE_YEARS = 400
+
+
+class UtcLoader(Loader):
+    """Loads a `timestamptz` as a `datetime` in UTC."""
+
+    def load(self, data: Buffer) -> datetime:
+        text = str(data, "ascii")
+        try:
+            return _parse(text)
+        except (ValueError, OverflowError):
+            raise psycopg.DataError(f"Python has no datetime for {text!r}") from None
+
+
+def _parse(text: str) -> datetime:
+    # In another zone, the last and the first hours of Python's range fall outside of it.
+    if text.startswith("10000-"):
+        return _parse_in_other_cycle(10_000, text[5:], -_CALENDAR_CYCLE_YEARS)
+    if text.endswith(" BC") and text.startswith("0001-"):
+        return _parse_in_other_cycle(0, text[4:-3], _CALENDAR_CYCLE_YEARS)
+    return datetime.fromisoformat(text).astimezone(UTC)
+
+
+def _parse_in_other_cycle(year: int, after_year: str, shift: int) -> datetime:
+    shifted = _parse(f"{year + shift:04}{after_year}")
+    return shifted.replace(year=shifted.year - shift)
