@@ -33,7 +33,7 @@ class LoopParts:
         decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self.intake = FakeIntake() if intake is None else intake
         self.sizer = sizer or BatchSizer(settings.batch_size, 10)
-        self.locks = locks or LongLocks()
+        self.locks = locks or LongLocks(is_only_consumer=settings.keeps_order)
         self.activity = activity or Activity()
         self.processor = processor_class(component, self.activity)
         store_next_runs = SchedulePlanner(component).store_next_runs

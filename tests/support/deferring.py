@@ -2,7 +2,8 @@
 
 from datetime import UTC, datetime
 
-from worker.processing.decisions import wait_after_database_error
+from persistence.waiting.kinds import Reason
+from worker.processing.decisions import LOCK_RETRY_DELAY, Wait
 from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import BatchResult, Processor
 
@@ -11,4 +12,4 @@ def defer(
     processor: Processor, *batch: DecodedMessage, error: str = "StatementTimeout: locked"
 ) -> BatchResult:
     """Store the commands in the wait lists of their aggregates, without running them."""
-    return processor.defer(batch, wait_after_database_error(error, datetime.now(UTC)))
+    return processor.defer(batch, Wait(Reason.LOCK, datetime.now(UTC) + LOCK_RETRY_DELAY, error))

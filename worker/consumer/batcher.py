@@ -232,7 +232,7 @@ class Batcher:
         pending.put_back(result.unfinished)
         self._scheduler.note_result(result)
         if result.met_long_lock:
-            self._locks.note_long_lock()
+            self._locks.note_lasting_lock()
         self._recovering = None
         self.batch_for_dry_run = ()
 
@@ -294,9 +294,7 @@ class Batcher:
             if self._tried.database is not DatabaseState.WRITABLE:
                 # If no command can be written, this one is not to blame.
                 check_database_writable(database)
-            wait = decisions.wait_after_database_error(
-                f"{type(error).__name__}: {error}", database.now()
-            )
+            wait = decisions.wait_after_database_error(error, database.now())
             result = self._processor.defer(batch, wait)
         except PersistenceError as second_error:
             pending.put_back(batch)

@@ -86,7 +86,7 @@ class Consumer:
         self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self._processor = Processor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._known_locks = LongLocks()
+        self._known_locks = LongLocks(is_only_consumer=settings.keeps_order)
         self._translator = EventTranslator(component, UnmatchedEventLog())
         self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._subscriptions: Subscriptions | None = None  # while active, if the component has any

@@ -22,11 +22,12 @@ other aggregates go on. The scheduler puts it into a later batch, where it is de
 
 A lock uses up none of a command's attempts, so it never fails the command. There are four kinds:
 
-- The row of its aggregate is locked. The batch, and so every command, first waits for the lock, for
-  a sixth of the AMQP heartbeat (5 seconds by default). If that times out, the batch is repeated.
-  From then on batches skip locked rows instead of waiting, until they have met no long lock for 30
-  seconds. The command has `is_locked` set (case 6), begins the wait list of its aggregate, and is
-  tried every `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list (case 5).
+- The row of its aggregate is locked. The batch, and so every command, first waits for the lock: the
+  active consumer for 0.2 seconds, parallel ones for a sixth of the AMQP heartbeat (5 seconds by
+  default). If that times out, the batch is repeated. For 30 seconds, batches then skip locked rows
+  instead of waiting; those of parallel consumers go on while a lock lasts. The command has
+  `is_locked` set (case 6), and begins the wait list of its aggregate. It is tried again at growing
+  intervals, up to `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list (case 5).
 - Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
   scheduler tries its list again a second later. Only its aggregate waits.
 - The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,
@@ -45,6 +46,7 @@ from domain.exceptions import DomainError
 from domain.ids import is_derived_command_id
 from domain.messages import Command, Task
 from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD
+from persistence.engine.errors import PersistenceError, StaleSession, TransactionConflict
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import FROM_SENDER, FromEvent, Reason
@@ -57,11 +59,13 @@ from worker.processing.decoding import (
     DecodedMessage,
     may_be_known_to_another_release,
 )
+from worker.processing.error_texts import describe_failed_attempt, masked_error_class_and_message
 from worker.processing.headers import (
     read_delivery_time,
     read_expected_version,
 )
 
+FIRST_LOCK_RETRY_DELAY = timedelta(milliseconds=50)
 LOCK_RETRY_DELAY = timedelta(seconds=2)
 RESERVED_COMMAND_ID_REASON = (
     "This command_id has the form that is reserved for the component's own commands."
@@ -79,12 +83,13 @@ class Run:
 class Wait:
     """The decision to store a command until `due_at` or, without that, until its turn.
 
-    `error` tells why it could not run.
+    `error` tells why it could not run, and may quote data. `logged_error` never does.
     """
 
     reason: Reason
     due_at: datetime | None = None
     error: str | None = None
+    logged_error: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,11 +135,13 @@ class WaitListState(NamedTuple):
         has_earlier_commands: Other commands of its aggregate wait, and come before it.
         is_ready: The first of those could run now.
         is_locked: Another transaction has locked an aggregate that the command names.
+        locked_for: For how long the command has been finding it locked.
     """
 
     has_earlier_commands: bool = False
     is_ready: bool = False
     is_locked: bool = False
+    locked_for: timedelta = timedelta()
 
 
 class BatchContext(NamedTuple):
@@ -178,7 +185,8 @@ def decide_command(
     ):
         return _WAIT_BEHIND_EARLIER_COMMANDS
     if wait_list.is_locked:
-        return Wait(Reason.LOCK, context.now + LOCK_RETRY_DELAY)
+        delay = min(max(FIRST_LOCK_RETRY_DELAY, wait_list.locked_for), LOCK_RETRY_DELAY)
+        return Wait(Reason.LOCK, context.now + delay)
     return _decide_to_run_or_fail(item, context)
 
 
@@ -214,12 +222,18 @@ def decide_dead_lettered(
     )
 
 
-def wait_after_database_error(error: str, now: datetime) -> Wait:
+def wait_after_database_error(error: PersistenceError, now: datetime) -> Wait:
     """Return the decision to retry a command shortly, after a database error that it did not cause.
 
-    The reason `lock` covers deadlocks and missing privileges, too; the error tells them apart.
+    No attempt is counted. Unless a lock or a deadlock was the cause, operators see the command
+    among the failing ones, with the error.
     """
-    return Wait(Reason.LOCK, now + LOCK_RETRY_DELAY, error)
+    due_at = now + LOCK_RETRY_DELAY
+    summary = f"{type(error).__name__}: {error}"
+    if isinstance(error, TransactionConflict) and not isinstance(error, StaleSession):
+        return Wait(Reason.LOCK, due_at, summary, summary)
+    details = describe_failed_attempt(masked_error_class_and_message(error), frames=None)
+    return Wait(Reason.ATTEMPT, due_at, details, summary)
 
 
 def wait_as_suspected_poison(now: datetime) -> Wait:

@@ -44,7 +44,7 @@ from worker.processing.ownership import describe_foreign_reference
 from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.settlement import Observer, Settlement
-from worker.processing.wait_lists import WaitLists, wait_list_key
+from worker.processing.wait_lists import SkippedCommands, WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
 
@@ -116,6 +116,7 @@ class Processor:
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
+        self._skipped_commands = SkippedCommands()
 
     # Operations
 
@@ -299,6 +300,8 @@ class Processor:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         if not policy.waits:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)
+        elif policy.timeout:
+            unit.set_lock_timeout(policy.timeout)
         max_attempts = self._settings.max_attempts
         commands = [
             item.command
@@ -359,7 +362,9 @@ class Processor:
             keys, now, unit.inbox, command_ids, ignored_row_ids=row_ids
         )
         heads = unit.list_heads(keys_with_list, row_ids, now) if keys_with_list else {}
-        return WaitLists(self._component, unit.waiting, heads, locked_by_others, now)
+        return WaitLists(
+            self._component, unit.waiting, heads, locked_by_others, self._skipped_commands, now
+        )
 
     def _context(self, now: datetime) -> BatchContext:
         find_foreign_aggregate = partial(describe_foreign_reference, self._component)

@@ -56,6 +56,9 @@ MIN_CONFLICTS_FOR_OUTAGE = 8
 
 SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0
+# All commands wait with the active consumer. And in a deadlock it gives way before PostgreSQL,
+# after a second, would cancel an application's transaction.
+ACTIVE_CONSUMER_LOCK_TIMEOUT_SECONDS = 0.2
 
 
 @dataclass(frozen=True)
@@ -252,10 +255,12 @@ class LockPolicy(NamedTuple):
     Attributes:
         waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
         locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
+        timeout: The seconds that it waits for a lock, if not those of its session.
     """
 
     waits: bool
     locked_kinds: frozenset[str] = frozenset()
+    timeout: float | None = None
 
 
 WAIT_FOR_LOCKS = LockPolicy(waits=True)
@@ -265,9 +270,13 @@ class LongLocks:
     """Remembers recent long-held database locks, so that later batches skip them and do not wait.
 
     Waiting is right for the short locks of other batches. A long lock would stop all commands.
+
+    Args:
+        is_only_consumer: No other consumer works in parallel, so each lock is another program's.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_only_consumer: bool = False) -> None:
+        self._timeout = ACTIVE_CONSUMER_LOCK_TIMEOUT_SECONDS if is_only_consumer else None
         self._skip_locked_until = 0.0
         self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
 
@@ -275,7 +284,7 @@ class LongLocks:
         """Return whether the next batch waits for locks, and which tables are locked."""
         now = monotonic()
         kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
-        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
+        return LockPolicy(now >= self._skip_locked_until, kinds, self._timeout)
 
     def seconds_until_table_retry(self) -> float:
         """Return the time until the next locked table is tried again; 0 if there is none."""
@@ -284,6 +293,11 @@ class LongLocks:
 
     def note_long_lock(self) -> None:
         self._skip_locked_until = monotonic() + SKIP_LOCKED_MODE_DURATION_SECONDS
+
+    def note_lasting_lock(self) -> None:
+        """Go on skipping, unless the wait is short: a row that is rarely free needs it."""
+        if self._timeout is None:
+            self.note_long_lock()
 
     def note_locked_table(self, kind: str) -> None:
         now = monotonic()

@@ -455,19 +455,26 @@ class Settlement:
             self._unit.waiting.schedule_task(new, wait.due_at)
         else:
             self._wait_lists.put_first(item, new, wait.due_at, wait.reason)
-        if wait.reason == Reason.LOCK:  # One log line is enough for the whole list.
-            why = wait.error or "another transaction has locked its aggregate"
-            self.failures.add("a command waits for a lock", item, attempt.number, why)
+        self._log_wait(item, attempt.number, wait)
+
+    def _log_wait(self, item: DecodedMessage, attempt: int, wait: Wait) -> None:
+        """Log why the database keeps a command waiting. One line is enough for the whole list."""
+        if wait.reason == Reason.LOCK:
+            why = wait.logged_error or "another transaction has locked its aggregate"
+            self.failures.add("a command waits for a lock", item, attempt, why)
+        elif wait.logged_error:
+            self.failures.add("the database refuses a command", item, attempt, wait.logged_error)
 
     def _keep_in_list(
         self, item: DecodedMessage, row: WaitingCommand, in_list: InList, wait: Wait
     ) -> None:
         """Keep a stored command in its wait list, updating its due time but counting no attempt."""
         self.kept_row_ids.add(row.id)
+        is_new_error = wait.logged_error and (wait.reason, wait.error) != (row.reason, row.error)
         if row.crash_count or (in_list.due_at, row.reason) != (wait.due_at, wait.reason):
             self._unit.waiting.postpone(row, wait.due_at, wait.reason, wait.error)
-        if wait.error and wait.reason == Reason.LOCK and row.reason != Reason.LOCK:
-            self.failures.add("a command waits for a lock", item, row.attempt or 1, wait.error)
+        if is_new_error:
+            self._log_wait(item, row.attempt or 1, wait)
         if wait.reason != Reason.TURN:
             self._wait_lists.block(in_list.key)
         if wait.reason == row.reason == Reason.LOCK:

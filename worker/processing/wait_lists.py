@@ -2,7 +2,9 @@
 
 from collections import Counter
 from collections.abc import Mapping, Set
-from datetime import datetime
+from datetime import datetime, timedelta
+from functools import lru_cache
+from time import monotonic
 from uuid import UUID
 
 from domain.ids import aggregate_uuid
@@ -17,6 +19,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
 
 _UNBLOCKED_WAIT_LIST_STATE = WaitListState()
+MAX_REMEMBERED_SKIPS = 10_000
 
 
 def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
@@ -38,6 +41,18 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     return aggregate_uuid(aggregate.name, aggregate_id)
 
 
+class SkippedCommands:
+    """Remembers when each command first found its aggregate locked. Its row does not tell that."""
+
+    def __init__(self) -> None:
+        self._first_skipped_at = lru_cache(MAX_REMEMBERED_SKIPS)(lambda _command_id: monotonic())
+
+    def note(self, command_id: UUID | None) -> timedelta:
+        """Record that a command is skipped, and return the time since it was first skipped."""
+        first_skipped_at = self._first_skipped_at(command_id)
+        return timedelta(seconds=monotonic() - first_skipped_at)
+
+
 class WaitLists:
     """Tells for each command of a batch whether it is blocked, and stores it in its list.
 
@@ -51,6 +66,7 @@ class WaitLists:
         store: WaitingCommandStore,
         heads: Mapping[UUID, WaitListHead],
         locked_by_others: Set[AggregateKindAndId],
+        skipped_commands: SkippedCommands,
         now: datetime,
     ) -> None:
         """Take the first row of each wait list as `heads`, not counting the batch's own rows."""
@@ -58,6 +74,7 @@ class WaitLists:
         self._store = store
         self._heads = heads
         self._locked_by_others = locked_by_others
+        self._skipped_commands = skipped_commands
         self._now = now
         self._blocked: set[UUID] = set()  # by a command of this batch that has to wait
         self._with_dated_rows = {key for key, head in heads.items() if head.has_dated_rows}
@@ -78,7 +95,10 @@ class WaitLists:
         head = self._heads.get(key)
         has_place = item.row is not None and item.row.list_key is not None
         if head is None or (item.row and has_place and item.row.position < head.first.position):
-            return WaitListState(is_locked=is_locked)
+            if not is_locked:
+                return _UNBLOCKED_WAIT_LIST_STATE
+            locked_for = self._skipped_commands.note(item.command_id)
+            return WaitListState(is_locked=True, locked_for=locked_for)
         is_ready = head.first.is_ready(self._now) and not is_locked
         return WaitListState(has_earlier_commands=True, is_ready=is_ready, is_locked=is_locked)
 

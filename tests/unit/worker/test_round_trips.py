@@ -22,6 +22,7 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.notes import Notes
 from worker.amqp.publisher import PublishStatus
 from worker.processing.processor import Processor
+from worker.processing.recovery import LongLocks
 from worker.relay.outbox_source import EventSource
 from worker.runtime.metrics import Metrics
 
@@ -63,16 +64,17 @@ def created_thing(processor: Processor) -> UUID:
     return thing_id
 
 
-def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Database):
+def test_the_consumer_updates_an_aggregate_in_six_round_trips(postgresql: Database):
     processor = Processor(component(postgresql))
     thing_id = created_thing(processor)
     with postgresql.engine.connect() as connection:
         driver = driver_of(connection)  # The pool keeps one connection, and hands it out again.
 
     with round_trips(driver) as verbs:
-        processor.apply([read(UPDATE, update(thing_id, "blue"))])
+        policy = LongLocks(is_only_consumer=True).policy()
+        processor.apply([read(UPDATE, update(thing_id, "blue"))], policy)
 
-    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "COMMIT"]
+    assert verbs == ["BEGIN", "SET", "SELECT", "SELECT", "WITH", "COMMIT"]
     assert postgresql.read(text("SELECT value, version FROM sample_things")) == [("blue", 2)]
 
 

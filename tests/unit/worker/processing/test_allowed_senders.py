@@ -10,7 +10,7 @@ from domain.messages import Command
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
-from persistence.engine.errors import StatementRefused
+from persistence.engine.errors import LockTimeout, StatementRefused
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
@@ -240,7 +240,7 @@ def test_without_rules_everybody_cancels_a_cancellation(database):
 @pytest.mark.parametrize("way", ["fail_attempt", "defer", "fail"])
 def test_it_is_refused_also_where_it_could_not_be_tried(harness, way):
     command = read(CREATE, create(), user_id="stranger")
-    wait = wait_after_database_error("no", harness.database.now())
+    wait = wait_after_database_error(LockTimeout("no"), harness.database.now())
     arguments = {"fail_attempt": [StatementRefused("no")], "defer": [wait], "fail": []}[way]
     assert getattr(harness.processor, way)([command], *arguments).counts == {"dead": 1}
     assert [letter["kind"] for letter in harness.letters()] == ["not-allowed"]

@@ -6,6 +6,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
+from persistence.engine.errors import LockTimeout
 from persistence.tables import inbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
@@ -97,7 +98,7 @@ def test_a_dry_run_leaves_nothing(processor, database):
 
 def test_what_is_postponed_is_applied_from_its_row_as_the_same_attempt(processor, database):
     (postponed,) = commands(1)
-    wait = wait_after_database_error("LockTimeout: lock timeout", database.now())
+    wait = wait_after_database_error(LockTimeout("lock timeout"), database.now())
     assert processor.defer([postponed], wait).counts == {"retrying": 1}
     assert [(row["status"], row["attempt"]) for row in rows(database, inbox)] == [("retrying", 1)]
     assert processor.apply([postponed]).counts == {"duplicate": 1}

@@ -7,12 +7,13 @@ from uuid import UUID, uuid4
 import pytest
 
 from domain.exceptions import DomainError
+from persistence.engine.errors import LockTimeout
 from persistence.inbox.store import InboxEntry
 from persistence.waiting.kinds import InList, Reason, WaitingCommand
 from schemas.digests import command_digest
 from tests.support.messages import UPDATE, read, update
 from worker.processing.decisions import (
-    LOCK_RETRY_DELAY,
+    FIRST_LOCK_RETRY_DELAY,
     BatchContext,
     Decision,
     Duplicate,
@@ -55,7 +56,7 @@ LOCKED_LIST = WaitListState(has_earlier_commands=True, is_locked=True)
 
 FOR_DATE = Wait(Reason.DATE, IN_A_MINUTE)
 FOR_TURN = Wait(Reason.TURN)
-FOR_LOCK = Wait(Reason.LOCK, NOW + LOCK_RETRY_DELAY)
+FOR_LOCK = Wait(Reason.LOCK, NOW + FIRST_LOCK_RETRY_DELAY)
 
 
 def with_headers(headers: dict[str, Any]) -> DecodedMessage:
@@ -214,14 +215,14 @@ def test_a_single_crash_does_not_fail_a_command_that_has_one_attempt(crashes, ex
 
 @cases(FROM_INBOX | FROM_MESSAGE)
 def test_deferring_changes_no_decision_that_needs_no_handler(item, entry, expected):
-    wait = wait_after_database_error("timeout", NOW)
+    wait = wait_after_database_error(LockTimeout("timeout"), NOW)
     for wait_list in (FREE, BLOCKED_LIST):
         assert brief(decide_deferred(item, entry, wait_list, CONTEXT, wait)) == expected
 
 
 @pytest.mark.parametrize(
     "wait",
-    [wait_after_database_error("timeout", NOW), wait_as_suspected_poison(NOW)],
+    [wait_after_database_error(LockTimeout("timeout"), NOW), wait_as_suspected_poison(NOW)],
     ids=["error", "crashes"],
 )
 @pytest.mark.parametrize("case", ATTEMPTS)
@@ -260,3 +261,10 @@ OVER_LIMIT = {"queue": QUEUE, "reason": "delivery_limit"}
 )
 def test_a_new_dead_lettered_message_fails_for_the_latest_reason_of_the_broker(item, kind):
     assert brief(decide_dead_lettered(item, None, CONTEXT, QUEUE)) == kind
+
+
+@pytest.mark.parametrize(("locked_for", "delay"), [(0, 0.05), (0.4, 0.4), (60, 2)])
+def test_a_locked_row_is_tried_again_at_growing_intervals(locked_for, delay):
+    item, entry, _ = next(iter(ATTEMPTS.values()))
+    locked = WaitListState(is_locked=True, locked_for=timedelta(seconds=locked_for))
+    assert decide_command(item, entry, locked, CONTEXT).due_at == NOW + timedelta(seconds=delay)

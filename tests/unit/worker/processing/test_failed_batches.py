@@ -50,7 +50,7 @@ def harness(sqlite: Database) -> FailingBatchLoop:
         (ConcurrentWrite("c"), "fewer", "attempt"),
         (TransactionConflict("c"), "fewer", "lock"),
         (LOCKED, "fewer", "lock"),
-        (AmbiguousDatabaseError("d"), "fewer", "lock"),
+        (AmbiguousDatabaseError("d"), "fewer", "attempt"),
         (REFUSED, "fewer", "attempt"),
         (StatementTimeout("t"), "fewer", "attempt"),
         (DatabaseTimeout("s"), "fewer", "an outage"),
@@ -285,5 +285,6 @@ def test_a_command_that_has_a_place_in_its_list_tells_why_it_is_deferred(harness
     with capture_logs() as logs:
         harness.go_on(objecting(AmbiguousDatabaseError("no such function"), 1), steps=3)
     (row,) = rows(harness.component.database, retries)
-    assert (row["reason"], row["error"]) == ("lock", "AmbiguousDatabaseError: no such function")
+    assert (row["reason"], row["error"]) == ("attempt", "AmbiguousDatabaseError: no such function")
+    assert row["attempt"] == 2
     assert [line["error"] for line in logs if line["log_level"] == "warning"] == [row["error"]]

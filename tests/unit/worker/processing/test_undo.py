@@ -456,7 +456,7 @@ def test_a_plain_batch_executes_what_it_always_did(harness, thing_id):
         "UPDATE sample_things",
     ]
     if harness.database.is_postgresql:
-        expected += ["WITH part_0 AS"]
+        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS"]
     else:
         expected = ["BEGIN IMMEDIATE", *expected, "INSERT INTO inbox", "INSERT INTO outbox"]
     pairs = zip(harness.statements, expected, strict=True)

@@ -11,6 +11,7 @@ from uuid import UUID, uuid4
 import pytest
 
 from domain.messages import Command
+from persistence.engine.errors import LockTimeout
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.due_commands import DueCommands
 from tests.support.component import rows
@@ -19,12 +20,17 @@ from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
 from tests.support.wait_lists import THINGS, Crash, WaitListHarness, empty
 from worker.operations.replaying import replay_dead_letter
-from worker.processing import scheduler
+from worker.processing import decisions, scheduler
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists
 
 __all__ = ["empty"]
+
+
+@pytest.fixture(autouse=True)
+def no_retry_comes_by_itself(monkeypatch):
+    monkeypatch.setattr(decisions, "FIRST_LOCK_RETRY_DELAY", decisions.LOCK_RETRY_DELAY)
 
 
 def pass_by(harness: WaitListHarness, seconds: float) -> None:
@@ -242,7 +248,7 @@ def test_what_the_database_refuses_in_a_line_costs_its_neighbours_no_attempt(emp
 def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     harness = WaitListHarness(empty(), 1)
     wish = read("CancelCommand", {"command_id": str(uuid4()), "cancels": str(uuid4())})
-    wait = wait_after_database_error("LockTimeout: lock timeout", harness.database.now())
+    wait = wait_after_database_error(LockTimeout("lock timeout"), harness.database.now())
     assert harness.consumers[0].processor.defer([wish], wait).counts == {"retrying": 1}
     assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
