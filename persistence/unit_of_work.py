@@ -28,6 +28,7 @@ from persistence.aggregates.mapping_checks import (
 )
 from persistence.aggregates.objects_map import ObjectsMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
@@ -173,6 +174,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """
         if dto_class not in self._identity_maps:
             check_dto_table_mapping(dto_class)
+            enable_text_conversions(dto_class)  # first, so that the checks see the text
             enable_value_checks_before_write(dto_class)
             removed_versions = None
             if removable:
@@ -233,6 +235,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                     for identity_map in self._identity_maps.values():
                         identity_map.write_command()
                     self.session.flush()
+                    self._check_versions(errors.StatementRefused)
         except Exception as error:
             refusal = _rejection_from_database_error(error)
             self._saved_events.clear()
@@ -305,8 +308,20 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session:
             self._run_write_step(self._session.flush)
         self._write_buffers(small_write)
+        with _translate_write_errors():
+            self._check_versions(errors.SavepointsRequired)
         self._run_write_step(self.waiting.write_postponements)
         self._run_write_step(self.waiting.advance_wait_lists)
+
+    def _check_versions(self, error_class: type[errors.PersistenceError]) -> None:
+        """Raise if a foreign table's trigger has stored another version than the events have.
+
+        A trigger that adds 1 to each update agrees if the commands are written one by one.
+        """
+        for identity_map in self._identity_maps.values():
+            problem = identity_map.explain_changed_version()
+            if problem:
+                raise error_class(problem)
 
     def _run_write_step(self, step: Callable[[], T]) -> T:
         self._alive()

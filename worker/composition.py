@@ -6,6 +6,7 @@ from uuid import UUID
 
 import schemas.builtin
 from domain.messages import Command
+from persistence.aggregates.field_types import warn_of_unfit_columns
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
 from persistence.schema.foreign_tables import check_foreign_mappings
 from schemas.catalogue import SchemaCatalogue
@@ -108,6 +109,7 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     for entry in entries:
         entry.views(component.database)
         entry.mapping.check_column_names(is_postgresql=component.database.is_postgresql)
+        warn_of_unfit_columns(entry.mapping.dto)
     return component
 
 

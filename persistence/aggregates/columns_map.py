@@ -12,6 +12,7 @@ from sqlalchemy.orm import Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
+from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
     IMMUTABLE_TYPES,
@@ -19,6 +20,7 @@ from persistence.aggregates.identity_map import (
     TrackedAggregate,
     aggregate_id_column,
 )
+from persistence.aggregates.text_fields import as_declared, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
@@ -47,6 +49,8 @@ class ColumnsMap(IdentityMap[D]):
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
         self._decimal_types = _decimal_column_types(self._dto_class)
         self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
+        self._text_fields = text_fields(mapper)
+        self._loaded_values: dict[AggregateId, tuple[Any, ...]] = {}  # only of foreign rows
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
@@ -63,6 +67,8 @@ class ColumnsMap(IdentityMap[D]):
                 self._originals[dto.id] = original_json_by_field(dto, recorded)
             if self._decimal_types:
                 self._oversized_by_id[dto.id] = self._decimals_exceeding_column_type(dto)
+            if self._is_foreign:
+                self._loaded_values[dto.id] = self._copy_dto_state_for_undo(dto)
         return dtos
 
     def _decimals_exceeding_column_type(self, dto: D) -> dict[str, Decimal]:
@@ -108,10 +114,12 @@ class ColumnsMap(IdentityMap[D]):
             return None
         changed.sort(key=lambda entry: id_sort_key(entry.key))
         new_count = sum(entry.stored is None for entry in changed)
-        have_same_columns = not any(self._oversized_by_id.values())
         key: tuple[str, ...]
-        if new_count == 0 and have_same_columns:
-            values = [self._values_to_update(entry) for entry in changed]
+        if new_count == 0 and not any(entry.is_recreated for entry in changed):
+            updates = self._updates_by_columns(changed)
+            if len(updates) > 1:
+                return None
+            (values,) = updates
             key = (self._column_keys["id"],)
         elif new_count == len(changed) and self._removed_versions is None:
             values = [self._column_values(entry.dto) for entry in changed]
@@ -129,12 +137,7 @@ class ColumnsMap(IdentityMap[D]):
             self._column_values(entry.latest_dto) for entry in changed if entry.stored is None
         ]:
             bulk.insert_rows(self._transaction, self._table, new)
-        updates: dict[tuple[str, ...], list[dict[str, Any]]] = defaultdict(list)  # by columns
-        for entry in changed:
-            if entry.dto is not None and entry.stored is not None:
-                values = self._values_to_update(entry)
-                updates[tuple(values)].append(values)
-        for entries in updates.values():
+        for entries in self._updates_by_columns(changed):
             bulk.update_rows(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
             result = self._transaction.execute(
@@ -142,8 +145,42 @@ class ColumnsMap(IdentityMap[D]):
             )
             bulk.check_affected_row_count(self._table, len(removed), result.rowcount)
 
+    def _updates_by_columns(
+        self, changed: Sequence[TrackedAggregate[D]]
+    ) -> list[list[bulk.RowValues]]:
+        """Return the values of the rows to update, in groups that have the same columns."""
+        updates: dict[tuple[str, ...], list[bulk.RowValues]] = defaultdict(list)
+        for entry in changed:
+            if entry.dto is not None and entry.stored is not None:
+                values = self._values_to_update(entry)
+                for key in self._unchanged_columns(entry) if self._is_foreign else ():
+                    values.pop(key, None)
+                updates[tuple(values)].append(values)
+        return list(updates.values())
+
     def _column_values(self, dto: D | None) -> dict[str, Any]:
-        return dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
+        values = dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
+        for name, typed_text in self._text_fields.items():
+            key = self._column_keys[name]
+            values[key] = typed_text.to_text(values[key])
+        return values
+
+    def _unchanged_columns(self, entry: TrackedAggregate[D]) -> list[str]:
+        """Return the columns of a foreign row that the update leaves out."""
+        loaded = self._loaded_values.get(entry.key)
+        if loaded is None:
+            return []
+        columns = zip(self._column_keys.items(), loaded, self._field_values(entry.dto), strict=True)
+        return [
+            key
+            for (name, key), old, new in columns
+            if name not in ("id", "version") and is_same_value(old, new)
+        ]
+
+    def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
+        super()._mark_written(entries)
+        for entry in entries if self._is_foreign else ():
+            self._loaded_values.pop(entry.key, None)
 
     def _values_to_update(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
         """Return an aggregate's UPDATE values, keeping stored data that its DTO cannot hold."""
@@ -213,7 +250,8 @@ def build_aggregate_locking_select(
 ) -> sa.Select[Any]:
     """Build the query that locks aggregates by id. It does not block foreign keys to them."""
     key = aggregate_id_column(dto_class)
-    columns = [attribute.columns[0] for attribute in sa.inspect(dto_class).column_attrs]
+    attributes = sa.inspect(dto_class).column_attrs
+    columns = [as_declared(dto_class, each.key, each.columns[0]) for each in attributes]
     return (
         sa.select(*([key] if keys_only else columns))
         .where(ColumnInListCondition(key))

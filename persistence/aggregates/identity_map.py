@@ -2,7 +2,7 @@
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
@@ -21,6 +21,7 @@ from domain.ids import (
     why_id_is_invalid,
 )
 from domain.messages import Event
+from persistence.aggregates.foreign_rows import explain_changed_version, has_foreign_table
 from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -30,7 +31,10 @@ from persistence.aggregates.load_errors import (
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
-from persistence.engine.errors import ConcurrentWrite, translate_driver_errors
+from persistence.engine.errors import (
+    ConcurrentWrite,
+    translate_driver_errors,
+)
 from persistence.engine.lookups import ByKey
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import removed
@@ -154,6 +158,11 @@ class TrackedAggregate(Generic[D]):
         return self.removed if self.dto is None else self.dto
 
     @property
+    def is_recreated(self) -> bool:
+        """Whether its stored row belongs to an aggregate that this transaction has removed."""
+        return self.removed is not None and self.dto is not None and self.stored is not None
+
+    @property
     def last_version(self) -> int:
         """The version from which a new aggregate with this id continues to count."""
         return self.version_at_removal if self.removed is None else self.removed.version
@@ -171,7 +180,9 @@ class IdentityMap(ABC, Generic[D]):
 
     def __post_init__(self) -> None:
         self._id_type = _id_type_of_mapped_dto(self._dto_class)
+        self._is_foreign = has_foreign_table(self._dto_class)
         self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
+        self._unchecked_versions: dict[AggregateId, int] = {}  # only of foreign rows
         self._touched: list[TrackedAggregate[D]] = []
         self._locked_by_command: list[AggregateId] = []
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
@@ -273,6 +284,7 @@ class IdentityMap(ABC, Generic[D]):
             if entry.dto is not None:
                 self._restore_dto_from_undo_state(entry.dto, state)
         if to_savepoint:  # The rollback has released the command's locks.
+            self._unchecked_versions.clear()
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
             self._evict_unsaved_aggregates(self._touched)  # They are loaded again when needed.
@@ -309,6 +321,14 @@ class IdentityMap(ABC, Generic[D]):
         for entry in self._touched:
             self._tracked.pop(entry.key, None)
 
+    def explain_changed_version(self) -> str | None:
+        """Describe the problem if a trigger has replaced a version written since the last call."""
+        written = self._unchecked_versions
+        if not written:
+            return None
+        self._unchecked_versions = {}
+        return explain_changed_version(self._transaction, self._dto_class, written)
+
     def _write_tracked_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         changed = [entry for entry in entries if entry.is_changed]
         changed.sort(key=lambda entry: id_sort_key(entry.key))
@@ -318,6 +338,8 @@ class IdentityMap(ABC, Generic[D]):
         self._evict_unsaved_aggregates([entry for entry in entries if not entry.is_changed])
         if not changed:
             return
+        if self._is_foreign:
+            self._delete_replaced_rows([entry for entry in changed if entry.is_recreated])
         self._write_changed_aggregates(changed)
         if self._removed_versions:
             created = {
@@ -328,12 +350,21 @@ class IdentityMap(ABC, Generic[D]):
                 self._removed_versions.replace(created, deleted)
         self._mark_written(changed)
 
+    def _delete_replaced_rows(self, recreated: Sequence[TrackedAggregate[D]]) -> None:
+        """Delete the rows of removed aggregates, or new ones would inherit unmapped columns."""
+        if recreated:
+            self._write_changed_aggregates([replace(entry, dto=None) for entry in recreated])
+        for entry in recreated:
+            entry.stored = None
+
     def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:
             entry.version_at_removal = entry.last_version if entry.dto is None else 0
             entry.stored = entry.dto
             entry.removed = None
             entry.is_changed = False
+            if self._is_foreign and entry.dto is not None:
+                self._unchecked_versions[entry.key] = entry.dto.version
 
     def clear(self) -> None:
         """Release all loaded aggregates, after the transaction has ended."""

@@ -11,6 +11,7 @@ from sqlalchemy.types import TypeEngine
 
 from domain.ids import AggregateId
 from domain.plain_errors import plain_error
+from persistence.aggregates.text_fields import as_declared
 from persistence.engine.errors import is_ctrl_c, is_database_failure, underlying_error
 from persistence.engine.queries import ColumnInListCondition
 
@@ -172,9 +173,8 @@ def _single_field_queries_for_entity(
     """Yield one SELECT per field of a joined ORM entity, and of the entities related to it."""
     table = table_name_of_mapped_class(mapper.class_)
     for name, attribute in mapper.column_attrs.items():
-        guarded = sa.type_coerce(
-            getattr(entity, name), _ReadErrorCapturingColumnType(attribute.columns[0].type)
-        )
+        column_type = as_declared(mapper.class_, name, attribute.columns[0]).type
+        guarded = sa.type_coerce(getattr(entity, name), _ReadErrorCapturingColumnType(column_type))
         yield _SingleFieldQuery(
             table, name, root_field or name, query.add_columns(guarded.label(None))
         )

@@ -62,7 +62,9 @@ def _check_id_column(dto_class: type[Any], column_type: Any) -> None:
     id_type = id_type_of_dto(dto_class)
     is_text_or_integer = isinstance(column_type, sa.String | sa.Integer)
     if id_type is UUID and (is_text_or_integer or not getattr(column_type, "as_uuid", True)):
-        raise MappingError(f"{kept}, and no UUID finds it: use Uuid")
+        raise MappingError(
+            f"{kept}, and no UUID finds it: use Uuid, or declare the id as the column has it"
+        )
     if id_type is int and not isinstance(column_type, sa.Integer):
         raise MappingError(f"{kept}, and no int finds it: use BigInteger")
     if id_type is str and not _compares_text_exactly(column_type):
@@ -209,9 +211,12 @@ def _check_orm_values_before_write(
 ) -> None:
     """Check the values that the ORM is about to write. May raise `StatementRefused`."""
     values = vars(dto)
+    state: Any = sa.inspect(dto)
+    unwritten = state.unmodified if state.persistent else ()
     for name, column in mapped_columns(mapper):
         check = get_value_check_of_column(column, connection.dialect.name)
-        if check and name in values and not _is_sql_expression(values[name]):
+        is_written = name in values and name not in unwritten
+        if check and is_written and not _is_sql_expression(values[name]):
             values[name] = check.apply(values[name])
 
 

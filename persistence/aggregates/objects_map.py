@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from copy import deepcopy
 from functools import cache
 from typing import Any
 
@@ -19,6 +20,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from domain.aggregate_root import D
 from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
+from persistence.aggregates.foreign_rows import has_foreign_table, is_same_value
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.aggregates.orm_session import UnitOfWorkSession
@@ -41,7 +43,10 @@ class ObjectsMap(IdentityMap[D]):
     def __init__(self, session: UnitOfWorkSession, *arguments: Any) -> None:
         super().__init__(session.shared_transaction, *arguments)
         self._session = session
-        session.aggregate_classes |= _dto_class_and_child_classes(self._dto_class)
+        classes = _dto_class_and_child_classes(self._dto_class)
+        session.aggregate_classes |= classes
+        self._foreign_classes = {each for each in classes if has_foreign_table(each)}
+        self._loaded_values: dict[InstanceState[Any], dict[str, Any]] = {}  # only of foreign rows
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
 
     @property
@@ -63,6 +68,10 @@ class ObjectsMap(IdentityMap[D]):
             for dto in dtos.values():
                 for state in orm_states_of_dto_and_children(dto):
                     self._originals[state] = original_json_by_field(state.obj(), recorded)
+        for dto in dtos.values() if self._foreign_classes else ():
+            for state in orm_states_of_dto_and_children(dto):
+                if state.class_ in self._foreign_classes:
+                    self._loaded_values[state] = deepcopy(_mutable_column_values(state))
         return dtos
 
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
@@ -78,12 +87,8 @@ class ObjectsMap(IdentityMap[D]):
             elif entry.dto is None:
                 self._session.delete(entry.stored)
             elif entry.dto is entry.stored:
-                # The ORM misses changes inside a value, such as a list. Always write those.
                 for state in orm_states_of_dto_and_children(entry.dto):
-                    for name in {*_untracked_mutable_attributes(state)} & {
-                        *state.mapper.column_attrs.keys()
-                    }:
-                        flag_modified(state.obj(), name)
+                    self._flag_mutable_values(state)
             else:  # created with the id of an aggregate that this batch has removed
                 entry.dto = self._session.merge(entry.dto)
         with self._preserving_unknown_json_keys(changed):
@@ -96,6 +101,16 @@ class ObjectsMap(IdentityMap[D]):
         if created_and_removed:
             self._session.flush()
 
+    def _flag_mutable_values(self, state: InstanceState[Any]) -> None:
+        """Have the ORM write values such as lists, inside which it notices no change.
+
+        A foreign row gets only those that differ from what was loaded.
+        """
+        loaded = self._loaded_values.pop(state, {})
+        for name, value in _mutable_column_values(state).items():
+            if name not in loaded or not is_same_value(loaded[name], value):
+                flag_modified(state.obj(), name)
+
     @contextmanager
     def _preserving_unknown_json_keys(
         self, changed: Sequence[TrackedAggregate[D]]
@@ -107,7 +122,11 @@ class ObjectsMap(IdentityMap[D]):
                 if entry.dto is None or entry.removed is not None:
                     continue  # A new aggregate inherits nothing from a removed one.
                 for state in orm_states_of_dto_and_children(entry.dto):
-                    originals = self._originals.get(state, {})
+                    originals = {
+                        name: original
+                        for name, original in self._originals.get(state, {}).items()
+                        if name not in state.unmodified
+                    }
                     merged = merge_fields_with_stored_json(
                         state.obj(), entry.key, originals, self.lost_parts
                     )
@@ -155,8 +174,15 @@ def _untracked_mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
             yield name
 
 
+def _mutable_column_values(state: InstanceState[Any]) -> dict[str, Any]:
+    columns = state.mapper.column_attrs
+    return {
+        name: state.dict[name] for name in _untracked_mutable_attributes(state) if name in columns
+    }
+
+
 @cache
-def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type[Any]]:
+def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type]:
     return frozenset(mapper.class_ for mapper in walk_mappers(inspect(dto_class), set()))
 
 

@@ -16,6 +16,7 @@ from persistence.aggregates.load_errors import (
     AggregateLoadFailure,
     LoadedAggregates,
 )
+from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
@@ -55,7 +56,7 @@ class SnapshotPageReader:
     component_name: str
     kind: str
     mapping: Mapping
-    fields: Sequence[str]
+    view: type[Any]
 
     def read(self, after: AggregateId | None, limit: int) -> SnapshotPage:
         """Read the next page of a snapshot: the stored and removed aggregates after a given id.
@@ -108,7 +109,8 @@ class SnapshotPageReader:
     def _load_aggregates(
         self, connection: sa.Connection, ids: Sequence[AggregateId]
     ) -> LoadedAggregates[dict[str, Any]]:
-        columns = {name: self.mapping.column(name) for name in (*self.fields, "version")}
+        names = (*self.view.__dataclass_fields__, "version")
+        columns = {name: as_declared(self.view, name, self.mapping.column(name)) for name in names}
         key = self.mapping.column("id")
         query = sa.select(key, *(column.label(name) for name, column in columns.items()))
         query = query.where(ColumnInListCondition(key))

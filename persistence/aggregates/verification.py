@@ -1,12 +1,14 @@
 """Functions that verify that all stored aggregates can be loaded by the current classes."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Session
 
 from domain.ids import AggregateId
+from persistence.aggregates.field_types import WrongType, find_unfit_columns, find_unfit_values
 from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -18,6 +20,7 @@ from persistence.aggregates.objects_map import (
     load_dtos_with_child_objects,
     orm_states_of_dto_and_children,
 )
+from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import original_json_by_field
 from persistence.columns.value_objects import OriginalStoredJson, recording_original_json_on_load
 from persistence.engine.database import Database
@@ -51,7 +54,7 @@ class ForeignAggregate(NamedTuple):
         return self.table
 
 
-StoredAggregateProblem = AggregateLoadFailure | UnknownStoredJsonKeys | ForeignAggregate
+StoredAggregateProblem = AggregateLoadFailure | UnknownStoredJsonKeys | ForeignAggregate | WrongType
 
 
 class AggregatePageCheckResult(NamedTuple):
@@ -63,7 +66,7 @@ class AggregatePageCheckResult(NamedTuple):
 
 def verify_stored_aggregates_by_page(
     database: Database,
-    dto_class: type[Any],
+    dto_class: type,
     make_aggregate: Callable[[Any], object],
     is_foreign: Callable[[AggregateId], bool] = lambda _id: False,
 ) -> Iterator[AggregatePageCheckResult]:
@@ -74,6 +77,9 @@ def verify_stored_aggregates_by_page(
     Raises:
         PersistenceError: The database cannot be read.
     """
+    enable_text_conversions(dto_class)
+    if unfit_columns := find_unfit_columns(dto_class):
+        yield AggregatePageCheckResult(0, list(unfit_columns))
     last_id = None
     while True:
         with translate_driver_errors(), database.engine.connect() as connection:
@@ -105,6 +111,7 @@ def _verify_page_of_aggregates(
         for aggregate_id, dto in dtos.items():
             if recorded:
                 problems += _find_unknown_json_keys(dto, recorded)
+            problems += _find_wrong_types(dto_class, dto)
             try:
                 make_aggregate(dto)
             except BaseException as error:
@@ -116,7 +123,15 @@ def _verify_page_of_aggregates(
                         as_load_error(error),
                     )
                 )
-    return sorted(problems, key=lambda problem: problem.aggregate_id)
+    return sorted(problems, key=attrgetter("aggregate_id"))
+
+
+def _find_wrong_types(dto_class: type, dto: Any) -> Iterator[WrongType]:
+    """Yield an aggregate's values of another type, except in columns that are reported whole."""
+    reported = {problem.place for problem in find_unfit_columns(dto_class)}
+    for state in orm_states_of_dto_and_children(dto):
+        problems = find_unfit_values(state.obj(), dto.id)
+        yield from (problem for problem in problems if problem.place not in reported)
 
 
 def _find_unknown_json_keys(

@@ -16,6 +16,7 @@ from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadError,
 )
+from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import is_database_failure, translate_driver_errors
 from persistence.engine.queries import ColumnInListCondition
@@ -29,7 +30,8 @@ class SQLViews(Views[V]):
         self.name = name
         self._database = database
         self._view = view
-        self._columns = {f.name: mapping.column(f.name) for f in fields(view)}  # type: ignore[arg-type]  # a view is a dataclass
+        names = [field.name for field in fields(view)]  # type: ignore[arg-type]  # a view is a dataclass
+        self._columns = {name: as_declared(view, name, mapping.column(name)) for name in names}
         self._dto = mapping.dto
         self._select = sa.select(*(column.label(name) for name, column in self._columns.items()))
         self._id_type = id_type_of_dto(mapping.dto)

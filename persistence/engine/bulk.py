@@ -118,9 +118,9 @@ def update_rows(
         for name, parameter in key_parameters.items():
             column = row_encoding.column_for_row_key(table, name)
             update = update.where(column == sa.bindparam(parameter))
+        # SQLAlchemy would also write a key that is among the parameters.
         parameters = [
-            row | {parameter: row[name] for name, parameter in key_parameters.items()}
-            for row in rows
+            {key_parameters.get(name, name): value for name, value in row.items()} for row in rows
         ]
         result = transaction.execute(update, parameters)
     check_affected_row_count(table, len(rows), result.rowcount, key)

@@ -28,8 +28,8 @@ from persistence.engine.lookups import has_listed_key
 # Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
 EXPECTED_OLD_VALUE_KEY_PREFIX = "was_"
 # Only PostgreSQL gets rows in bulk, so its dialect converts the values.
-_POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
-enable_quoting_of_reserved_words(_POSTGRESQL_DIALECT)
+POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
+enable_quoting_of_reserved_words(POSTGRESQL_DIALECT)
 
 
 @cache
@@ -153,7 +153,7 @@ def _rows_to_tuples(
 def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str, Any]:
     """Return each column's function that converts a value for the driver, or None."""
     return {
-        name: _postgresql_types_by_row_key(table)[name].bind_processor(_POSTGRESQL_DIALECT)
+        name: _postgresql_types_by_row_key(table)[name].bind_processor(POSTGRESQL_DIALECT)
         for name in column_keys
     }
 
@@ -161,7 +161,7 @@ def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str,
 @cache
 def _postgresql_types_by_row_key(table: sa.Table) -> dict[str, TypeEngine[Any]]:
     """Map each column's key, also with the old-value prefix `was_`, to its PostgreSQL type."""
-    types = {column.key: column.type.dialect_impl(_POSTGRESQL_DIALECT) for column in table.columns}
+    types = {column.key: column.type.dialect_impl(POSTGRESQL_DIALECT) for column in table.columns}
     return {
         f"{EXPECTED_OLD_VALUE_KEY_PREFIX}{name}": type_ for name, type_ in types.items()
     } | types
@@ -229,14 +229,14 @@ def build_sql_copy_statement(
     table: sa.Table, column_keys: tuple[str, ...], schema: str | None
 ) -> tuple[str, dict[str, Any]]:
     """Build the COPY statement for these columns, and its execution options."""
-    preparer = _POSTGRESQL_DIALECT.identifier_preparer
+    preparer = POSTGRESQL_DIALECT.identifier_preparer
     columns = ", ".join(preparer.quote(table.c[name].name) for name in column_keys)
     name = preparer.format_table(sa.table(table.name, schema=schema))
     statement = f"COPY {name} ({columns}) FROM STDIN"
     if not table.info.get("binary"):
         # SQLAlchemy escapes %, but COPY does not unescape it.
         return statement.replace("%%", "%"), {}
-    declarations = [table.c[name].type.compile(_POSTGRESQL_DIALECT) for name in column_keys]
+    declarations = [table.c[name].type.compile(POSTGRESQL_DIALECT) for name in column_keys]
     types = [declaration.lower().partition(" collate ")[0] for declaration in declarations]
     return f"{statement} (FORMAT binary)", {
         "types": ["text" if type_name == "json" else type_name for type_name in types]

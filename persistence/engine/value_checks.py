@@ -223,4 +223,4 @@ def _check_naive_datetime(value: object) -> datetime:
         raise _wrong_type_error("datetime", value)
     if value.utcoffset():
         raise ValueError("a DateTime column would drop the offset: use UTC, or a Timestamp column")
-    return value
+    return value.replace(tzinfo=None)  # PostgreSQL would convert it to the zone of the session.

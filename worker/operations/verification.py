@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence, Set
 from time import monotonic
 from typing import Any, NamedTuple
 
+from persistence.aggregates.field_types import WRONG_TYPE_REMEDY, WrongType
 from persistence.aggregates.verification import (
     AggregatePageCheckResult,
     ForeignAggregate,
@@ -24,6 +25,7 @@ SAMPLE_SECONDS = 2.0
 PROBLEM_AGGREGATE_NOT_LOADABLE = "cannot-be-loaded"
 PROBLEM_UNKNOWN_STORED_FIELDS = "unknown-parts"
 PROBLEM_WRONG_SHARD = "wrong-shard"
+PROBLEM_WRONG_TYPE = "wrong-type"
 
 
 def verify_all_stored_aggregates(
@@ -50,6 +52,9 @@ def aggregate_problem_to_json(
     elif isinstance(problem, ForeignAggregate):
         kind = PROBLEM_WRONG_SHARD
         reason = f"SHARD_KEYS lacks its routing key {routing_key(problem.aggregate_id)}."
+    elif isinstance(problem, WrongType):
+        kind = PROBLEM_WRONG_TYPE
+        reason = f"{problem.reason} {WRONG_TYPE_REMEDY}"
     else:
         kind = PROBLEM_AGGREGATE_NOT_LOADABLE
         reason = problem.cause
@@ -91,7 +96,7 @@ def spot_check_stored_aggregates(
                 group = (type(problem), problem.place)
                 counts[group] += 1
                 examples.setdefault(group, problem)
-            if monotonic() > deadline:
+            if checked and monotonic() > deadline:
                 break
         warnings += [
             _build_stored_aggregate_warning(examples[group], counts[group], checked)
@@ -112,6 +117,9 @@ def _build_stored_aggregate_warning(
             " docs/how-to/shards.md.",
             "Stored aggregates belong to another shard.",
         )
+    if isinstance(example, WrongType):
+        rows = "" if example.aggregate_id is None else f" That is so {scope}."
+        return StoredAggregateWarning(f"{example.reason}{rows}", WRONG_TYPE_REMEDY)
     if isinstance(example, UnknownStoredJsonKeys):
         parts = ", ".join(example.parts)
         sentence = f"{example.place} has parts that its class does not know ({parts}) {scope}."

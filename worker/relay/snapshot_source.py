@@ -226,8 +226,7 @@ class SnapshotSource:
         kind = progress.remaining_kinds[0]
         aggregate = self._aggregates[kind]
         name = self._component.settings.component_name
-        fields = list(aggregate.view.__dataclass_fields__)
-        reader = SnapshotPageReader(self._database, name, kind, aggregate.mapping, fields)
+        reader = SnapshotPageReader(self._database, name, kind, aggregate.mapping, aggregate.view)
         states, removed_versions, failures = reader.read(progress.last_id, limit)
         messages = {}
         for aggregate_id, version in removed_versions.items():

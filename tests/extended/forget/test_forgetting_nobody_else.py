@@ -346,7 +346,8 @@ def test_an_id_in_a_column_of_another_name_is_found_by_all_that_looks_for_it(clu
     run("verify")
     with console(club.database, aggregates=None) as client:
         assert ADDRESS in client.get(f"/aggregate?id={MEMBER}", headers=HTML).text
-    snapshot = SnapshotPageReader(club.database, "tests", "member", with_mail.MAPPING, ["address"])
+    mapping = with_mail.MAPPING
+    snapshot = SnapshotPageReader(club.database, "tests", "member", mapping, mapping.view())
     assert list(snapshot.read(None, 10).states) == [UUID(MEMBER)]
     shown = as_json("forget", MEMBER, "--aggregate-type", "member", "--yes")
     assert (shown["aggregates"], shown["forgotten"]) == ({"members": 1}, True)

@@ -71,7 +71,7 @@ def test_the_sample_is_content():
 @pytest.mark.parametrize("kind", [String(36), Uuid(as_uuid=False)])
 def test_an_id_that_no_uuid_would_find_is_refused(kind):
     made = mapped(account(), Column("id", kind, primary_key=True), col("version"))
-    assert fault(made) == f"Account.id is kept as {kind!r}, and no UUID finds it: use Uuid"
+    assert f"Account.id is kept as {kind!r}, and no UUID finds it: use Uuid" in fault(made)
 
 
 def test_a_column_without_field_is_named():

@@ -1,0 +1,84 @@
+"""The care that a row needs if its table is an application's: few columns, and a true version."""
+
+from collections.abc import Mapping
+from dataclasses import fields, is_dataclass
+from functools import cache
+from typing import Any
+
+import sqlalchemy as sa
+
+from domain.ids import AggregateId
+from persistence.columns import metadata
+from persistence.engine.database import Transaction
+from persistence.engine.queries import ColumnInListCondition
+
+
+@cache
+def has_foreign_table(dto_class: type) -> bool:
+    """Tell whether others migrate the table of a mapped class, and may have triggers on it."""
+    mapper: Any = sa.inspect(dto_class)
+    return any(table.metadata is not metadata for table in mapper.tables)
+
+
+def is_same_value(old: Any, new: Any) -> bool:
+    """Tell whether a column need not be written. Unlike `==`, this tells 1 from True in JSON."""
+    if old is new:
+        return True
+    if type(old) is not type(new):
+        return False
+    if isinstance(old, dict):
+        return is_same_value(list(old.items()), list(new.items()))
+    if isinstance(old, list | tuple):
+        return len(old) == len(new) and all(map(is_same_value, old, new))
+    if is_dataclass(old):
+        names = [field.name for field in fields(old)]
+        return all(is_same_value(getattr(old, name), getattr(new, name)) for name in names)
+    return (old == new) is True  # An array of NumPy answers with an array.
+
+
+def explain_changed_version(
+    transaction: Transaction, dto_class: type, written: Mapping[AggregateId, int]
+) -> str | None:
+    """Describe the problem if a trigger has replaced a version that was just written.
+
+    A higher version may also come from a further update of the row, as by the trigger of a ledger.
+    That is a change of the application like any other.
+    """
+    key, version = _id_and_version_columns(dto_class)
+    rows = transaction.execute(_build_version_query(dto_class), {"ids": list(written)})
+    stored = {row_id: number for row_id, number in rows if number != written[row_id]}
+    if not stored:
+        return None
+    row_id = min(stored, key=lambda each: (stored[each] or 0) - written[each])
+    is_higher = (stored[row_id] or 0) > written[row_id]
+    if is_higher and _keeps_version(transaction, dto_class, row_id, stored[row_id] + 1):
+        return None
+    name = version.name
+    return (
+        f"A trigger has stored the version {stored[row_id]} instead of {written[row_id]}. Give it"
+        f" WHEN (NEW.{name} <= OLD.{name}), as docs/how-to/adopt.md shows. Table: {key.table.name}."
+    )
+
+
+def _keeps_version(
+    transaction: Transaction, dto_class: type, row_id: AggregateId, number: int
+) -> bool:
+    """Try whether an update stores the version that it gives, and undo it."""
+    key, version = _id_and_version_columns(dto_class)
+    update = sa.update(key.table).where(key == row_id).values({version: number})
+    with transaction.connection.begin_nested() as savepoint:
+        stored = transaction.execute(update.returning(version)).scalar()
+        savepoint.rollback()
+    return bool(stored == number)
+
+
+@cache
+def _build_version_query(dto_class: type) -> sa.Select[Any]:
+    key, version = _id_and_version_columns(dto_class)
+    return sa.select(key, version).where(ColumnInListCondition(key))
+
+
+def _id_and_version_columns(dto_class: type) -> tuple[Any, Any]:
+    mapper: Any = sa.inspect(dto_class)
+    attributes = mapper.base_mapper.column_attrs
+    return attributes["id"].columns[0], attributes["version"].columns[0]

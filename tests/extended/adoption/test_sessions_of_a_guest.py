@@ -1,0 +1,117 @@
+"""Our sessions look like the application's, and leave nothing behind in its pooler."""
+
+import logging
+from contextlib import closing
+from datetime import UTC, datetime
+
+import psycopg
+import pytest
+import sqlalchemy as sa
+
+from persistence.engine.database import Database
+from persistence.engine.errors import StatementRefused, UnsuitableDatabase
+from persistence.engine.locks import LockSession
+from persistence.schema.migrating import migrate
+from tests.support.host import SETTINGS, unfriendly_host
+from tests.support.postgresql import connect
+from tools.pgbouncer import pgbouncer
+
+SESSION_STATE = """
+    SELECT name, setting FROM pg_settings WHERE source <> 'default'
+    UNION ALL SELECT 'prepared', statement FROM pg_prepared_statements
+    UNION ALL SELECT 'listens', channel FROM pg_listening_channels() AS channel
+    UNION ALL SELECT 'lock', objid::text FROM pg_locks
+    WHERE locktype = 'advisory' AND pid = pg_backend_pid()
+    UNION ALL SELECT 'session', pg_backend_pid()::text
+"""
+
+
+@pytest.fixture
+def host(postgresql_database):
+    with unfriendly_host(postgresql_database) as host:
+        migrate(Database(host.url, schema="guest"))
+        yield host
+
+
+@pytest.fixture
+def pooled(host):
+    """The URL of a pooler with one session for all, which must be unchanged at the end."""
+    with pgbouncer(host.url, "transaction", pool_size=1) as url:
+        plain = url.replace("+psycopg", "")
+        with psycopg.connect(plain, autocommit=True, prepare_threshold=None) as application:
+            application.execute("PREPARE of_the_application AS SELECT 1")
+            before = set(application.execute(SESSION_STATE))
+            yield url
+            assert set(application.execute(SESSION_STATE)) ^ before == set()
+
+
+def test_no_command_leaves_anything_in_a_pooler_that_shares_sessions(host, pooled, make_system):
+    system = make_system(host.url, **SETTINGS, DATABASE_URL=pooled)
+    for command in ("migrate", "run", "consume", "relay", "doctor"):
+        process = system.start(command, DATABASE_URL=pooled)
+        assert process.wait(60) == 1
+        assert "pool_mode = session" in " ".join(process.log().split())
+    assert "open" in system.call("show", "account", "1")
+    assert system.call("verify") == ""
+    assert "forgotten" in system.call("forget", "Annabel", "--yes", "--json")
+
+
+def test_a_reader_has_its_settings_in_each_transaction_of_a_shared_session(pooled):
+    query = sa.text("SELECT current_setting('search_path'), current_setting('lock_timeout')")
+    with Database(pooled, schema="guest", read_only=True, refuses_writes=True) as database:
+        for _ in range(10):  # often enough for the driver to prepare it
+            assert database.read(query) == [("shop, extensions, guest", "5s")]
+            assert database.read_without_transaction(sa.text("SELECT 1")) == [(1,)]
+        with pytest.raises(StatementRefused, match="only reads"):
+            database.write(sa.text("DELETE FROM accounts"))
+        with LockSession(database, "due") as session, pytest.raises(UnsuitableDatabase):
+            session.listen("due")
+
+
+def test_the_last_free_session_of_a_pooler_of_whole_sessions_is_enough(host):
+    with pgbouncer(host.url, "session", pool_size=1) as url, Database(url) as database:
+        assert database.read_without_transaction(sa.text("SHOW lock_timeout")) == [("5s",)]
+
+
+@pytest.mark.parametrize(
+    "namesake", ["TABLE {}.orders (id int)", "TYPE {}.orders AS ENUM ()"], ids=["table", "type"]
+)
+def test_the_schema_comes_last_unless_that_hides_something_of_the_project(host, caplog, namesake):
+    def searched():
+        with Database(host.url, schema="guest") as database:
+            return database.read(sa.text("SELECT CAST(current_schemas(false) AS text[])"))[0][0]
+
+    name = f"orders_{namesake.split()[0].lower()}"  # Each warning is logged once.
+    host.execute(f"CREATE {namesake.format('guest').replace('orders', name)}")
+    assert searched() == ["shop", "extensions", "guest"]
+    assert not caplog.records
+
+    host.execute(f"CREATE {namesake.format('shop').replace('orders', name)}")
+    assert searched() == ["guest", "shop", "extensions"]
+    assert [(each.levelno, name in each.message) for each in caplog.records] == [
+        (logging.WARNING, True)
+    ]
+
+
+@pytest.mark.parametrize("zone", ["Asia/Kathmandu", "America/New_York"])
+def test_a_session_takes_the_zone_of_its_url_and_reads_every_time_in_utc(host, zone):
+    times = [datetime.min, datetime(1880, 1, 1), datetime(2030, 7, 1, 0, 0, 0, 5), datetime.max]
+    url = f"{host.url}?options=-cTimeZone%3D{zone}"
+    with closing(Database(url).open_session()) as session:
+        assert session.query_scalar("SHOW TimeZone") == zone
+        for time in (each.replace(tzinfo=UTC) for each in times):
+            assert repr(session.query_scalar("SELECT %(time)s", {"time": time})) == repr(time)
+        with pytest.raises(psycopg.DataError, match="infinity"):
+            session.query_scalar("SELECT CAST('infinity' AS timestamptz)")
+
+
+def test_our_functions_stay_in_our_schema(host, make_system):
+    system = make_system(host.url, **SETTINGS)
+    system.call("migrate", AUDIT_RETENTION_DAYS="30")
+
+    with connect(host.url) as connection:
+        found = connection.exec_driver_sql(
+            "SELECT pronamespace::regnamespace::text, prosrc FROM pg_proc"
+            " WHERE proname = 'audit_days'"
+        )
+        assert found.all() == [("guest", "SELECT 30.0::float")]
