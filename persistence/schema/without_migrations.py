@@ -1,8 +1,9 @@
 """Makes the tables of tests that no migration makes: not yet, or because they are foreign."""
 
 import logging
-from collections.abc import Iterable, Iterator, Sequence
-from functools import cache
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from functools import cache, partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -12,6 +13,7 @@ import sqlalchemy as sa
 from persistence.columns import metadata
 from persistence.config.project import aggregates_module_name_from_env
 from persistence.engine.database import Database
+from persistence.engine.errors import UnsuitableDatabase, underlying_error
 from persistence.engine.value_checks import is_plain_numeric
 from persistence.mapping import Mapping, aggregate_mappings, foreign_mappings, with_parts
 from persistence.schema.foreign_tables import used_columns
@@ -21,6 +23,11 @@ from persistence.schema.migrating import apply_migrations
 from persistence.schema.table_check import created_tables_and_columns
 
 log = logging.getLogger(__name__)
+
+WORLD_DATABASE_ADVICE = (
+    "To test in a database that the application has prepared, define the fixture"
+    " `world_database_url`. See docs/reference/testing.md."
+)
 
 
 def create_sqlite_file(path: Path) -> None:
@@ -44,14 +51,93 @@ def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> No
                 existing.add(table.name)
 
 
-def create_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> None:
-    """Create all tables in the `MetaData` of each foreign table, as its application would."""
+def create_foreign_tables(database: Database, mappings: Sequence[Mapping]) -> list[str]:
+    """Create the tables in the `MetaData` of each foreign table, as far as that is possible.
+
+    Tables without a mapping are created too, because a handler's own SQL may use them.
+
+    Returns:
+        A sentence for each table or other object that was left out, with the cause.
+
+    Raises:
+        UnsuitableDatabase: A mapped table cannot be created, or one that it refers to.
+    """
     tables = _tables_of_other_programs(mappings)
-    with database.engine.begin() as connection:
-        for schema in {table.schema for table in tables if table.schema}:
-            connection.execute(sa.schema.CreateSchema(schema, if_not_exists=True))
-        for owner in {table.metadata for table in tables}:
-            owner.create_all(connection, [table for table in tables if table.metadata is owner])
+    causes: dict[object, str] = {}
+    for owner in {table.metadata for table in tables}:
+        owned = [table for table in tables if table.metadata is owner]
+        causes |= _create_what_is_possible(database, owner, owned)
+    omissions = {
+        subject: f"The test database cannot have {_describe(subject)}: {cause}."
+        for subject, cause in causes.items()
+    }
+    needed = _with_referred_tables([*_tables_of(mappings), *metadata.tables.values()])
+    if problems := [omissions[table] for table in needed if table in omissions]:
+        raise UnsuitableDatabase(
+            f"A table that the component needs is missing. {' '.join(problems)}",
+            WORLD_DATABASE_ADVICE,
+        )
+    return list(omissions.values())
+
+
+def _create_what_is_possible(
+    database: Database, owner: sa.MetaData, tables: list[sa.Table]
+) -> dict[object, str]:
+    """Do what `owner.create_all` does. Return the cause of each failure, by its subject."""
+    causes: dict[object, str] = {}
+
+    def attempt(subject: object, create: Callable[[sa.Connection], object]) -> None:
+        try:
+            with database.engine.begin() as connection:
+                create(connection)
+        except Exception as error:  # The application's listeners and types can raise anything.
+            causes[subject] = _cause_of(error)
+
+    for name in {table.schema for table in tables if table.schema}:
+        statement = sa.schema.CreateSchema(name, if_not_exists=True)
+        attempt(f"the schema {name}", partial(sa.Connection.execute, statement=statement))
+    attempt(owner, partial(owner.create_all, tables=tables))
+    if causes.pop(owner, None) is None:
+        return causes
+
+    # Repeat its steps one by one, so that a failure leaves out only its own subject.
+    for listener in owner.dispatch.before_create:
+        attempt(listener, partial(listener, owner, tables=tables, checkfirst=True))
+    for sequence in owner._sequences.values():
+        attempt(f"the sequence {sequence.name}", sequence.create)
+    for table in tables:
+        # Tables that refer to each other can only be created together.
+        group = [each for each in _with_referred_tables([table]) if each in tables]
+        # A new `MetaData` does not call the owner's listeners again.
+        attempt(table, partial(sa.MetaData().create_all, tables=group))
+    for listener in owner.dispatch.after_create:
+        attempt(listener, partial(listener, owner, tables=tables, checkfirst=True))
+    return causes
+
+
+def _with_referred_tables(tables: Iterable[sa.Table]) -> list[sa.Table]:
+    """Return the tables, followed by all that their foreign keys lead to."""
+    found = list(tables)
+    for table in found:
+        for key in table.foreign_keys:
+            with suppress(sa.exc.NoReferenceError):  # Creating the table reports it.
+                if key.column.table not in found:
+                    found.append(key.column.table)
+    return found
+
+
+def _describe(subject: object) -> str:
+    if isinstance(subject, sa.Table):
+        return f"the table {subject.fullname}"
+    if callable(subject):
+        return "what a listener of the application's MetaData creates"
+    return str(subject)
+
+
+def _cause_of(error: Exception) -> str:
+    cause = underlying_error(error)
+    first_line, _, _ = str(cause).strip().partition("\n")
+    return f"{type(cause).__name__}: {first_line}"
 
 
 def why_sqlite_is_unfit(mappings: Sequence[Mapping]) -> str | None:
@@ -69,14 +155,14 @@ def _tables_of_other_programs(mappings: Iterable[Mapping]) -> list[sa.Table]:
     if not owners:
         return []
     # A project may also create a table outside `metadata` by a migration of its own.
-    migrated = _created_by_migrations(aggregates_module_name_from_env()) - metadata.tables.keys()
+    migrated = created_by_migrations(aggregates_module_name_from_env()) - metadata.tables.keys()
     tables = (table for owner in owners for table in owner.tables.values())
     return [table for table in tables if table.fullname not in migrated]
 
 
 @cache
-def _created_by_migrations(project: str | None) -> frozenset[str]:
-    """Return the names of the tables that a project's migrations create."""
+def created_by_migrations(project: str | None) -> frozenset[str]:
+    """Return the names of the tables and columns that a project's migrations create."""
     own = (each for each in all_migrations() if not is_builtin_migration(each.revision))
     return frozenset(created_tables_and_columns(own))
 
@@ -98,8 +184,8 @@ def _why_sqlite_cannot_hold(
             # This finds a default that calls a function of PostgreSQL.
             name = engine.dialect.identifier_preparer.format_table(table)
             connection.exec_driver_sql(f"EXPLAIN INSERT INTO {name} DEFAULT VALUES")
-    except sa.exc.SQLAlchemyError as error:
-        return str(error).partition("\n")[0]
+    except Exception as error:  # The application's listeners and types can raise anything.
+        return _cause_of(error)
     key = table.autoincrement_column
     if key is not None and not is_aggregate and key.type.compile(engine.dialect) != "INTEGER":
         return f"it does not number a key of the type {key.type}"

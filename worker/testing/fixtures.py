@@ -1,6 +1,8 @@
 """The pytest fixtures that `worker.testing` provides."""
 
+import logging
 import shutil
+from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from importlib import import_module
@@ -12,7 +14,11 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.schema.migrating import migrate
-from persistence.schema.without_migrations import create_foreign_tables, turn_off_fsync
+from persistence.schema.without_migrations import (
+    WORLD_DATABASE_ADVICE,
+    create_foreign_tables,
+    turn_off_fsync,
+)
 from worker.composition import import_aggregate_definitions, import_definition
 from worker.definition.aggregate import Aggregate
 from worker.runtime.project import aggregates_module_name
@@ -29,6 +35,8 @@ from worker.testing.scenarios import World
 from worker.testing.wire import Wire
 
 pytest_plugins = ["worker.testing.steps"]
+
+log = logging.getLogger(__name__)
 
 # Names that this module had in earlier releases, each with its present module and name.
 _MOVED_NAMES = {
@@ -88,20 +96,37 @@ def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
 
 
 @pytest.fixture(scope="session")
-def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
+def _omissions() -> dict[str, list[str]]:
+    """What each template lacks of the application's tables, and why."""
+    return defaultdict(list)
+
+
+def _log_omissions(omissions: list[str]) -> None:
+    """Log what the database of a test lacks. pytest shows that if the test fails."""
+    if omissions:
+        log.warning("%s", "\n".join([*omissions, WORLD_DATABASE_ADVICE]))
+
+
+@pytest.fixture(scope="session")
+def sqlite_template(
+    tmp_path_factory: pytest.TempPathFactory, _omissions: dict[str, list[str]]
+) -> Path:
     """The path of a migrated SQLite file, which is copied for each test."""
     mappings = import_definition().mappings
     skip_unless_sqlite_fits(mappings)
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
-        create_foreign_tables(database, mappings)
+        _omissions["sqlite"] = create_foreign_tables(database, mappings)
         migrate(database)
     return path
 
 
 @pytest.fixture
-def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
+def sqlite(
+    sqlite_template: Path, tmp_path: Path, _omissions: dict[str, list[str]]
+) -> Iterator[Database]:
     """A migrated SQLite database for one test."""
+    _log_omissions(_omissions["sqlite"])
     path = shutil.copy(sqlite_template, tmp_path / "component.db")
     with Database(f"sqlite:///{path}") as database:
         turn_off_fsync(database)
@@ -109,20 +134,21 @@ def sqlite(sqlite_template: Path, tmp_path: Path) -> Iterator[Database]:
 
 
 @pytest.fixture(scope="session")
-def postgresql_template() -> Iterator[str]:
+def postgresql_template(_omissions: dict[str, list[str]]) -> Iterator[str]:
     """The name of a migrated PostgreSQL database, which is copied for each test."""
     mappings = import_definition().mappings
     with _temporary_postgresql_database("template0") as database:
         with Database(database.configured_url) as without_schema:
-            create_foreign_tables(without_schema, mappings)
+            _omissions["postgresql"] = create_foreign_tables(without_schema, mappings)
         migrate(database)
         database.dispose()  # PostgreSQL cannot copy a database that has open connections.
         yield str(database.url.database)
 
 
 @pytest.fixture
-def postgresql(postgresql_template: str) -> Iterator[Database]:
+def postgresql(postgresql_template: str, _omissions: dict[str, list[str]]) -> Iterator[Database]:
     """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
+    _log_omissions(_omissions["postgresql"])
     with _temporary_postgresql_database(postgresql_template) as database:
         yield database
 
