@@ -13,6 +13,7 @@ from uuid import uuid4
 import pytest
 
 from persistence.engine.database import Database
+from persistence.schema.application_database import open_application_database
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import (
     WORLD_DATABASE_ADVICE,
@@ -58,6 +59,38 @@ def __getattr__(name: str) -> Any:
     return getattr(import_module(module_name), present_name)
 
 
+@pytest.hookimpl(tryfirst=True)  # before pytest reads the parameters of the fixtures
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    """Replace a test's runs by one in the application's database, if the project names that."""
+    names = metafunc.fixturenames
+    if "world_database_url" not in names or "_no_world_database" in names:
+        return
+    run = pytest.param("_application_database", id="postgresql")
+    for name in ("backend", "wire"):
+        if name in names:
+            metafunc.definition.add_marker(pytest.mark.parametrize(name, [run], indirect=True))
+
+
+@pytest.fixture(scope="session")
+def _no_world_database() -> None:
+    """Do nothing. A test has this fixture unless the project overrides `world_database_url`."""
+
+
+@pytest.fixture(scope="session")
+def world_database_url(_no_world_database: None) -> object:
+    """Override it with the URL of the application's test database, to run `world` only there."""
+    return None
+
+
+@pytest.fixture
+def _application_database(world_database_url: object) -> Iterator[Database]:
+    """The database of `world_database_url`, in which the component's tables are empty."""
+    schema = read_settings().database_schema
+    mappings = import_definition().mappings
+    with open_application_database(world_database_url, schema, mappings) as database:
+        yield database
+
+
 @pytest.fixture
 def kind() -> Aggregate | None:
     """The aggregate that `world.id` is for. Override it if the project has several."""
@@ -65,8 +98,10 @@ def kind() -> Aggregate | None:
     return aggregates[0] if len(aggregates) == 1 else None
 
 
+# `backend` and `wire` name `world_database_url`, so that pytest knows its fixtures when it collects
+# the tests. pytest-django creates its database only for those.
 @pytest.fixture(params=["memory", "sqlite", "postgresql"])
-def backend(request: pytest.FixtureRequest) -> Iterator[Backend]:
+def backend(request: pytest.FixtureRequest, world_database_url: object) -> Iterator[Backend]:
     """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
     if request.param == "memory":
         with closing(MemoryBackend()) as memory:
@@ -90,7 +125,7 @@ def aggregates() -> str:
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
-def wire(request: pytest.FixtureRequest, aggregates: str) -> Wire:
+def wire(request: pytest.FixtureRequest, aggregates: str, world_database_url: object) -> Wire:
     """A `Wire` for sending JSON commands. Each test runs on SQLite and on PostgreSQL."""
     return Wire(request.getfixturevalue(request.param), aggregates)
 
