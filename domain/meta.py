@@ -14,7 +14,8 @@ class Meta:
     Attributes:
         name: The field's name in messages and in the catalogue. Columns and stored JSON keep the
             name that the field has in Python.
-        digits: The number of digits of a decimal, including its places.
+        digits: The number of digits of a decimal, including its places. It is at most 100, and at
+            most 18 for a column that is derived from the field.
         places: The number of digits after the decimal point.
         min: The smallest number allowed.
         max: The largest number allowed.

@@ -26,6 +26,7 @@ from persistence.columns import (
     ValueObject,
     metadata,
 )
+from persistence.columns.decimals import MAX_DECIMAL_DIGITS
 from persistence.columns.scalars import exact_text_type
 from persistence.engine.errors import MappingError
 
@@ -101,6 +102,11 @@ def _column_for_field(name: str, kind: ParsedAnnotation) -> sa.Column[Any]:
     if kind.type is Decimal:
         if not {"digits", "places"} <= kind.meta.keys():
             raise TypeError("say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance")
+        if kind.meta["digits"] > MAX_DECIMAL_DIGITS:
+            raise TypeError(
+                f"give this field at most {MAX_DECIMAL_DIGITS} digits in its `Meta`. More fit only"
+                " into a Numeric column of a table that others migrate, or into a value object"
+            )
         column_type = ExactDecimal(kind.meta["digits"], kind.meta["places"])
     elif isinstance(kind.type, type) and issubclass(kind.type, Enum):
         column_type = Choice(kind.type)

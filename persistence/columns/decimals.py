@@ -1,4 +1,4 @@
-"""The column type for exact decimal numbers."""
+"""The column type for exact decimal numbers, and the check that a number fits its digits."""
 
 from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperation
 from typing import Any
@@ -9,6 +9,22 @@ from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql import operators
 
 MAX_DECIMAL_DIGITS = 18  # Every number of this many digits fits into 64 bits.
+
+
+class DecimalLimits:
+    """The digits that a stored decimal may have: in total, and after the point."""
+
+    def __init__(self, digits: int, places: int) -> None:
+        self._unit = Decimal(f"1E{-places}")
+        self._no_rounding_context = Context(digits, traps=[Inexact, InvalidOperation])
+
+    def fit(self, value: Decimal) -> Decimal | None:
+        """Return an equal number with exactly these places, or None if there is none."""
+        try:
+            exact = value.quantize(self._unit, context=self._no_rounding_context)
+        except DecimalException:  # too many digits, on one side of the point or the other
+            return None
+        return None if exact.is_nan() else exact
 
 
 class ScaledIntegerDecimalType(sa.BigInteger):
@@ -97,7 +113,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         self.impl = self.impl_instance = stored_type  # type: ignore[assignment]  # of this very column
         self.digits = digits
         self.places = places
-        self._unit = Decimal(f"1E-{places}")
+        self._limits = DecimalLimits(digits, places)
         self._no_rounding_context = Context(digits, traps=[Inexact, InvalidOperation])
 
     def __repr__(self) -> str:
@@ -125,11 +141,8 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         Raises:
             ValueError: The number would have to be rounded, has too many digits, or is not finite.
         """
-        try:
-            exact = value.quantize(self._unit, context=self._no_rounding_context)
-        except DecimalException:  # too many digits, on one side of the point or the other
-            exact = None
-        if exact is None or exact.is_nan():
+        exact = self._limits.fit(value)
+        if exact is None:
             raise ValueError(f"a number does not fit {self!r}: round it before it is stored")
         return exact
 

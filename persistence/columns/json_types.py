@@ -17,7 +17,7 @@ from domain.introspection.annotations import (
     qualified_class_name,
     signature,
 )
-from persistence.columns.decimals import ExactDecimal
+from persistence.columns.decimals import DecimalLimits
 from persistence.columns.json_forms import (
     DataclassJsonConverter,
     DictJsonConverter,
@@ -56,9 +56,7 @@ def _build_json_converter(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -
 
 def _scalar_json_converter(kind: ParsedAnnotation) -> JsonConverter | None:
     if kind.type is Decimal and {"digits", "places"} <= kind.meta.keys():
-        return _fixed_precision_decimal_converter(
-            ExactDecimal(kind.meta["digits"], kind.meta["places"])
-        )
+        return _fixed_precision_decimal_converter(kind.meta["digits"], kind.meta["places"])
     if get_origin(kind.type) is Literal:
         return _literal_json_converter(get_args(kind.type))
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
@@ -133,16 +131,22 @@ def _literal_json_converter(allowed: tuple[Any, ...]) -> JsonConverter | None:
     return ScalarJsonConverter(str, check, check)
 
 
-def _fixed_precision_decimal_converter(limits: ExactDecimal) -> JsonConverter:
+def _fixed_precision_decimal_converter(digits: int, places: int) -> JsonConverter:
+    declared = f"Meta(digits={digits}, places={places})"
+    if not 0 <= places <= digits:
+        raise TypeError(f"{declared}: places must be between 0 and digits")
+    limits = DecimalLimits(digits, places)
+
     def write(number: Decimal) -> str:
-        return str(limits.fitting(number))
+        exact = limits.fit(number)
+        if exact is None:
+            raise ValueError(f"a number does not fit {declared}: round it before it is stored")
+        return str(exact)
 
     def read(stored: Any) -> Decimal:
         number = _decimal_from_json(stored)
-        try:
-            limits.fitting(number)
-        except ValueError:
-            raise StoredTypeMismatch(f"the stored number does not fit {limits!r}") from None
+        if limits.fit(number) is None:
+            raise StoredTypeMismatch(f"the stored number does not fit {declared}")
         return number
 
     return ScalarJsonConverter(Decimal, write, read)

@@ -8,7 +8,7 @@ returns the value to store, or raises `TypeError` or `ValueError` if it would co
 import logging
 from collections.abc import Callable, Sequence
 from datetime import date, datetime
-from decimal import Context, Decimal, DecimalException, Inexact, InvalidOperation
+from decimal import Decimal
 from functools import cache, partial
 from typing import Any, NamedTuple, NoReturn
 from uuid import UUID
@@ -16,6 +16,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.columns import FiniteFloat, Timestamp
+from persistence.columns.decimals import DecimalLimits
 from persistence.columns.scalars import to_finite_float
 from persistence.engine.errors import StatementRefused
 from persistence.engine.row_encoding import unwrap_type_decorators
@@ -159,13 +160,8 @@ def _check_decimal(digits: int | None, places: int, value: object) -> None:
     number = Decimal(value)
     if not number.is_finite():
         raise ValueError("the number is not finite")
-    if digits is None:
-        return
-    no_rounding = Context(digits, traps=[Inexact, InvalidOperation])
-    try:
-        number.quantize(Decimal(f"1E{-places}"), context=no_rounding)
-    except DecimalException:
-        raise ValueError(f"the number does not fit Numeric({digits}, {places})") from None
+    if digits is not None and DecimalLimits(digits, places).fit(number) is None:
+        raise ValueError(f"the number does not fit Numeric({digits}, {places})")
 
 
 def _refuse_decimal_on_sqlite(value: object) -> NoReturn:

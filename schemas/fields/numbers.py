@@ -12,8 +12,9 @@ from schemas.fields.json_numbers import InexactlyParsedFloat, converts_to_float_
 
 # A signed integer of 64 bits is at least the negative of this, and less than this.
 INT64_LIMIT = 2**63
-MAX_DECIMAL_DIGITS = 18  # every number of 18 digits fits into an integer of 64 bits
-_STANDARD_CONTEXT = decimal.Context(28, traps=[decimal.InvalidOperation])
+# The pattern of a range nests a group for each digit, and engines limit that depth.
+MAX_DECIMAL_DIGITS = 100
+_UNLIMITED_CONTEXT = decimal.Context(decimal.MAX_PREC, traps=[decimal.InvalidOperation])
 
 
 class Integer(Field[int]):
@@ -119,14 +120,14 @@ class Decimal(Field[decimal.Decimal]):
     places; events have all of them.
 
     Args:
-        digits: The total number of digits, at most 18.
+        digits: The total number of digits, at most 100.
         places: The number of digits after the decimal point.
         min: The lowest value. Defaults to the lowest that the digits allow.
         max: The highest value. Defaults to the highest that the digits allow.
         **options: The options of a marshmallow field.
 
     Raises:
-        ValueError: `digits` is above 18, or `places` is negative or above `digits`.
+        ValueError: `digits` is above 100, or `places` is negative or above `digits`.
 
     Example:
         ```python
@@ -147,14 +148,14 @@ class Decimal(Field[decimal.Decimal]):
         if not 0 <= places <= digits <= MAX_DECIMAL_DIGITS:
             raise ValueError(
                 f"Decimal(digits={digits}, places={places}): at most {MAX_DECIMAL_DIGITS} digits"
-                " can be stored exactly, and places must be between 0 and digits"
+                " are allowed, and places must be between 0 and digits"
             )
         self._exact_context = decimal.Context(
             digits, traps=[decimal.Inexact, decimal.InvalidOperation]
         )
         self._places = places
-        # The project may have lowered the precision of the present context.
-        with decimal.localcontext(_STANDARD_CONTEXT):
+        # The present context would round the limits, by default to 28 digits.
+        with decimal.localcontext(_UNLIMITED_CONTEXT):
             self._smallest_unit = decimal.Decimal(1).scaleb(-places)
             largest = (10**digits - 1) * self._smallest_unit
             self._min = decimal.Decimal(-largest if min is None else min)

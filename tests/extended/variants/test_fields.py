@@ -315,9 +315,26 @@ def test_the_difference_of_two_large_amounts_is_exact():
     assert schema.write(SimpleNamespace(field=many - few)) == {"field": "0.02"}
 
 
-def test_a_decimal_of_more_digits_than_can_be_stored_exactly_is_refused_in_the_program():
-    with pytest.raises(ValueError, match="at most 18 digits can be stored exactly"):
-        fields.Decimal(digits=19, places=2)
+@pytest.mark.parametrize("places", [0, 50, 99])
+def test_the_limits_of_the_longest_decimal_are_exact(places):
+    def text(units: int) -> str:
+        return f"{Decimal(f'{units}E-{places}'):f}"
+
+    lowest, highest = -int("123456789" * 11), 10**100 - 1
+    schema = schema_of(fields.Decimal(digits=100, places=places, min=Decimal(text(lowest))))
+    for units in (lowest, highest):
+        sent = {"field": text(units)}
+        assert schema.write(SimpleNamespace(**schema.read(sent))) == sent
+    for units in (lowest - 1, highest + 1):
+        with pytest.raises(ValidationError):
+            schema.read({"field": text(units)})
+        with pytest.raises(ValueError, match="cannot be written"):
+            schema.write(SimpleNamespace(field=Decimal(text(units))))
+
+
+def test_a_decimal_of_too_many_digits_is_refused_in_the_program():
+    with pytest.raises(ValueError, match="at most 100 digits"):
+        fields.Decimal(digits=101, places=2)
 
 
 def test_an_enumeration_whose_values_are_no_texts_is_refused_in_the_program():
