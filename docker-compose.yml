@@ -14,6 +14,7 @@ x-settings: &settings
   COMPONENT_NAME: ${COMPONENT_NAME:-component}
   LOG_LEVEL: ${LOG_LEVEL:-info}
   LOG_FORMAT: json
+  DATABASE_SCHEMA: ${DATABASE_SCHEMA:-} # empty: public. Choose it before the first start
   AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # empty: for ever. The relay and migrate need the same value
 
 x-worker: &worker
@@ -77,6 +78,7 @@ services:
       DATABASE_OWNER_PASSWORD: ${DATABASE_OWNER_PASSWORD:?run sh deploy/passwords.sh}
       DATABASE_PASSWORD: ${DATABASE_PASSWORD:?run sh deploy/passwords.sh}
       DATABASE_READER_PASSWORD: ${DATABASE_READER_PASSWORD:?run sh deploy/passwords.sh}
+      DATABASE_SCHEMA: ${DATABASE_SCHEMA:-} # users.sql creates it
       POSTGRES_PASSWORD: ${DATABASE_OWNER_PASSWORD:?run sh deploy/passwords.sh} # the image wants one; it is taken away at once
     ports:
       - 127.0.0.1:${DATABASE_PORT:-5432}:5432

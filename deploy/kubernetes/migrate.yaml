@@ -23,13 +23,12 @@ spec:
         - name: migrate
           image: ddd-component
           args: [migrate]
-          env:
-            - name: COMPONENT_NAME # the audit is kept by it
-              valueFrom: {configMapKeyRef: {name: component, key: COMPONENT_NAME}}
-            - name: AUDIT_RETENTION_DAYS # the database lets the relay delete only entries that are older
-              valueFrom: {configMapKeyRef: {name: component, key: AUDIT_RETENTION_DAYS, optional: true}}
-            - {name: LOG_FORMAT, value: json}
+          envFrom:
+            - configMapRef: {name: component}
+          env: # An empty value unsets a shared setting: the job uses neither the broker nor a replica.
             - {name: DATABASE_URL_FILE, value: /run/secrets/owner/database-url}
+            - {name: AMQP_URL_FILE, value: ""}
+            - {name: READ_DATABASE_URL_FILE, value: ""}
           resources:
             requests: {cpu: 100m, memory: 128Mi}
             limits: {memory: 512Mi}

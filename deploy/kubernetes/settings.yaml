@@ -1,4 +1,4 @@
-# The settings of all processes. URLs are secrets, made by hand and mounted as files (docs/how-to/deploy.md).
+# The settings of all processes and of the migration job. URLs are secrets, made by hand and mounted as files (docs/how-to/deploy.md).
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,6 +8,7 @@ data:
   COMPONENT_NAME: component
   DRAIN_TIMEOUT: "20"
   LOG_FORMAT: json
+  # DATABASE_SCHEMA: component # if the database has other programs' tables too
   # AUDIT_RETENTION_DAYS: "365" # default: for ever. After a change, run the job of migrate.yaml again
   # SINGLE_ACTIVE_CONSUMER: "false" # all consumers work in parallel, and commands have no order; for scaling.yaml
   HTTP_HOST: 0.0.0.0 # for probes and Prometheus; network.yaml lets nobody else in

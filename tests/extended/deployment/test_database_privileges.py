@@ -207,6 +207,14 @@ def test_the_users_get_a_schema_in_a_new_database(installation: Installation) ->
     assert installation.execute(WORKER, "SELECT count(*) FROM guest.inbox") == [(0,)]
 
 
+def test_the_worker_of_a_project_may_use_the_schema_that_migrate_creates(
+    installation: Installation,
+) -> None:
+    installation.create_users_of_a_project()
+    installation.migrate(schema="guest")
+    assert installation.execute(WORKER, "SELECT count(*) FROM guest.inbox") == [(0,)]
+
+
 def test_the_worker_of_a_project_cannot_create_temporary_tables(installation: Installation) -> None:
     installation.create_users_of_a_project()
     with pytest.raises(InsufficientPrivilege):

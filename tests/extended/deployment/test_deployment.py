@@ -166,38 +166,35 @@ def test_every_setting_that_is_given_is_one_that_the_worker_reads() -> None:
     assert "DRAIN_TIMEOUT" in given
 
 
-def test_who_migrates_has_the_name_of_the_component_for_the_audit() -> None:
-    (migrate,) = pod("Job", "component-migrate")["containers"]
-    (name,) = [given for given in migrate["env"] if given["name"] == "COMPONENT_NAME"]
-    settings = resource("ConfigMap", "component")
-    source = {"name": settings["metadata"]["name"], "key": "COMPONENT_NAME"}
-    assert name["valueFrom"]["configMapKeyRef"] == source
-    assert source["key"] in settings["data"]
-    release = pages.example(DEPLOY_PAGE, "kubernetes-release")
-    (first,) = re.findall(r"apply -k deploy/kubernetes -l '(.*) in \((.*)\)'", release)
-    for each in (settings, resource("Job", "component-migrate")):
-        assert each["metadata"]["labels"][first[0]] in first[1].split(", ")
-    assert "COMPONENT_NAME" in compose()["services"]["migrate"]["environment"]
+def test_each_pod_and_unit_gets_all_shared_settings() -> None:
+    for each in pods():
+        (container,) = each["containers"]
+        assert {"configMapRef": {"name": "component"}} in container["envFrom"]
     for unit in SYSTEMD.glob("*.service"):
         assert "\nEnvironmentFile=/etc/component/settings\n" in unit.read_text(), unit.name
 
 
-def test_the_migration_job_gets_the_audit_retention_if_it_is_set() -> None:
-    (migrate,) = pod("Job", "component-migrate")["containers"]
-    source = {"name": "component", "key": "AUDIT_RETENTION_DAYS", "optional": True}
-    variable = {"name": "AUDIT_RETENTION_DAYS", "valueFrom": {"configMapKeyRef": source}}
-    assert variable in migrate["env"]
+def test_a_release_applies_the_settings_together_with_the_migration_job() -> None:
+    release = pages.example(DEPLOY_PAGE, "kubernetes-release")
+    (first,) = re.findall(r"apply -k deploy/kubernetes -l '(.*) in \((.*)\)'", release)
+    for each in (resource("ConfigMap", "component"), resource("Job", "component-migrate")):
+        assert each["metadata"]["labels"][first[0]] in first[1].split(", ")
 
 
-@pytest.mark.parametrize(
-    ("folder", "relay"), [(".", "relay"), ("worker/tooling/scaffold/project", "component")]
-)
-def test_compose_gives_migrate_and_the_relay_the_same_audit_retention(
-    folder: str, relay: str
-) -> None:
-    services = yaml.safe_load((ROOT / folder / "docker-compose.yml").read_text())["services"]
-    for name in ("migrate", relay):
-        assert services[name]["environment"]["AUDIT_RETENTION_DAYS"] == "${AUDIT_RETENTION_DAYS:-}"
+@pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
+def test_compose_gives_migrate_and_each_process_the_shared_settings(folder: str) -> None:
+    file = yaml.safe_load((ROOT / folder / "docker-compose.yml").read_text())
+    shared = file["x-settings"]
+    for name in ("AUDIT_RETENTION_DAYS", "DATABASE_SCHEMA"):
+        assert shared[name] == f"${{{name}:-}}"
+    for name, service in file["services"].items():
+        if "DATABASE_URL" in service.get("environment", {}):
+            assert shared.items() <= service["environment"].items(), name
+
+
+def test_compose_tells_the_script_of_the_users_which_schema_to_create() -> None:
+    given = compose()["services"]["database"]["environment"]
+    assert given["DATABASE_SCHEMA"] == "${DATABASE_SCHEMA:-}"
 
 
 def test_the_network_lets_traces_out() -> None:
@@ -231,20 +228,20 @@ def test_compose_starts_a_task_process_on_request_and_without_the_broker(folder:
     assert "BROKER" not in str(tasks)
 
 
-def test_the_unit_of_a_task_process_has_no_secret_of_the_broker() -> None:
+def test_a_task_process_has_no_secret_of_the_broker() -> None:
+    (volume,) = pod("Deployment", "component-tasks")["volumes"]
+    assert volume["secret"]["items"] == [{"key": "database-url", "path": "database-url"}]
     assert "amqp" not in (SYSTEMD / "component-tasks@.service").read_text().lower()
 
 
-def test_a_task_pod_reads_its_settings_with_only_the_secret_of_the_database(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(("kind", "role"), [("Deployment", "tasks"), ("Job", "migrate")])
+def test_a_pod_without_the_broker_reads_its_settings_with_only_the_secret_of_the_database(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, role: str
 ) -> None:
-    task_pod = pod("Deployment", "component-tasks")
-    (container,) = task_pod["containers"]
+    (container,) = pod(kind, f"component-{role}")["containers"]
     (mount,) = container["volumeMounts"]
-    (volume,) = task_pod["volumes"]
-    (item,) = volume["secret"]["items"]
-    database_url = f"sqlite:///{tmp_path}/tasks.db"
-    (tmp_path / item["path"]).write_text(database_url)
+    database_url = f"sqlite:///{tmp_path}/component.db"
+    (tmp_path / "database-url").write_text(database_url)
     for name in ("AMQP_URL", "DATABASE_URL", "READ_DATABASE_URL"):
         monkeypatch.delenv(name, raising=False)
     overrides = {variable["name"]: variable["value"] for variable in container["env"]}

@@ -2,6 +2,11 @@
 # The passwords are in .env, which git ignores. Use only letters and digits: they become part of URLs.
 # To pin an image, add its digest: `docker buildx imagetools inspect IMAGE` prints it, for `image: IMAGE@sha256:…`.
 
+x-settings: &settings # for migrate and for every process; set the variables in .env
+  DATABASE_SCHEMA: ${DATABASE_SCHEMA:-} # empty means public
+  AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # empty means no limit
+  LOG_FORMAT: json
+
 x-component: &component
   image: shop:local
   init: true
@@ -51,9 +56,8 @@ services:
     command: [migrate] # the only service that may change the schema
     healthcheck: { disable: true }
     environment:
+      <<: *settings
       DATABASE_URL: postgresql+psycopg://component_owner:${DATABASE_OWNER_PASSWORD:?write DATABASE_OWNER_PASSWORD=… into .env}@database:5432/component
-      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # set it in .env; empty means no limit
-      LOG_FORMAT: json
     depends_on:
       database: { condition: service_healthy }
 
@@ -63,11 +67,10 @@ services:
     restart: unless-stopped
     stop_grace_period: 60s # time to finish the delivered commands and the running tasks
     environment:
+      <<: *settings
       AMQP_URL: amqp://component:${BROKER_PASSWORD:?write BROKER_PASSWORD=… into .env}@broker:5672/%2F
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD:?write DATABASE_PASSWORD=… into .env}@database:5432/component
       ALLOWED_SENDERS: SendSnapshot=component,operator
-      AUDIT_RETENTION_DAYS: ${AUDIT_RETENTION_DAYS:-} # the same value as for migrate
-      LOG_FORMAT: json
     depends_on:
       broker: { condition: service_healthy }
       migrate: { condition: service_completed_successfully }
@@ -79,8 +82,8 @@ services:
     restart: unless-stopped
     stop_grace_period: 60s
     environment:
+      <<: *settings
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD}@database:5432/component
-      LOG_FORMAT: json
     depends_on:
       migrate: { condition: service_completed_successfully }
 
@@ -110,6 +113,7 @@ configs:
       REVOKE TEMPORARY ON DATABASE component FROM PUBLIC;
       ALTER ROLE postgres PASSWORD NULL;
       \connect component
+      ALTER DEFAULT PRIVILEGES FOR ROLE component_owner GRANT USAGE ON SCHEMAS TO component_worker;
       ALTER DEFAULT PRIVILEGES FOR ROLE component_owner GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO component_worker;
       ALTER DEFAULT PRIVILEGES FOR ROLE component_owner GRANT USAGE ON SEQUENCES TO component_worker;
 
