@@ -29,6 +29,7 @@ from tools.servers import server_folder
 MESSAGES = 1000
 WALLETS = 10
 OLD_QUEUE = "wallet.bookings"
+COPIES = "copies"
 
 
 @pytest.fixture
@@ -84,8 +85,22 @@ def send_bookings(amqp_url: str, is_cut_over: Event) -> None:
         for number in range(MESSAGES):
             body = json.dumps({"wallet_id": number % WALLETS + 1, "amount": "0.25"})
             properties = pika.BasicProperties(message_id=f"m{number}", delivery_mode=2)
+            properties.priority = 0 if number % 2 else None
             channel.basic_publish("", OLD_QUEUE, body, properties, mandatory=True)
             sleep(0 if is_cut_over.is_set() else 0.05)
+
+
+def copy_shovelled_messages(amqp_url: str) -> None:
+    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
+        channel = connection.channel()
+        channel.queue_declare(COPIES, durable=True)
+        channel.queue_bind(COPIES, "wallet.adopted")
+
+
+def priorities_of_copies(amqp_url: str, count: int) -> set[int | None]:
+    with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
+        channel = connection.channel()
+        return {channel.basic_get(COPIES)[1].priority for _ in range(count)}
 
 
 def rabbitmqctl(node: RabbitMQNode, example: str) -> str:
@@ -117,6 +132,7 @@ def test_each_message_is_booked_once_although_the_old_consumer_is_killed(
         return rows(f"SELECT count(*) FROM {source}")[0][0]
 
     follow_page_until_shovel(reader, node)
+    copy_shovelled_messages(node.url)
     is_cut_over = Event()
     with (
         old_consumer(reader.folder, node.url, postgresql_database) as old,
@@ -142,6 +158,7 @@ def test_each_message_is_booked_once_although_the_old_consumer_is_killed(
         (100 + each * Decimal("0.25"), 1 + each)
     ]
     assert count("bookings.dead_letters") == count("bookings.retries") == 0
+    assert priorities_of_copies(node.url, 20) == {4}
     assert count("public.audit") == count("public.inbox") == 0
 
     checks = reader.run(pages.example(PAGE, "check"))

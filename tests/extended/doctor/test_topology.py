@@ -158,6 +158,14 @@ def test_with_priority_4_or_none_the_order_is_that_of_arrival(counts):
     assert state == "ok"
 
 
+def test_events_of_another_priority_are_counted_too():
+    pages = Pages(messages_by_priority={"0": 2, "4": 3})
+    _, finding = policies_checks.check_subscription_queue_policy(pages, OURS.command_queue)
+    assert finding.state == "warning"
+    assert "order of events" in finding.sentence
+    assert "2 with priority 0" in finding.sentence
+
+
 def test_a_broker_that_knows_no_priorities_is_asked_for_none():
     assert of_priorities() == []
 

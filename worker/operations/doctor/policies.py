@@ -77,9 +77,10 @@ _SUBSCRIPTION_QUEUE_POLICY_RISKS = {
 
 
 def check_subscription_queue_policy(management: ManagementClient, name: str) -> FindingIterator:
-    """Check that no policy can lose or reorder the events in the queue of subscriptions."""
+    """Check that no policy or priority can lose or reorder the events of subscriptions."""
     if queue := get_queue_or_exchange_json_or_none(management, "queue", name):
         yield from _warn_of_risky_queue_policy(queue, _SUBSCRIPTION_QUEUE_POLICY_RISKS)
+        yield from _warn_of_nondefault_priorities(queue, "events")
 
 
 def check_queue_policies_and_bindings(
@@ -92,7 +93,7 @@ def check_queue_policies_and_bindings(
     queue = get_queue_or_exchange_json_or_none(management, "queue", settings.command_queue)
     if queue:
         yield from _warn_of_risky_queue_policy(queue, _COMMAND_QUEUE_POLICY_RISKS)
-        yield from _warn_of_nondefault_priorities(queue)
+        yield from _warn_of_nondefault_priorities(queue, "commands")
     queue = get_queue_or_exchange_json_or_none(
         management, "queue", dead_letter_queue_name(settings)
     )
@@ -164,8 +165,8 @@ def _find_policy_key_risk(
     return risk
 
 
-def _warn_of_nondefault_priorities(queue: QueueDetails) -> FindingIterator:
-    """Warn about queued commands with a non-default priority, which changes their order."""
+def _warn_of_nondefault_priorities(queue: QueueDetails, noun: str) -> FindingIterator:
+    """Warn about queued commands or events with a non-default priority, which reorders them."""
     if "messages_by_priority" in queue:  # RabbitMQ 4.3 and later.
         counts = dict(queue["messages_by_priority"])
         counts.pop(DEFAULT_MESSAGE_PRIORITY, None)
@@ -177,9 +178,9 @@ def _warn_of_nondefault_priorities(queue: QueueDetails) -> FindingIterator:
     parts = [f"{count:,} with priority {priority}" for priority, count in counts.items() if count]
     if parts:
         yield TOPOLOGY_CHECK_SUBJECT.warning(
-            "Message priorities change the order of commands."
+            f"Message priorities change the order of {noun}."
             f" Ready in {name!r}: {', '.join(parts)}.",
             "Make all senders use priority 4, or none. See docs/reference/server-versions.md.",
         )
     else:
-        yield TOPOLOGY_CHECK_SUBJECT.ok(f"All commands in {name!r} have the default priority.")
+        yield TOPOLOGY_CHECK_SUBJECT.ok(f"All {noun} in {name!r} have the default priority.")
