@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from persistence.config.environment import parse_database_url
 from tools.packages import Say, found_or_installed, in_silence, install_rabbitmq
 from tools.postgresql import PostgreSQLCluster, postgresql_programs, server_user
 from worker.tooling.dev.processes import interrupt_on_termination_signals
@@ -27,9 +28,9 @@ def postgresql(say: Say = in_silence) -> Iterator[str]:
     """Yield the SQLAlchemy URL of a database next to which others may be created."""
     with interrupt_on_termination_signals():
         url = os.environ.get("DATABASE_URL", "")
-        if url.startswith("postgresql"):
+        if url.startswith("postgres"):
             say("Using the PostgreSQL of DATABASE_URL")
-            yield url
+            yield parse_database_url(url).render_as_string(hide_password=False)
         elif is_docker_compose_available():
             say("Starting PostgreSQL with Docker Compose")
             with run_compose_service("database", _MAKE_ADMIN) as address:

@@ -166,8 +166,9 @@ def read_database_schema() -> str | None:
 def parse_database_url(url: str) -> sa.URL:
     """Parse a database URL, and replace its driver by ours."""
     parsed = sa.make_url(url)
-    driver = _OUR_DRIVER_BY_OTHER_DRIVER.get(parsed.drivername, parsed.drivername)
-    return parsed.set(drivername=driver)
+    # Django and many hosts write `postgres`, which SQLAlchemy does not know.
+    driver = re.sub(r"^postgres\b", "postgresql", parsed.drivername)
+    return parsed.set(drivername=_OUR_DRIVER_BY_OTHER_DRIVER.get(driver, driver))
 
 
 def reject_unescaped_at_sign(url: str) -> None:

@@ -11,8 +11,9 @@ from pathlib import Path
 
 import psycopg
 from psycopg import sql
-from sqlalchemy import URL, make_url
+from sqlalchemy import URL
 
+from persistence.config.environment import parse_database_url
 from tools.workers import ROOT, only
 from worker.tooling.dev.processes import (
     ServerFailed,
@@ -87,11 +88,11 @@ def stage(amqp_url: str) -> Iterator[Stage]:
 def database(name: str, folder: Path) -> Iterator[str]:
     """Yield the URL of an SQLite file, or of a schema in the PostgreSQL of DATABASE_URL."""
     given = os.environ.get("DATABASE_URL", "")
-    if not given.startswith("postgresql"):
+    if not given.startswith("postgres"):
         yield f"sqlite:///{folder / 'component.db'}"
         return
     # Beside whatever is there: a relay of our own must not publish somebody else's events.
-    url = make_url(given)
+    url = parse_database_url(given)
     schema = sql.Identifier(name)
     _execute(url, sql.SQL("CREATE SCHEMA {}").format(schema))
     try:

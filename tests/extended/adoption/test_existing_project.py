@@ -185,9 +185,9 @@ def test_a_foreign_key_to_an_applications_table_is_migrated_once(
     assert "No migration is needed" in project.call("shop migrate", "shop new migration nothing")
 
 
-@pytest.mark.parametrize("driver", ["asyncpg", "psycopg2"])
-def test_the_url_of_another_driver_is_read_with_ours(postgresql_database: str, driver: str) -> None:
-    url = postgresql_database.replace("+psycopg", f"+{driver}")
+@pytest.mark.parametrize("scheme", ["postgresql+asyncpg", "postgresql+psycopg2", "postgres"])
+def test_the_url_of_another_driver_is_read_with_ours(postgresql_database: str, scheme: str) -> None:
+    url = postgresql_database.replace("postgresql+psycopg", scheme)
     settings = {"DATABASE_URL": f"{url}?prepared_statement_cache_size=0"}
     assert "'prepared_statement_cache_size'" in interpreter.worker_error("migrate", **settings)
     assert "sslmode" in interpreter.worker_error("migrate", DATABASE_URL=f"{url}?ssl=require")

@@ -113,7 +113,7 @@ def test_the_url_may_be_in_a_file_as_people_write_it(alembic, empty, monkeypatch
     [
         ({"DATABASE_URL": "'sqlite:///mine.db'"}, 'variable "DATABASE_URL" .* quotes around it'),
         ({"DATABASE_URL_FILE": "/secret"}, '"DATABASE_URL" and "DATABASE_URL_FILE" are both set'),
-        ({"DATABASE_URL": "postgres://h/d"}, 'variable "DATABASE_URL" invalid: Must be'),
+        ({"DATABASE_URL": "mysql://h/d"}, 'variable "DATABASE_URL" invalid: Must be'),
     ],
 )
 def test_alembic_refuses_the_urls_that_the_worker_refuses(alembic, monkeypatch, variables, said):
