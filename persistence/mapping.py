@@ -84,7 +84,7 @@ class Mapping:
             if name not in self.table.c and name not in self.properties:
                 raise MappingError(
                     f"{qualified_class_name(self.dto)}.{name} has no column in {self.table}, which"
-                    " others migrate: add the column there, or name another one in `properties`"
+                    f" others migrate: {_advice_for_missing_column(name)}"
                 )
 
     def apply(self) -> None:
@@ -171,6 +171,17 @@ class Mapping:
         ]
         columns = [(name, resolve_field_annotation(self.dto, name)) for name in names]
         return make_dataclass(f"{self.dto.__name__.removesuffix('DTO')}View", columns, frozen=True)
+
+
+def _advice_for_missing_column(field_name: str) -> str:
+    if field_name == "id":
+        return 'name a unique column, as in `properties={"id": table.c.wallet_id}`'
+    if field_name == "version":
+        return (
+            "every aggregate needs a version, so add an integer column to the model and to the"
+            " table (see docs/how-to/adopt.md), or name an existing one in `properties`"
+        )
+    return "add the column there, name another one in `properties`, or leave the field out"
 
 
 def with_parts(mappings: Iterable[Mapping]) -> Iterator[Mapping]:

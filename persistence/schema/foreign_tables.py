@@ -1,7 +1,7 @@
 """Compares the tables that hold aggregates, but that others migrate, with the database."""
 
 from collections.abc import Iterable, Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
@@ -31,6 +31,13 @@ _KINDS_OF_TYPES = (
 )
 
 
+class _Difference(NamedTuple):
+    """How the database differs from a model, and what helps besides correcting one of the two."""
+
+    description: str
+    advice: str = ""
+
+
 def check_foreign_mappings(database: Database, mappings: Iterable[Mapping]) -> None:
     """Raise `UnsuitableDatabase` if a foreign table cannot be used. This does not connect."""
     for mapping in foreign_mappings(mappings):
@@ -58,15 +65,16 @@ def check_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> Non
     """
     mappings = list(mappings)
     check_foreign_mappings(database, mappings)
-    differences: list[str] = []
+    differences: list[_Difference] = []
     for mapping in foreign_mappings(mappings):
         with translate_driver_errors(), database.autocommit_connection() as connection:
             differences += _find_differences(connection, mapping)
     if differences:
+        descriptions = "; ".join(each.description for each in differences)
+        advice = "".join(f" {each.advice}" for each in differences if each.advice)
         raise UnsuitableDatabase(
-            f"A table that others migrate does not fit its model: {'; '.join(differences)}.",
-            "Apply the migrations of the application that owns it, or correct its model. Or leave"
-            " the field out of the DTO.",
+            f"A table that others migrate does not fit its model: {descriptions}.",
+            f"Apply the migrations of the application that owns it, or correct its model.{advice}",
         )
 
 
@@ -76,27 +84,43 @@ def used_columns(mapping: Mapping) -> list[sa.Column[Any]]:
     return [column for _, column in mapped_columns(sa.inspect(mapping.dto))]
 
 
-def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[str]:
+def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[_Difference]:
     table = mapping.table
     dialect = connection.dialect
     schema = dialect.identifier_preparer.schema_for_object(table)
     try:
         reflected = sa.inspect(connection).get_columns(table.name, schema)
     except sa.exc.NoSuchTableError:
-        yield f"{table.fullname} is missing, or is in a schema that the user does not see"
+        yield _Difference(
+            f"{table.fullname} is missing, or is in a schema that the user does not see"
+        )
         return
     stored_types = {column["name"]: column["type"] for column in reflected}
-    for column in used_columns(mapping):
+    mapping.apply()
+    for attribute, column in mapped_columns(sa.inspect(mapping.dto)):
         if column.table is not table:  # It is inherited.
             continue
         place = f"{table.fullname}.{column.name}"
         stored = stored_types.get(column.name)
         wanted = unwrap_type_decorators(column.type.dialect_impl(dialect))
+        advice = _advice_for(mapping, attribute, column)
         if stored is None:
-            yield f"{place} is missing"
+            yield _Difference(f"{place} is missing", advice)
         elif dialect.name == "postgresql" and _may_change_values(stored, wanted):
             declared = column.type.compile(dialect)
-            yield f"{place} is {stored.compile(dialect)}, which may change a {declared}"
+            description = f"{place} is {stored.compile(dialect)}, which may change a {declared}"
+            yield _Difference(description, advice)
+
+
+def _advice_for(mapping: Mapping, attribute: str, column: sa.Column[Any]) -> str:
+    if attribute == "version":
+        return "Every aggregate needs a version: docs/how-to/adopt.md shows how to add its column."
+    if attribute == "id":
+        return "Every aggregate needs an id: `properties` may name another unique column for it."
+    # A key is mapped even without a field.
+    if column.primary_key or column.foreign_keys:
+        return ""
+    return f"You can also leave {attribute} out of {mapping.dto.__qualname__}."
 
 
 def _may_change_values(stored: ColumnType, wanted: ColumnType) -> bool:

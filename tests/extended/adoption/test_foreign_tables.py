@@ -1,5 +1,6 @@
 """An aggregate can be stored in a table that others migrate."""
 
+import re
 from collections.abc import Iterator
 from dataclasses import make_dataclass
 from decimal import Decimal
@@ -107,6 +108,31 @@ def test_the_start_refuses_a_table_that_differs(bank, change, difference):
     with pytest.raises(UnsuitableDatabase) as refusal:
         require_schema(bank, MAPPINGS)
     assert difference in str(refusal.value)
+
+
+def test_the_start_advises_to_leave_out_only_fields_that_an_aggregate_can_do_without(bank):
+    bank.write(sa.text("ALTER TABLE wallets DROP wallet_id CASCADE, DROP revision, DROP rating"))
+    bank.write(sa.text("ALTER TABLE entries DROP card, DROP position"))
+    with pytest.raises(UnsuitableDatabase) as refusal:
+        require_schema(bank, MAPPINGS)
+    remedy = refusal.value.remedy
+    assert re.findall(r"leave (\w+) out of (\w+)", remedy) == [("rating", "WalletDTO")]
+    assert "needs an id" in remedy
+    assert "needs a version" in remedy
+
+
+@pytest.mark.parametrize(
+    ("name", "advice"),
+    [
+        ("id", """as in `properties={"id": table.c.wallet_id}`"""),
+        ("version", "every aggregate needs a version"),
+        ("nickname", "leave the field out"),
+    ],
+)
+def test_a_field_that_the_model_lacks_gets_advice_that_suits_it(name, advice):
+    with pytest.raises(MappingError) as refusal:
+        Mapping(make_dataclass("PurseDTO", [(name, int)]), WalletRow.__table__)
+    assert advice in str(refusal.value)
 
 
 def test_the_start_accepts_wider_columns_and_ignores_unmapped_ones(bank):
