@@ -77,7 +77,8 @@ class ObjectsMap(IdentityMap[D]):
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         for entry in entries:
             if entry.stored is not None and _dto_may_differ_from_stored_row(entry.stored):
-                self._session.expunge(entry.stored)
+                if entry.stored in self._session:  # A command may fail after its write.
+                    self._session.expunge(entry.stored)
                 self._tracked.pop(entry.key, None)
 
     def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:

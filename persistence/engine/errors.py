@@ -24,9 +24,11 @@ class PersistenceError(Exception):
     Attributes:
         server_message: The database's own message. It may quote a sender's data, so it may be
             stored in the component's tables, but must not be logged or sent.
+        place: The table, column and constraint that the database has named, if any.
     """
 
     server_message: str | None = None
+    place = ""
 
 
 class ErrorWithRemedy(PersistenceError):
@@ -106,6 +108,7 @@ class CommandRefused(Exception):
     def __init__(self, refusal: PersistenceError) -> None:
         super().__init__(str(refusal))
         self.server_message = refusal.server_message
+        self.place = refusal.place
 
 
 class MappingError(Exception):
@@ -322,14 +325,15 @@ def _to_persistence_error(error: Exception) -> PersistenceError:
     cause = underlying_error(error)
     code = _database_error_code(cause)
     first_line = str(cause).strip().partition("\n")[0]
+    place = ", ".join(_schema_objects_named_in_error(cause))
 
     message = type(cause).__name__
     if _is_error_message_safe_to_log(cause, code):
         message += f": {first_line}"
     elif code:
         message += f" ({code})"
-        if affected := _schema_objects_named_in_error(cause):
-            message += f": {', '.join(affected)}"
+        if place:
+            message += f": {place}"
     for fragment, hint in _HINT_BY_ERROR_TEXT.items():
         if fragment in f"{code} {first_line}":
             message += f" ({hint})"
@@ -337,6 +341,7 @@ def _to_persistence_error(error: Exception) -> PersistenceError:
 
     translated = classify_database_error(error)(message)
     translated.server_message = f"{type(cause).__name__}: {first_line}"
+    translated.place = place
     return translated
 
 

@@ -25,6 +25,8 @@ def error_summary_without_message(error: Exception) -> str:
     name = type(error).__name__
     if isinstance(error, AggregateLoadError):
         return f"{name}: {error.failure.place} of {error.failure.aggregate_id}"
+    if isinstance(error, PersistenceError | CommandRefused) and error.place:
+        return f"{name}: {error.place}"
     return name
 
 

@@ -159,7 +159,8 @@ def test_a_trigger_that_stores_another_version_fails_the_attempt(host, guest, st
     events = outcomes(guest, [edit(kind, id, amount=1) for kind in KINDS for id in (1, 2)])
 
     assert [event.type == "CommandFailed" for event in events] == [True, False] * 2
-    assert all("WHEN (NEW.version <= OLD.version)" in reason for reason in reasons(guest))
+    for reason in reasons(guest):
+        assert "WHEN (NEW.version <= OLD.version)" in reason
     assert host.rows("SELECT DISTINCT state->'id' FROM audit") == [(2,)]
 
 
@@ -189,8 +190,9 @@ def test_a_new_row_inherits_nothing_from_a_removed_one(host, guest):
 def test_a_required_column_that_a_handler_does_not_know_is_named(host, guest):
     host.execute("ALTER TABLE bookings ADD channel text NOT NULL")
 
-    outcomes(guest, [edit("card", 1, amount=1)])
+    guest.sender().send([edit("card", 1, amount=1)])
 
+    guest.work().wait_for_log("table bookings, column channel")
     (reason,) = reasons(guest)
     assert 'column "channel"' in reason
 
