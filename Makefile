@@ -75,7 +75,7 @@ test-python: .venv/python-$(VERSION)/installed ## the tests whose result can dif
 	@python="$$(sh tools/python.sh $*)" && PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
 	@touch $@
 
-long: setup ## the long tests, too, and which lines no test goes through: an hour
+long: setup ## the long tests, too, and which lines no test goes through: over an hour
 	@$(PYTHON) -m coverage erase
 	@$(PYTHON) -m coverage run $(PARALLEL) $(ARGS)
 	@$(PYTHON) -m coverage combine --quiet

@@ -6,7 +6,7 @@ import signal
 import subprocess
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from decimal import Decimal
 from pathlib import Path
 from threading import Event
@@ -18,6 +18,7 @@ from sqlalchemy import text
 
 from tests.extended.adoption.wallet_service import PAGE, SET_UP, write_service
 from tests.support import pages
+from tests.support.foreign import Sender
 from tests.support.page_reader import Reader, lend_environment, open_reader
 from tests.support.postgresql import connect
 from tests.support.project import environment
@@ -160,6 +161,10 @@ def test_each_message_is_booked_once_although_the_old_consumer_is_killed(
     assert count("bookings.dead_letters") == count("bookings.retries") == 0
     assert priorities_of_copies(node.url, 20) == {4}
     assert count("public.audit") == count("public.inbox") == 0
+
+    with closing(Sender(node.url, OLD_QUEUE)) as sender:
+        sender.send_raw(b'{"wallet_id": 3, "amount": "-500"}', message_id="overdraft")
+    wait_for((reader.folder / "warned-3").exists, "the application's function")
 
     checks = reader.run(pages.example(PAGE, "check"))
     assert "No new upgrade operations detected" in checks

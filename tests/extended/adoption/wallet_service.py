@@ -74,6 +74,13 @@ def main():
             os.kill(os.getpid(), signal.SIGKILL)
         channel.basic_ack(delivery.delivery_tag)
 """
+_MAIL = """\
+from pathlib import Path
+
+
+def warn_owner(wallet_id, key):
+    Path(f"warned-{wallet_id}").write_text(str(key))
+"""
 SET_UP = """
 pip install -e .
 alembic init migrations
@@ -92,6 +99,7 @@ def write_service(folder: Path) -> None:
         "src/wallet/models.py": pages.example(PAGE, "finished src/wallet/models.py"),
         "src/wallet/database.py": _DATABASE,
         "src/wallet/consumer.py": _CONSUMER,
+        "src/wallet/mail.py": _MAIL,
         "tests/__init__.py": "",
     }
     for path, text in files.items():
