@@ -1,6 +1,7 @@
 """The database of an unfriendly application, and that application's own code."""
 
 import random
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
@@ -106,6 +107,10 @@ class Host:
         with connect(url) as connection:
             connection.exec_driver_sql(_DATABASE.format(sa.make_url(url).database))
         self.engine = sa.create_engine(url, pool_size=10)
+        self._sessions: set[int] = set()
+        sa.event.listen(
+            self.engine, "connect", lambda new, _: self._sessions.add(new.info.backend_pid)
+        )
         Base.metadata.create_all(self.engine)
         self.execute(_OTHER_OBJECTS)
         for table in ("accounts", "cards"):
@@ -146,8 +151,8 @@ class Host:
             if amount is not None and change.kind == "card":
                 session.add(Booking(card_id=row.id, amount=amount))
 
-    def transfer(self, ids: list[int], pause: float) -> bool:
-        """Add 1 to accounts, locked in this order. Return False if that has lost a deadlock."""
+    def transfer(self, ids: list[int], pause: float) -> str:
+        """Add 1 to accounts, locked in this order. Return `done`, or who has won a deadlock."""
         try:
             with Session(self.engine) as session, session.begin():
                 for id in ids:
@@ -156,8 +161,9 @@ class Host:
         except sa.exc.OperationalError as error:
             if error.orig.sqlstate != "40P01":
                 raise
-            return False
-        return True
+            sessions = set(map(int, re.findall(r"Process (\d+)", error.orig.diag.message_detail)))
+            return "another request" if sessions <= self._sessions else "the component"
+        return "done"
 
 
 def _set_fields(row: AccountRow | CardRow, edit: Edit) -> None:

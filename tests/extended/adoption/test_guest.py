@@ -2,7 +2,7 @@
 
 import json
 import random
-from collections import defaultdict
+from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from itertools import pairwise
@@ -254,9 +254,9 @@ def test_requests_and_a_backlog_lose_no_change_of_the_same_rows(host, guest, sec
             sent += 500
             enough = sent - 1000
             wait_for(lambda least=enough: guest.count("guest.inbox") >= least, "progress", 120)
-    results = [result for each in requests for result in each.result()]
+    results = Counter(result for each in requests for result in each.result())
 
     wait_for(lambda: guest.count("guest.inbox", "status = 'applied'") == sent, "the backlog", 200)
-    print(f"{results.count(False)} of {len(results)} requests lost a deadlock to {sent} commands")
-    total = 100 * ROWS + 1000 * sent + 2 * sum(results)
+    print(f"{sent} commands. Requests that were done, or lost a deadlock to: {dict(results)}")
+    total = 100 * ROWS + 1000 * sent + 2 * results["done"]
     assert host.rows("SELECT sum(balance) FROM accounts") == [(total,)]
