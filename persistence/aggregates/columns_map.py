@@ -20,7 +20,7 @@ from persistence.aggregates.identity_map import (
     TrackedAggregate,
     aggregate_id_column,
 )
-from persistence.aggregates.text_fields import as_declared, text_fields
+from persistence.aggregates.text_fields import as_declared, convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
@@ -31,6 +31,9 @@ from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
 from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.value_checks import check_rows_before_storing
+
+# Each set of columns needs its own statement, and a bulk one takes long to build.
+_MAX_BULK_UPDATES = 16
 
 
 class ColumnsMap(IdentityMap[D]):
@@ -50,7 +53,10 @@ class ColumnsMap(IdentityMap[D]):
         self._decimal_types = _decimal_column_types(self._dto_class)
         self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
         self._text_fields = text_fields(mapper)
-        self._loaded_values: dict[AggregateId, tuple[Any, ...]] = {}  # only of foreign rows
+        # These are written only if they have changed. A converted text may not come back the same.
+        fields = self._column_keys if self._is_foreign else self._text_fields
+        self._compared_fields = fields.keys() - {"id", "version"}
+        self._loaded_values: dict[AggregateId, tuple[Any, ...]] = {}
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
@@ -67,7 +73,7 @@ class ColumnsMap(IdentityMap[D]):
                 self._originals[dto.id] = original_json_by_field(dto, recorded)
             if self._decimal_types:
                 self._oversized_by_id[dto.id] = self._decimals_exceeding_column_type(dto)
-            if self._is_foreign:
+            if self._compared_fields:
                 self._loaded_values[dto.id] = self._copy_dto_state_for_undo(dto)
         return dtos
 
@@ -101,6 +107,10 @@ class ColumnsMap(IdentityMap[D]):
     def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         for name, value in zip(self._column_keys, state, strict=True):
             setattr(dto, name, value)
+
+    def _convert_texts(self, dto: D) -> None:
+        if self._text_fields:
+            convert_texts(vars(dto), self._text_fields)
 
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
@@ -137,8 +147,10 @@ class ColumnsMap(IdentityMap[D]):
             self._column_values(entry.latest_dto) for entry in changed if entry.stored is None
         ]:
             bulk.insert_rows(self._transaction, self._table, new)
-        for entries in self._updates_by_columns(changed):
-            bulk.update_rows(self._transaction, self._table, [self._column_keys["id"]], entries)
+        updates = self._updates_by_columns(changed)
+        update = bulk.update_rows if len(updates) <= _MAX_BULK_UPDATES else bulk.update_rows_singly
+        for entries in updates:
+            update(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
             result = self._transaction.execute(
                 _build_delete_by_ids_statement(self._dto_class), {"ids": removed}
@@ -153,7 +165,7 @@ class ColumnsMap(IdentityMap[D]):
         for entry in changed:
             if entry.dto is not None and entry.stored is not None:
                 values = self._values_to_update(entry)
-                for key in self._unchanged_columns(entry) if self._is_foreign else ():
+                for key in self._unchanged_columns(entry) if self._loaded_values else ():
                     values.pop(key, None)
                 updates[tuple(values)].append(values)
         return list(updates.values())
@@ -166,7 +178,7 @@ class ColumnsMap(IdentityMap[D]):
         return values
 
     def _unchanged_columns(self, entry: TrackedAggregate[D]) -> list[str]:
-        """Return the columns of a foreign row that the update leaves out."""
+        """Return the columns that the update leaves out."""
         loaded = self._loaded_values.get(entry.key)
         if loaded is None:
             return []
@@ -174,12 +186,12 @@ class ColumnsMap(IdentityMap[D]):
         return [
             key
             for (name, key), old, new in columns
-            if name not in ("id", "version") and is_same_value(old, new)
+            if name in self._compared_fields and is_same_value(old, new)
         ]
 
     def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         super()._mark_written(entries)
-        for entry in entries if self._is_foreign else ():
+        for entry in entries if self._loaded_values else ():
             self._loaded_values.pop(entry.key, None)
 
     def _values_to_update(self, entry: TrackedAggregate[D]) -> dict[str, Any]:

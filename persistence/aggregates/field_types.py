@@ -2,12 +2,13 @@
 
 import logging
 from collections.abc import Iterator
+from dataclasses import fields, is_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
 from functools import cache
 from types import NoneType, UnionType
-from typing import Any, Literal, NamedTuple, Union, get_args, get_origin
+from typing import Any, Final, Literal, NamedTuple, Union, get_args, get_origin
 from uuid import UUID
 
 import sqlalchemy as sa
@@ -56,7 +57,7 @@ def declared_type(cls: type, name: str) -> Any:
 @cache
 def _resolve_once(cls: type, name: str) -> Any:
     hint = field_type_or_any(cls, name)
-    return get_args(hint)[0] if get_origin(hint) is Mapped else hint
+    return get_args(hint)[0] if get_origin(hint) in (Mapped, Final) else hint
 
 
 def is_convertible_text(column_type: TypeEngine[Any], hint: Any) -> bool:
@@ -70,15 +71,24 @@ def is_convertible_text(column_type: TypeEngine[Any], hint: Any) -> bool:
 @cache
 def find_unfit_columns(dto_class: type) -> list[WrongType]:
     """Return the fields of a DTO and its parts whose columns give another type."""
-    problems = []
+    problems: list[WrongType] = []
     for mapper in walk_mappers(sa.inspect(dto_class), set()):
         for name, column in mapped_columns(mapper):
-            hint = declared_type(mapper.class_, name)
-            if not (_gives(column.type, hint) or is_convertible_text(column.type, hint)):
-                declaration = _describe_field(mapper.class_, name)
-                reason = f"{declaration}, which its column {column.type!r} does not give."
-                problems.append(WrongType(column.table.description, None, name, reason))
+            if not is_convertible_text(column.type, declared_type(mapper.class_, name)):
+                problems += _check_column(mapper.class_, name, column)
+        for composite in mapper.composites:  # The fields of its class are not converted.
+            kind: Any = composite.composite_class
+            for field, part in zip(
+                fields(kind) if is_dataclass(kind) else (), composite.columns, strict=False
+            ):
+                problems += _check_column(kind, field.name, part)
     return problems
+
+
+def _check_column(cls: type, name: str, column: sa.Column[Any]) -> Iterator[WrongType]:
+    if not _gives(column.type, declared_type(cls, name)):
+        reason = f"{_describe_field(cls, name)}, which its column {column.type!r} does not give."
+        yield WrongType(column.table.description, None, name, reason)
 
 
 def warn_of_unfit_columns(dto_class: type) -> None:

@@ -55,8 +55,9 @@ def explain_changed_version(
         return None
     name = version.name
     return (
-        f"A trigger has stored the version {stored[row_id]} instead of {written[row_id]}. Give it"
-        f" WHEN (NEW.{name} <= OLD.{name}), as docs/how-to/adopt.md shows. Table: {key.table.name}."
+        f"A trigger has stored the version {stored[row_id]} instead of {written[row_id]}. Let it"
+        f" run only BEFORE UPDATE ON {key.table.name}, and WHEN (NEW.{name} <= OLD.{name})."
+        " See docs/how-to/adopt.md."
     )
 
 

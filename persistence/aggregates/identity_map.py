@@ -239,6 +239,7 @@ class IdentityMap(ABC, Generic[D]):
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
         """Mark a DTO to be written, and record its new events."""
+        self._convert_texts(dto)
         self._record_events_and_bump_version(dto, events).dto = dto
 
     def remove(self, dto: D, events: Sequence[Event]) -> None:
@@ -436,6 +437,9 @@ class IdentityMap(ABC, Generic[D]):
 
     def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         """Reset a DTO's fields to their values from before the command, unless it is reloaded."""
+
+    def _convert_texts(self, dto: D) -> None:
+        """Give the next command the declared type where a handler has assigned its text."""
 
     def _set_version(self, dto: D, version: int) -> None:
         dto.version = version

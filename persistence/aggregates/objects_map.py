@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from copy import deepcopy
 from functools import cache
 from typing import Any
 
@@ -20,10 +19,12 @@ from sqlalchemy.orm.attributes import flag_modified
 from domain.aggregate_root import D
 from domain.ids import AggregateId
 from persistence.aggregates.columns_map import build_aggregate_locking_select
-from persistence.aggregates.foreign_rows import has_foreign_table, is_same_value
-from persistence.aggregates.identity_map import IMMUTABLE_TYPES, IdentityMap, TrackedAggregate
+from persistence.aggregates.foreign_rows import has_foreign_table
+from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
+from persistence.aggregates.mutable_values import StoredValues, untracked_attributes
 from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.aggregates.text_fields import convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
@@ -46,7 +47,8 @@ class ObjectsMap(IdentityMap[D]):
         classes = _dto_class_and_child_classes(self._dto_class)
         session.aggregate_classes |= classes
         self._foreign_classes = {each for each in classes if has_foreign_table(each)}
-        self._loaded_values: dict[InstanceState[Any], dict[str, Any]] = {}  # only of foreign rows
+        self._has_text_fields = any(text_fields(inspect(each)) for each in classes)
+        self._stored_values = StoredValues(session)
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
 
     @property
@@ -71,7 +73,7 @@ class ObjectsMap(IdentityMap[D]):
         for dto in dtos.values() if self._foreign_classes else ():
             for state in orm_states_of_dto_and_children(dto):
                 if state.class_ in self._foreign_classes:
-                    self._loaded_values[state] = deepcopy(_mutable_column_values(state))
+                    self._stored_values.remember(state)
         return dtos
 
     def _evict_unsaved_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
@@ -87,11 +89,12 @@ class ObjectsMap(IdentityMap[D]):
                 self._session.add(entry.latest_dto)
             elif entry.dto is None:
                 self._session.delete(entry.stored)
-            elif entry.dto is entry.stored:
+            else:
+                # It is a copy, or was created with the id of an aggregate that this batch removed.
+                if entry.dto is not entry.stored:
+                    entry.dto = self._session.merge(entry.dto)
                 for state in orm_states_of_dto_and_children(entry.dto):
-                    self._flag_mutable_values(state)
-            else:  # created with the id of an aggregate that this batch has removed
-                entry.dto = self._session.merge(entry.dto)
+                    self._stored_values.flag_changes(state)
         with self._preserving_unknown_json_keys(changed):
             self._session.flush()
         created_and_removed = [
@@ -102,15 +105,9 @@ class ObjectsMap(IdentityMap[D]):
         if created_and_removed:
             self._session.flush()
 
-    def _flag_mutable_values(self, state: InstanceState[Any]) -> None:
-        """Have the ORM write values such as lists, inside which it notices no change.
-
-        A foreign row gets only those that differ from what was loaded.
-        """
-        loaded = self._loaded_values.pop(state, {})
-        for name, value in _mutable_column_values(state).items():
-            if name not in loaded or not is_same_value(loaded[name], value):
-                flag_modified(state.obj(), name)
+    def _convert_texts(self, dto: D) -> None:
+        for state in orm_states_of_dto_and_children(dto) if self._has_text_fields else ():
+            convert_texts(state.dict, text_fields(state.mapper))
 
     @contextmanager
     def _preserving_unknown_json_keys(
@@ -154,7 +151,7 @@ def load_dtos_with_child_objects(
 def _dto_may_differ_from_stored_row(dto: Any) -> bool:
     """Tell whether a DTO or one of its child objects may differ from its stored row."""
     return dto is not None and any(
-        state.modified or not state.persistent or any(_untracked_mutable_attributes(state))
+        state.modified or not state.persistent or any(untracked_attributes(state))
         for state in orm_states_of_dto_and_children(dto)
     )
 
@@ -165,21 +162,6 @@ def orm_states_of_dto_and_children(dto: Any) -> Iterator[InstanceState[Any]]:
     yield state
     for _, _, part, _ in state.mapper.cascade_iterator("save-update", state):
         yield part
-
-
-def _untracked_mutable_attributes(state: InstanceState[Any]) -> Iterator[str]:
-    """Yield the attributes whose values can change without the ORM noticing."""
-    relationships = state.mapper.relationships.keys()
-    for name, value in state.dict.items():
-        if name not in relationships and not isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
-            yield name
-
-
-def _mutable_column_values(state: InstanceState[Any]) -> dict[str, Any]:
-    columns = state.mapper.column_attrs
-    return {
-        name: state.dict[name] for name in _untracked_mutable_attributes(state) if name in columns
-    }
 
 
 @cache

@@ -85,19 +85,32 @@ def enable_text_conversions(dto_class: type) -> None:
             sa.event.listen(mapper, f"after_{operation}", _after_write)
 
 
+def convert_texts(values: dict[str, Any], fields: dict[str, TypedText]) -> None:
+    """Replace the texts among the attributes of a DTO by values of the declared types."""
+    for name, typed_text in fields.items():
+        if name in values:
+            values[name] = typed_text.from_text(values[name])
+
+
 def _after_load(dto: Any, *_: Any) -> None:
     state = sa.inspect(dto)
-    for name, typed_text in text_fields(state.mapper).items():
-        if name in state.dict:
-            state.dict[name] = typed_text.from_text(state.dict[name])
+    fields = text_fields(state.mapper)
+    # A key must find its row again, although a UUID has several spellings.
+    for name in fields:
+        if type(state.dict.get(name)) is str:
+            state.info[name] = state.dict[name]
+    convert_texts(state.dict, fields)
 
 
 def _before_write(mapper: Mapper[Any], connection: sa.Connection, dto: Any) -> None:
     state = sa.inspect(dto)
-    for values in (state.dict, state.committed_state):  # The ORM writes what differs in these.
+    # The ORM writes the attributes that differ between the two.
+    for values in (state.dict, state.committed_state):
         for name, typed_text in text_fields(mapper).items():
             if name in values:
-                values[name] = typed_text.to_text(values[name])
+                loaded = state.info.get(name)
+                is_as_loaded = typed_text.from_text(loaded) == values[name]
+                values[name] = loaded if is_as_loaded else typed_text.to_text(values[name])
 
 
 def _after_write(mapper: Mapper[Any], connection: sa.Connection, dto: Any) -> None:

@@ -8,7 +8,7 @@ Rows are written in one of three ways:
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import lru_cache, partial
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
@@ -100,29 +100,34 @@ def update_rows(
         ConcurrentWrite: A row no longer has its `was_` values.
         StatementRefused: A value cannot be stored, or the database skipped a row.
     """
+    if not (transaction.is_postgresql and row_encoding.can_send_rows_as_json(table)):
+        update_rows_singly(transaction, table, key, rows)
+        return
+    rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
+    statement = row_encoding.build_bulk_write_from_json(table, tuple(rows[0]), tuple(key))
+    result = transaction.execute(statement, row_encoding.encode_rows_as_json_parameter(table, rows))
+    check_affected_row_count(table, len(rows), result.rowcount, key)
+
+
+def update_rows_singly(
+    transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[RowValues]
+) -> None:
+    """Do as `update_rows` does, with a plain statement for each row."""
     rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
     column_keys = tuple(rows[0])
-    if transaction.is_postgresql and row_encoding.can_send_rows_as_json(table):
-        statement = row_encoding.build_bulk_write_from_json(table, column_keys, tuple(key))
-        result = transaction.execute(
-            statement, row_encoding.encode_rows_as_json_parameter(table, rows)
-        )
-    else:
-        # A name that contains the longest column key cannot clash with any column.
-        longest_key = max(column_keys, key=len)
-        key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
-        new_values: RowValues = {
-            name: sa.bindparam(name) for name in column_keys if name not in key
-        }
-        update = table.update().values(new_values)
-        for name, parameter in key_parameters.items():
-            column = row_encoding.column_for_row_key(table, name)
-            update = update.where(column == sa.bindparam(parameter))
-        # SQLAlchemy would also write a key that is among the parameters.
-        parameters = [
-            {key_parameters.get(name, name): value for name, value in row.items()} for row in rows
-        ]
-        result = transaction.execute(update, parameters)
+    # A name that contains the longest column key cannot clash with any column.
+    longest_key = max(column_keys, key=len)
+    key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
+    new_values: RowValues = {name: sa.bindparam(name) for name in column_keys if name not in key}
+    update = table.update().values(new_values)
+    for name, parameter in key_parameters.items():
+        column = row_encoding.column_for_row_key(table, name)
+        update = update.where(column == sa.bindparam(parameter))
+    # SQLAlchemy would also write a key that is among the parameters.
+    parameters = [
+        {key_parameters.get(name, name): value for name, value in row.items()} for row in rows
+    ]
+    result = transaction.execute(update, parameters)
     check_affected_row_count(table, len(rows), result.rowcount, key)
 
 
@@ -236,7 +241,7 @@ def _execute_writes_combined_if_possible(
             change.on_result(returned_values or [])
 
 
-@cache
+@lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
 def _combine_statements_as_ctes(
     statements: tuple[ReturningStatement, ...], notification_count: int
 ) -> sa.Select[Any]:
@@ -263,7 +268,7 @@ def _build_write_statement_for_rows(
     return WriteStatement(statement, parameters, check_count)
 
 
-@cache
+@lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
 def _build_countable_write_statement(
     table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...]
 ) -> ReturningStatement:

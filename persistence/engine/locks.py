@@ -99,6 +99,9 @@ class _AdvisoryLock(InterProcessLock):
         return pid
 
     def _try_acquire(self) -> bool:
+        driver_connection: Any = self._connection.connection.driver_connection
+        if driver_connection.is_shared:
+            raise shared_session_error()
         return bool(self._connection.scalar(select(func.pg_try_advisory_lock(self._key))))
 
     def release(self) -> None:

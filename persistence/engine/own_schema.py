@@ -33,18 +33,28 @@ _PUT_FIRST_IN_SEARCH_PATH = """
 """
 _SCHEMA_EXISTS = "SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = %(schema)s)"
 _SELECT_SEARCHED_SCHEMAS = "SELECT current_schemas(false)"
-# Our tables and types that the search path hides. A table comes with the schema that hides it.
+# What the search path hides in our schema, each table with the schema that hides it. It leaves out
+# the component's functions, and what is never called by name: a column's sequence, and a trigger.
 _SELECT_HIDDEN_NAMES = """
     SELECT coalesce(json_object_agg(name, namesake_schema), '{}') FROM (
-        SELECT own.relname, nspname
+        SELECT own.relname::text, nspname
         FROM pg_class AS own, pg_class AS found JOIN pg_namespace ON pg_namespace.oid = relnamespace
         WHERE own.relnamespace = to_regnamespace(quote_ident(%(schema)s))
-            AND own.relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> %(schema)s
+            AND own.relkind NOT IN ('i', 'I') AND nspname <> %(schema)s
+            AND (own.relkind <> 'S' OR NOT EXISTS (
+                SELECT FROM pg_depend
+                WHERE classid = 'pg_class'::regclass AND objid = own.oid AND deptype IN ('a', 'i')
+            ))
             AND found.relname = own.relname AND pg_table_is_visible(found.oid)
         UNION ALL
         SELECT typname, NULL FROM pg_type
         WHERE typnamespace = to_regnamespace(quote_ident(%(schema)s))
             AND typtype IN ('e', 'd') AND NOT pg_type_is_visible(oid)
+        UNION ALL
+        SELECT proname || '()', NULL FROM pg_proc
+        WHERE pronamespace = to_regnamespace(quote_ident(%(schema)s))
+            AND proname NOT IN ('audit_days', 'audit_ended', 'audit_is_logged', 'audit_masked')
+            AND prorettype <> 'trigger'::regtype AND NOT pg_function_is_visible(oid)
     ) AS hidden (name, namesake_schema)
 """
 
@@ -126,7 +136,7 @@ def _warn_of_hidden_tables(schema: str, names: str) -> None:
     _log.warning(
         "The schema %s comes first in the search path, because the application also has: %s. So an"
         " application's trigger may use a table of the component, such as audit, instead of its"
-        " own. Rename the project's tables, or let such triggers name their schema.",
+        " own. Rename the project's objects, or let such triggers name their schema.",
         schema,
         names,
     )

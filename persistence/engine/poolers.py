@@ -3,13 +3,15 @@
 These queries only read, because whatever they changed would stay behind in such a session.
 """
 
+from concurrent.futures import Executor, ThreadPoolExecutor, wait
 from contextlib import closing
 from typing import Any
 
 from persistence.engine.errors import NoAnswer, UnsuitableDatabase
 
-_ROUNDS = 20
-_FULL_POOL_SECONDS = 1.0
+_ROUND_COUNT = 20
+_ANSWER_SECONDS = 0.15  # After this time, a query counts as queued in the pooler.
+_GIVE_UP_SECONDS = 0.7
 
 
 def is_shared(connection: Any) -> bool:
@@ -19,26 +21,31 @@ def is_shared(connection: Any) -> bool:
         return False
     # A pooler hands out the session that was used last, or the one that has been idle the longest.
     # A round detects both, unless other clients come between its queries.
-    with closing(_connect_again(connection)) as other:
-        for _ in range(_ROUNDS):
-            if _read_id_unless_pool_is_full(other) == session_id:
-                return True
-            if {read_session_id(connection), read_session_id(connection)} != {session_id}:
-                return True
+    with closing(_connect_again(connection)) as other, ThreadPoolExecutor(1) as thread:
+        for _ in range(_ROUND_COUNT):
+            verdict = _compare_sessions(connection, session_id, other, thread)
+            if verdict is not None:
+                return verdict
     return False
 
 
 def _connect_again(connection: Any) -> Any:
     other = type(connection).connect(connection.info.dsn, password=connection.info.password or None)
-    other.deadline = _FULL_POOL_SECONDS
+    other.deadline = _GIVE_UP_SECONDS
     return other
 
 
-def _read_id_unless_pool_is_full(other: Any) -> int | None:
+def _compare_sessions(own: Any, session_id: int, other: Any, thread: Executor) -> bool | None:
+    """Ask both connections for their session. Return whether ours is shared, if that shows."""
+    asked = thread.submit(read_session_id, other)
+    wait([asked], _ANSWER_SECONDS)
+    if {read_session_id(own), read_session_id(own)} != {session_id}:
+        return True
+    has_overtaken = not wait([asked], _ANSWER_SECONDS).done
     try:
-        return None if other.closed else read_session_id(other)
-    except NoAnswer:  # A pooler that shares sessions would have offered our idle one.
-        return None
+        return True if asked.result() == session_id else None
+    except NoAnswer:  # The pool is full. Only a connection with its own session skips the queue.
+        return not has_overtaken
 
 
 def read_session_id(connection: Any) -> int:

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 from enum import Enum
-from functools import cache
+from functools import cache, lru_cache
 from operator import itemgetter
 from typing import Any
 from uuid import UUID
@@ -27,12 +27,13 @@ from persistence.engine.lookups import has_listed_key
 
 # Prefix of a key in a row to update: `was_status` is the `status` that the row must still have.
 EXPECTED_OLD_VALUE_KEY_PREFIX = "was_"
+MAX_CACHED_STATEMENTS = 500  # An update of a foreign row may have any set of columns.
 # Only PostgreSQL gets rows in bulk, so its dialect converts the values.
 POSTGRESQL_DIALECT = sa.create_engine("postgresql+psycopg://").dialect
 enable_quoting_of_reserved_words(POSTGRESQL_DIALECT)
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def build_bulk_write_from_json(
     table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...] = ()
 ) -> sa.Insert | sa.Update:
@@ -149,7 +150,7 @@ def _rows_to_tuples(
 
 
 # Cached, because building them takes longer than converting a single row.
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str, Any]:
     """Return each column's function that converts a value for the driver, or None."""
     return {

@@ -117,7 +117,8 @@ def _check_encoding_and_set_up_session(
     if lock_timeout is not None:
         settings["lock_timeout"] = str(int(lock_timeout * 1000))
     # Not given when connecting, because a pooler would pass it on to clients without a name.
-    if "application_name" not in session.info.get_parameters():
+    given = session.info.get_parameters()
+    if "application_name" not in given and "application_name" not in given.get("options", ""):
         settings["application_name"] = f"{APPLICATION_NAME} {os.getpid()}"
     if keeps_time_zone:
         session.adapters.register_loader("timestamptz", UtcLoader)
@@ -188,6 +189,7 @@ class PostgresConnection(psycopg.Connection[Any]):
         self.is_shared = poolers.is_shared(self)
         if self.is_shared:
             self.prepare_threshold = None
+            self.isolation_level = psycopg.IsolationLevel.READ_COMMITTED
         else:
             self._discard_plans_at = 0.0
 

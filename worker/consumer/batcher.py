@@ -232,7 +232,7 @@ class Batcher:
         pending.put_back(result.unfinished)
         self._scheduler.note_result(result)
         if result.met_long_lock:
-            self._locks.note_lasting_lock()
+            self._locks.note_long_lock()
         self._recovering = None
         self.batch_for_dry_run = ()
 
@@ -256,13 +256,15 @@ class Batcher:
         decision, self._tried = recovery.decide(failed, self._tried)
         self._recovering = pending
         if isinstance(error, LockTimeout):
-            # No batch waits for locks while this one keeps being met.
-            self._locks.note_long_lock()
+            self._locks.note_timeout(policy)
         match decision:
             case recovery.Defer():
                 return self._defer(pending, batch, decision.error)
             case recovery.FailCommand():
                 return self._fail_attempt(pending, batch, decision.error)
+            case recovery.Outage(error=LockTimeout()) if self._locks.try_long_waits():
+                pending.put_back(batch)
+                self._tried = recovery.RecoveryState()
             case recovery.Outage():
                 pending.put_back(batch)
                 self._raise_outage(decision.error, batch if decision.needs_dry_run else ())
@@ -283,7 +285,7 @@ class Batcher:
         self._locks.note_locked_table(kind)
         # The lock may last, and the other source may not need the table.
         self._recovering = None
-        if self.is_blocked_by_locked_tables:
+        if self.is_blocked_by_locked_tables and not self._locks.try_long_waits():
             self._raise_outage(error, batch_for_dry_run=[next(iter(self._from_queue))])
 
     def _defer(

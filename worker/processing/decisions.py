@@ -24,10 +24,10 @@ A lock uses up none of a command's attempts, so it never fails the command. Ther
 
 - The row of its aggregate is locked. The batch, and so every command, first waits for the lock: the
   active consumer for 0.2 seconds, parallel ones for a sixth of the AMQP heartbeat (5 seconds by
-  default). If that times out, the batch is repeated. For 30 seconds, batches then skip locked rows
-  instead of waiting; those of parallel consumers go on while a lock lasts. The command has
-  `is_locked` set (case 6), and begins the wait list of its aggregate. It is tried again at growing
-  intervals, up to `LOCK_RETRY_DELAY`. Later commands of the aggregate join the list (case 5).
+  default). If that times out, the batch is repeated, and batches skip locked rows for a while (see
+  `LongLocks`). The command has `is_locked` set (case 6), and begins the wait list of its aggregate.
+  It is tried again at growing intervals, up to `LOCK_RETRY_DELAY`. Later commands of the aggregate
+  join the list (case 5).
 - Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
   scheduler tries its list again a second later. Only its aggregate waits.
 - The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,

@@ -298,10 +298,8 @@ class Processor:
         policy: LockPolicy,
     ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
-        if not policy.waits:
-            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)
-        elif policy.timeout:
-            unit.set_lock_timeout(policy.timeout)
+        if policy.timeout or not policy.waits:
+            unit.set_lock_timeout(policy.timeout or SHORT_LOCK_TIMEOUT_SECONDS)
         max_attempts = self._settings.max_attempts
         commands = [
             item.command

@@ -37,6 +37,7 @@ one command's trouble from an outage:
 
 It is also an outage if `Defer` or `FailCommand` cannot be stored, or if every new command is for an
 aggregate whose table is locked, or if the scheduler cannot read the table of waiting commands.
+Before a lock counts as an outage, the active consumer waits for it as long as parallel ones do.
 
 In an outage the consumer keeps its messages and tries again with a backoff. After five minutes, or
 when it loses the lock of the active consumer, it leaves the queue, and RabbitMQ requeues them.
@@ -44,13 +45,14 @@ when it loses the lock of the active consumer, it leaves the queue, and RabbitMQ
 
 from dataclasses import dataclass, replace
 from enum import Enum, auto
-from math import log2
+from math import inf, log2
 from time import monotonic
 from typing import NamedTuple
 
 from persistence.engine import errors
 from persistence.engine.errors import PersistenceError
 from worker.runtime.logger import log
+from worker.settings import Settings
 
 MIN_CONFLICTS_FOR_OUTAGE = 8
 
@@ -58,7 +60,11 @@ SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0
 # All commands wait with the active consumer. And in a deadlock it gives way before PostgreSQL,
 # after a second, would cancel an application's transaction.
-ACTIVE_CONSUMER_LOCK_TIMEOUT_SECONDS = 0.2
+FIRST_LOCK_WAIT_SECONDS = 0.2
+FURTHER_LOCK_WAIT_SECONDS = 0.35
+MIN_SKIP_SECONDS = 0.5
+MAX_SKIP_SECONDS = 8.0
+SAME_LOCK_SECONDS = 3.0  # A command that waits for a lock is tried again within this time.
 
 
 @dataclass(frozen=True)
@@ -255,7 +261,7 @@ class LockPolicy(NamedTuple):
     Attributes:
         waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
         locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
-        timeout: The seconds that it waits for a lock, if not those of its session.
+        timeout: The seconds that it waits for a lock, if not the usual ones.
     """
 
     waits: bool
@@ -270,34 +276,29 @@ class LongLocks:
     """Remembers recent long-held database locks, so that later batches skip them and do not wait.
 
     Waiting is right for the short locks of other batches. A long lock would stop all commands.
-
-    Args:
-        is_only_consumer: No other consumer works in parallel, so each lock is another program's.
     """
 
-    def __init__(self, *, is_only_consumer: bool = False) -> None:
-        self._timeout = ACTIVE_CONSUMER_LOCK_TIMEOUT_SECONDS if is_only_consumer else None
-        self._skip_locked_until = 0.0
+    def __init__(self) -> None:
+        self._skip_locked_until = -inf
         self._retry_tables_at: dict[str, float] = {}  # by kind of aggregate
 
     def policy(self) -> LockPolicy:
         """Return whether the next batch waits for locks, and which tables are locked."""
         now = monotonic()
         kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
-        return LockPolicy(now >= self._skip_locked_until, kinds, self._timeout)
+        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
 
     def seconds_until_table_retry(self) -> float:
         """Return the time until the next locked table is tried again; 0 if there is none."""
         now = monotonic()
         return min((at - now for at in self._retry_tables_at.values() if at > now), default=0.0)
 
+    def note_timeout(self, policy: LockPolicy) -> None:
+        """Record that a batch with this policy has waited for a lock in vain."""
+        self.note_long_lock()
+
     def note_long_lock(self) -> None:
         self._skip_locked_until = monotonic() + SKIP_LOCKED_MODE_DURATION_SECONDS
-
-    def note_lasting_lock(self) -> None:
-        """Go on skipping, unless the wait is short: a row that is rarely free needs it."""
-        if self._timeout is None:
-            self.note_long_lock()
 
     def note_locked_table(self, kind: str) -> None:
         now = monotonic()
@@ -305,3 +306,66 @@ class LongLocks:
         if last_retry_at is None or now > last_retry_at + SKIP_LOCKED_MODE_DURATION_SECONDS:
             log.warning("a table is locked; commands that need it wait", aggregate=kind)
         self._retry_tables_at[kind] = now + LOCKED_TABLE_RETRY_SECONDS
+
+    def try_long_waits(self) -> bool:
+        """Let batches wait longer, because a lock stops all commands. False if that is no use."""
+        return False
+
+
+class ActiveConsumerLocks(LongLocks):
+    """The locks that a consumer meets which works alone, so that each lock is another program's.
+
+    It waits only briefly. But a busy row is never free, and only a batch that queues for it gets
+    it. So it waits again after a pause, which grows while the timeouts go on.
+
+    Args:
+        long_wait_seconds: How long it waits for a lock that stops all commands anyway.
+    """
+
+    def __init__(self, long_wait_seconds: float) -> None:
+        super().__init__()
+        self._long_wait_seconds = long_wait_seconds
+        self._first_timeout_at = -inf
+        self._long_waits_until = -inf
+        self._no_long_waits_until = -inf
+
+    def policy(self) -> LockPolicy:
+        now = monotonic()
+        policy = super().policy()
+        if now < self._long_waits_until:
+            return policy._replace(waits=False, timeout=self._long_wait_seconds)
+        if not policy.waits:
+            return policy
+        is_further = now < self._skip_locked_until + SAME_LOCK_SECONDS
+        timeout = FURTHER_LOCK_WAIT_SECONDS if is_further else FIRST_LOCK_WAIT_SECONDS
+        return policy._replace(timeout=timeout)
+
+    def note_timeout(self, policy: LockPolicy) -> None:
+        now = monotonic()
+        if policy.timeout == self._long_wait_seconds or now < self._no_long_waits_until:
+            self._long_waits_until = -inf
+            self._no_long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
+        if not policy.waits:
+            return
+        if policy.timeout == FIRST_LOCK_WAIT_SECONDS:
+            self._first_timeout_at = now
+        pause = min(max(MIN_SKIP_SECONDS, now - self._first_timeout_at), MAX_SKIP_SECONDS)
+        self._skip_locked_until = now + pause
+
+    def note_long_lock(self) -> None:
+        """Do nothing: a command that has waited for long needs a batch that queues."""
+
+    def try_long_waits(self) -> bool:
+        now = monotonic()
+        if now < self._no_long_waits_until:
+            return False
+        self._long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
+        self._retry_tables_at = dict.fromkeys(self._retry_tables_at, now)
+        return True
+
+
+def locks_for(settings: Settings) -> LongLocks:
+    """Return the record of locks that suits the consumer: an active one, or a parallel one."""
+    if settings.keeps_order:
+        return ActiveConsumerLocks(long_wait_seconds=settings.database_deadline / 3)
+    return LongLocks()

@@ -66,8 +66,10 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "world_database_url" not in names or "_no_world_database" in names:
         return
     run = pytest.param("_application_database", id="postgresql")
+    markers = metafunc.definition.iter_markers("parametrize")
+    chosen = [marker.args[0] for marker in markers if marker.args]  # by the test itself
     for name in ("backend", "wire"):
-        if name in names:
+        if name in names and name not in chosen:
             metafunc.definition.add_marker(pytest.mark.parametrize(name, [run], indirect=True))
 
 

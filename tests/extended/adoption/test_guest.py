@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime, timedelta
 from itertools import pairwise
+from threading import Event
 from time import monotonic
 from uuid import UUID, uuid4
 
@@ -260,3 +261,43 @@ def test_requests_and_a_backlog_lose_no_change_of_the_same_rows(host, guest, sec
     print(f"{sent} commands. Requests that were done, or lost a deadlock to: {dict(results)}")
     total = 100 * ROWS + 1000 * sent + 2 * results["done"]
     assert host.rows("SELECT sum(balance) FROM accounts") == [(total,)]
+
+
+TOTALS = """
+    CREATE TABLE totals AS SELECT 0 AS sum;
+    CREATE FUNCTION add_up() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        UPDATE totals SET sum = sum + 1;
+        RETURN NULL;
+    END $$;
+    CREATE TRIGGER add_up AFTER UPDATE ON accounts FOR EACH ROW EXECUTE FUNCTION add_up()
+"""
+
+
+@pytest.mark.parametrize(
+    "request_sql",
+    [
+        "UPDATE accounts SET email = NULL WHERE id = 1; SELECT pg_sleep(0.25)",
+        "UPDATE totals SET sum = sum; SELECT pg_sleep(0.5)",
+        "LOCK accounts; SELECT pg_sleep(0.7)",
+    ],
+    ids=["aggregate", "row of a trigger", "table"],
+)
+def test_commands_get_a_lock_that_requests_pass_from_one_to_the_next(host, guest, request_sql):
+    if "totals" in request_sql:
+        host.execute(TOTALS)
+    is_done, deadline = Event(), monotonic() + 60
+
+    def make_requests():
+        while not is_done.is_set() and monotonic() < deadline:
+            host.execute(request_sql)
+
+    with ThreadPoolExecutor() as pool:
+        requests = [pool.submit(make_requests) for _ in range(2)]
+        try:
+            guest.sender().send_at_once(edit("account", id, amount=1) for id in range(1, 31))
+            consumer = guest.work()
+            wait_for(lambda: guest.count("guest.inbox", "status = 'applied'") == 30, "all", 25)
+        finally:
+            is_done.set()
+    assert [each.result() for each in requests] == [None, None]
+    assert "the database is away" not in consumer.log()

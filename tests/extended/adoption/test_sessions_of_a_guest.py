@@ -8,9 +8,10 @@ import psycopg
 import pytest
 import sqlalchemy as sa
 
+from persistence.engine import poolers
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, UnsuitableDatabase
-from persistence.engine.locks import LockSession
+from persistence.engine.locks import LockSession, create_inter_process_lock
 from persistence.schema.migrating import migrate
 from tests.support.host import SETTINGS, unfriendly_host
 from tests.support.postgresql import connect
@@ -68,13 +69,44 @@ def test_a_reader_has_its_settings_in_each_transaction_of_a_shared_session(poole
             session.listen("due")
 
 
+def test_a_pooler_that_is_full_for_a_while_is_not_taken_for_one_of_whole_sessions(
+    pooled, monkeypatch
+):
+    connect_again = poolers._connect_again
+
+    def fill_the_pool(connection):
+        application.pgconn.send_query(b"SELECT pg_sleep(1.5)")
+        return connect_again(connection)
+
+    monkeypatch.setattr(poolers, "_connect_again", fill_the_pool)
+    with closing(psycopg.connect(pooled.replace("+psycopg", ""))) as application:
+        with closing(Database(pooled).open_session()) as session:
+            assert session.is_shared
+        assert application.pgconn.get_result().ntuples == 1
+        assert application.pgconn.get_result() is None
+
+
+def test_no_lock_is_taken_in_a_shared_session(pooled):
+    with Database(pooled) as database, database.autocommit_connection() as connection:
+        lock = create_inter_process_lock(database, connection, "import")
+        with pytest.raises(UnsuitableDatabase, match="pool_mode"):
+            lock.acquire(wait=False)
+
+
 def test_the_last_free_session_of_a_pooler_of_whole_sessions_is_enough(host):
     with pgbouncer(host.url, "session", pool_size=1) as url, Database(url) as database:
         assert database.read_without_transaction(sa.text("SHOW lock_timeout")) == [("5s",)]
 
 
 @pytest.mark.parametrize(
-    "namesake", ["TABLE {}.orders (id int)", "TYPE {}.orders AS ENUM ()"], ids=["table", "type"]
+    "namesake",
+    [
+        "TABLE {}.orders (id int)",
+        "TYPE {}.orders AS ENUM ()",
+        "SEQUENCE {}.orders",
+        "FUNCTION {}.orders() RETURNS int RETURN 1",
+    ],
+    ids=["table", "type", "sequence", "function"],
 )
 def test_the_schema_comes_last_unless_that_hides_something_of_the_project(host, caplog, namesake):
     def searched():

@@ -22,7 +22,7 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.notes import Notes
 from worker.amqp.publisher import PublishStatus
 from worker.processing.processor import Processor
-from worker.processing.recovery import LongLocks
+from worker.processing.recovery import ActiveConsumerLocks
 from worker.relay.outbox_source import EventSource
 from worker.runtime.metrics import Metrics
 
@@ -71,7 +71,7 @@ def test_the_consumer_updates_an_aggregate_in_six_round_trips(postgresql: Databa
         driver = driver_of(connection)  # The pool keeps one connection, and hands it out again.
 
     with round_trips(driver) as verbs:
-        policy = LongLocks(is_only_consumer=True).policy()
+        policy = ActiveConsumerLocks(5).policy()
         processor.apply([read(UPDATE, update(thing_id, "blue"))], policy)
 
     assert verbs == ["BEGIN", "SET", "SELECT", "SELECT", "WITH", "COMMIT"]

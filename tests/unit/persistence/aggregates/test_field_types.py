@@ -8,12 +8,12 @@ from dataclasses import dataclass, make_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum, IntEnum, StrEnum
-from typing import Any, Literal, NewType, TypedDict
+from typing import Any, Final, Literal, NewType, TypedDict
 from uuid import UUID
 
 import pytest
 import sqlalchemy as sa
-from sqlalchemy.orm import relationship
+from sqlalchemy.orm import composite, relationship
 
 from persistence import Mapping, UnitOfWork
 from persistence.aggregates.field_types import find_unfit_columns
@@ -103,6 +103,7 @@ FITTING = [
 UNFIT = [
     (sa.Integer, Level),
     (sa.Text, Level),
+    (sa.Text, Final[int]),
     (sa.Integer, bool),
     (sa.Boolean, int),
     (sa.Integer, Decimal),
@@ -168,6 +169,26 @@ def test_a_text_column_of_our_own_converts(database, own_tables, column_type, va
     seen += [new.value, views.list(value=value)[0].value, snapshot.read(None, 1).states[1]["value"]]
     assert seen == [value] * 4
     assert database.read(sa.select(mapping.table.c.value)) == [(text,)]
+
+
+def test_a_text_that_no_command_has_changed_keeps_its_spelling(database, own_tables):
+    mapping = mapping_with(sa.Text, UUID, own_tables)
+    mapping.table.create(database.engine)
+    database.write(mapping.table.insert().values(id=1, version=1, value="AB" * 16))
+
+    store(database, mapping.dto(1, 1, None), lambda dto: None)
+
+    assert database.read(sa.select(mapping.table.c.value)) == [("AB" * 16,)]
+
+
+def test_the_columns_of_a_composite_are_checked():
+    status = make_dataclass("Status", [("state", State), ("note", str)])
+    key = sa.Column("id", sa.Integer, primary_key=True)
+    state, note = sa.Column("state", sa.Text), sa.Column("note", sa.Text)
+    table = sa.Table("purses", sa.MetaData(), key, state, note)
+    purse = make_dataclass("PurseDTO", [("id", int), ("status", status)])
+    Mapping(purse, table, {"status": composite(status, state, note)}).apply()
+    assert [each.place for each in find_unfit_columns(purse)] == ["purses.state"]
 
 
 def test_the_key_of_a_part_converts(database, own_tables):

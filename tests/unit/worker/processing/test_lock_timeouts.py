@@ -81,11 +81,7 @@ def test_however_many_rows_are_locked_the_others_go_on(harness):
     assert settled == {"applied": 469, "retrying": 31}
 
 
-@pytest.mark.parametrize("is_parallel", [True, False])
-def test_only_the_active_consumer_waits_again_for_a_row_that_stays_locked(
-    sqlite, monkeypatch, is_parallel
-):
-    harness = FailingBatchLoop(sqlite, is_parallel=is_parallel)
+def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     passed, thing, lock = [0.0], uuid4(), Dispatcher.lock
     monkeypatch.setattr(recovery, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
@@ -100,8 +96,7 @@ def test_only_the_active_consumer_waits_again_for_a_row_that_stays_locked(
         passed[0] += 0.4 * recovery.SKIP_LOCKED_MODE_DURATION_SECONDS
         harness.make_all_due()
         harness.go_on(fine)
-    assert harness.waited[:4] == [True, False, False, False]
-    assert any(harness.waited[4:]) != is_parallel
+    assert harness.waited == [True] + 9 * [False]
 
 
 def test_a_locked_table_moves_no_backlog_into_ours(harness):
