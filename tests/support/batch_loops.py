@@ -9,7 +9,7 @@ from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
-from worker.processing.recovery import LongLocks, locks_for
+from worker.processing.recovery import ActiveConsumerLocks, LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler
 from worker.runtime.activity import Activity
@@ -33,7 +33,7 @@ class LoopParts:
         decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self.intake = FakeIntake() if intake is None else intake
         self.sizer = sizer or BatchSizer(settings.batch_size, 10)
-        self.locks = locks or locks_for(settings)
+        self.locks = locks or (ActiveConsumerLocks() if settings.keeps_order else LongLocks())
         self.activity = activity or Activity()
         self.processor = processor_class(component, self.activity)
         store_next_runs = SchedulePlanner(component).store_next_runs

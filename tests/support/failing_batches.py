@@ -38,11 +38,11 @@ class FailingBatchLoop:
         takes_waiting: Off at first, so that no test depends on when a row becomes due.
     """
 
-    def __init__(self, database: Database, locks: LongLocks | None = None) -> None:
+    def __init__(self, database: Database) -> None:
         self.component = component(database)
         self.intake = FakeIntake()
         self.sizer = BatchSizer(50, 10)
-        self.locks = locks or LongLocks()
+        self.locks = LongLocks()
         self.activity = Activity()
         self.results: Counter[str] = Counter()
         self.tags: dict[UUID, int] = {}

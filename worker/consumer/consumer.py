@@ -29,10 +29,10 @@ from worker.consumer.queue_claims import claim_queues
 from worker.consumer.subscription_monitor import SubscriptionMonitor, UnmatchedEventLog
 from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
-from worker.processing import recovery
 from worker.processing.decoding import CommandDecoder
 from worker.processing.ownership import remember_keys
 from worker.processing.processor import BatchResult, Processor
+from worker.processing.recovery import ActiveConsumerLocks, LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
@@ -86,7 +86,7 @@ class Consumer:
         self._decoder = CommandDecoder(component.codec, settings.max_message_bytes)
         self._processor = Processor(component, health.activity, pause.keep_alive_if_due)
         self._sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
-        self._known_locks = recovery.locks_for(settings)
+        self._known_locks = ActiveConsumerLocks() if settings.keeps_order else LongLocks()
         self._translator = EventTranslator(component, UnmatchedEventLog())
         self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._subscriptions: Subscriptions | None = None  # while active, if the component has any

@@ -41,14 +41,13 @@ from worker.processing.decoding import (
 )
 from worker.processing.log_lines import command_log_line
 from worker.processing.ownership import describe_foreign_reference
-from worker.processing.recovery import WAIT_FOR_LOCKS, LockPolicy
+from worker.processing.recovery import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import SkippedCommands, WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logger import log
 
-SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 _NO_SPAN = nullcontext()
 
@@ -298,8 +297,8 @@ class Processor:
         policy: LockPolicy,
     ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
-        if policy.timeout or not policy.waits:
-            unit.set_lock_timeout(policy.timeout or SHORT_LOCK_TIMEOUT_SECONDS)
+        if policy.timeout:
+            unit.set_lock_timeout(policy.timeout)
         max_attempts = self._settings.max_attempts
         commands = [
             item.command

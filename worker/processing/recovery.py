@@ -52,12 +52,12 @@ from typing import NamedTuple
 from persistence.engine import errors
 from persistence.engine.errors import PersistenceError
 from worker.runtime.logger import log
-from worker.settings import Settings
 
 MIN_CONFLICTS_FOR_OUTAGE = 8
 
 SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0
+SHORT_LOCK_TIMEOUT_SECONDS = 0.1  # for the locks that cannot be skipped, such as a table's
 # All commands wait with the active consumer. And in a deadlock it gives way before PostgreSQL,
 # after a second, would cancel an application's transaction.
 FIRST_LOCK_WAIT_SECONDS = 0.2
@@ -261,7 +261,7 @@ class LockPolicy(NamedTuple):
     Attributes:
         waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
         locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
-        timeout: The seconds that it waits for a lock, if not the usual ones.
+        timeout: The seconds that it waits for a lock. None leaves that to its session.
     """
 
     waits: bool
@@ -286,7 +286,9 @@ class LongLocks:
         """Return whether the next batch waits for locks, and which tables are locked."""
         now = monotonic()
         kinds = frozenset(kind for kind, at in self._retry_tables_at.items() if at > now)
-        return LockPolicy(waits=now >= self._skip_locked_until, locked_kinds=kinds)
+        if now >= self._skip_locked_until:
+            return LockPolicy(waits=True, locked_kinds=kinds)
+        return LockPolicy(waits=False, locked_kinds=kinds, timeout=SHORT_LOCK_TIMEOUT_SECONDS)
 
     def seconds_until_table_retry(self) -> float:
         """Return the time until the next locked table is tried again; 0 if there is none."""
@@ -317,14 +319,10 @@ class ActiveConsumerLocks(LongLocks):
 
     It waits only briefly. But a busy row is never free, and only a batch that queues for it gets
     it. So it waits again after a pause, which grows while the timeouts go on.
-
-    Args:
-        long_wait_seconds: How long it waits for a lock that stops all commands anyway.
     """
 
-    def __init__(self, long_wait_seconds: float) -> None:
+    def __init__(self) -> None:
         super().__init__()
-        self._long_wait_seconds = long_wait_seconds
         self._first_timeout_at = -inf
         self._long_waits_until = -inf
         self._no_long_waits_until = -inf
@@ -333,7 +331,7 @@ class ActiveConsumerLocks(LongLocks):
         now = monotonic()
         policy = super().policy()
         if now < self._long_waits_until:
-            return policy._replace(waits=False, timeout=self._long_wait_seconds)
+            return policy._replace(waits=False, timeout=None)
         if not policy.waits:
             return policy
         is_further = now < self._skip_locked_until + SAME_LOCK_SECONDS
@@ -342,7 +340,7 @@ class ActiveConsumerLocks(LongLocks):
 
     def note_timeout(self, policy: LockPolicy) -> None:
         now = monotonic()
-        if policy.timeout == self._long_wait_seconds or now < self._no_long_waits_until:
+        if policy.timeout is None or now < self._no_long_waits_until:
             self._long_waits_until = -inf
             self._no_long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
         if not policy.waits:
@@ -362,10 +360,3 @@ class ActiveConsumerLocks(LongLocks):
         self._long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
         self._retry_tables_at = dict.fromkeys(self._retry_tables_at, now)
         return True
-
-
-def locks_for(settings: Settings) -> LongLocks:
-    """Return the record of locks that suits the consumer: an active one, or a parallel one."""
-    if settings.keeps_order:
-        return ActiveConsumerLocks(long_wait_seconds=settings.database_deadline / 3)
-    return LongLocks()

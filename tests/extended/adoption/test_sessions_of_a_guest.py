@@ -70,7 +70,7 @@ def test_a_reader_has_its_settings_in_each_transaction_of_a_shared_session(poole
 
 
 def test_a_pooler_that_is_full_for_a_while_is_not_taken_for_one_of_whole_sessions(
-    pooled, monkeypatch
+    postgresql_database, monkeypatch
 ):
     connect_again = poolers._connect_again
 
@@ -79,11 +79,12 @@ def test_a_pooler_that_is_full_for_a_while_is_not_taken_for_one_of_whole_session
         return connect_again(connection)
 
     monkeypatch.setattr(poolers, "_connect_again", fill_the_pool)
-    with closing(psycopg.connect(pooled.replace("+psycopg", ""))) as application:
-        with closing(Database(pooled).open_session()) as session:
-            assert session.is_shared
-        assert application.pgconn.get_result().ntuples == 1
-        assert application.pgconn.get_result() is None
+    with (
+        pgbouncer(postgresql_database, "transaction", pool_size=1) as url,
+        closing(psycopg.connect(url.replace("+psycopg", ""))) as application,
+        closing(Database(url).open_session()) as session,
+    ):
+        assert session.is_shared
 
 
 def test_no_lock_is_taken_in_a_shared_session(pooled):

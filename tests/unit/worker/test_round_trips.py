@@ -71,7 +71,7 @@ def test_the_consumer_updates_an_aggregate_in_six_round_trips(postgresql: Databa
         driver = driver_of(connection)  # The pool keeps one connection, and hands it out again.
 
     with round_trips(driver) as verbs:
-        policy = ActiveConsumerLocks(5).policy()
+        policy = ActiveConsumerLocks().policy()
         processor.apply([read(UPDATE, update(thing_id, "blue"))], policy)
 
     assert verbs == ["BEGIN", "SET", "SELECT", "SELECT", "WITH", "COMMIT"]

@@ -224,3 +224,25 @@ def test_nobody_waits_again_for_another_lock_that_stays(harness, monkeypatch):
         harness.make_all_due()
         harness.go_on(objecting(LOCKED, 1))
     assert harness.waited == [True] + 9 * [False]
+
+
+def test_the_active_consumer_queues_again_after_pauses_that_grow(monkeypatch):
+    clock = Mock(return_value=100.0)
+    monkeypatch.setattr(recovery, "monotonic", clock)
+    locks, waits = recovery.ActiveConsumerLocks(), []
+    for step in range(120):
+        clock.return_value = 100 + step / 4
+        policy = locks.policy()
+        if policy.waits:
+            waits.append((step / 4, policy.timeout))
+            locks.note_timeout(policy)
+    assert waits == [(0, 0.2), *((at, 0.35) for at in (0.5, 1, 2, 4, 8, 16, 24))]
+
+
+def test_the_active_consumer_waits_long_only_until_that_fails():
+    locks = recovery.ActiveConsumerLocks()
+    assert locks.try_long_waits()
+    assert locks.policy() == recovery.LockPolicy(waits=False, timeout=None)
+    locks.note_timeout(locks.policy())
+    assert not locks.try_long_waits()
+    assert locks.policy().timeout

@@ -3,7 +3,7 @@
 import json
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import timedelta
 from time import monotonic
@@ -215,10 +215,14 @@ def test_due_commands_go_on_while_all_new_ones_need_a_locked_table(harness):
     harness.parts.scheduler.wake_up()
     with harness.locking(LOCK_CUSTOMERS):
         harness.send(command("customer.Register", uuid4()))
-        for _ in range(4):
-            recovery.monotonic.return_value += 2 * recovery.LOCKED_TABLE_RETRY_SECONDS
-            with suppress(LockTimeout):
+        outage_count = 0
+        for _ in range(10):
+            try:
                 harness.parts.loop.step()
+            except LockTimeout:
+                outage_count += 1
+                recovery.monotonic.return_value += 2 * recovery.LOCKED_TABLE_RETRY_SECONDS
+        assert outage_count
         assert harness.statuses(due) == ["applied"]
 
 
