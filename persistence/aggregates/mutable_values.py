@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from copy import deepcopy
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy import event
 from sqlalchemy.orm import InstanceState, Session
@@ -11,6 +11,13 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.identity_map import IMMUTABLE_TYPES
+
+
+class _Stored(NamedTuple):
+    """A value that was loaded or flushed, and a copy of how it was then."""
+
+    value: object
+    copy: object
 
 
 class StoredValues:
@@ -22,48 +29,41 @@ class StoredValues:
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._copies: dict[InstanceState[Any], dict[str, Any]] = {}
-        self._flushed: set[InstanceState[Any]] = set()
+        self._stored: dict[InstanceState[Any], dict[str, _Stored]] = {}
 
     def remember(self, state: InstanceState[Any]) -> None:
         """Copy the values of a row that was just loaded."""
-        if not self._copies:
+        if not self._stored:
             event.listen(self._session, "before_flush", self._note_flush)
-            event.listen(self._session, "after_soft_rollback", self._forget_flushed)
-        self._flushed.discard(state)
-        self._copies[state] = {}
-        self._copy(state, _mutable_columns(state))
+        self._stored[state] = _copy_values(state)
 
-    def flag_changes(self, state: InstanceState[Any]) -> list[str]:
-        """Have the next flush write the values that may have changed, and return their names."""
-        copies = self._copies.get(state, {})
-        changed = [
-            name
-            for name in _mutable_columns(state)
-            if name not in copies or not is_same_value(copies[name], state.dict[name])
-        ]
-        for name in changed:
-            flag_modified(state.obj(), name)
-        return changed
-
-    def _copy(self, state: InstanceState[Any], names: list[str]) -> None:
-        for name in names:
-            self._copies[state].pop(name, None)
-            with suppress(TypeError):  # Python cannot copy every object.
-                self._copies[state][name] = deepcopy(state.dict[name])
+    def flag_changes(self, state: InstanceState[Any]) -> None:
+        """Have the next flush write the values that may have changed."""
+        stored = self._stored.get(state, {})
+        for name in _mutable_columns(state):
+            if name not in stored or _may_differ(state, name, stored[name]):
+                flag_modified(state.obj(), name)
 
     def _note_flush(self, *_: Any) -> None:
-        for state, copies in self._copies.items():
+        for state in self._stored:
             if state.modified and state.persistent:
-                self._flushed.add(state)
-                for name in copies.keys() - _mutable_columns(state):  # It was set to None.
-                    del copies[name]
-                self._copy(state, self.flag_changes(state))
+                self.flag_changes(state)
+                self._stored[state] = _copy_values(state)
 
-    def _forget_flushed(self, *_: Any) -> None:
-        for state in self._flushed:
-            self._copies[state] = {}
-        self._flushed.clear()
+
+def _copy_values(state: InstanceState[Any]) -> dict[str, _Stored]:
+    stored = {}
+    for name in _mutable_columns(state):
+        with suppress(TypeError):  # Python cannot copy every object.
+            stored[name] = _Stored(state.dict[name], deepcopy(state.dict[name]))
+    return stored
+
+
+def _may_differ(state: InstanceState[Any], name: str, stored: _Stored) -> bool:
+    value = state.dict[name]
+    before_assignment = state.committed_state.get(name, value)
+    was_loaded_again = before_assignment is not stored.value  # by a refresh, or after a rollback
+    return was_loaded_again or not is_same_value(stored.copy, value)
 
 
 def untracked_attributes(state: InstanceState[Any]) -> Iterator[str]:

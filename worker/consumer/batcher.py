@@ -205,8 +205,10 @@ class Batcher:
                 result = self._processor.apply(batch, policy)
         except PersistenceError as error:
             return self._recover(pending, batch, policy, error, monotonic() - started_at)
+        seconds = monotonic() - started_at
+        self._locks.note_commit(policy, seconds)
         if result:
-            pending.sizer.note_duration(len(result.settled), monotonic() - started_at)
+            pending.sizer.note_duration(len(result.settled), seconds)
         self._acknowledge_and_note(pending, result)
         self._tried = recovery.after_commit(
             self._tried, has_pending_commands=self._has_pending_commands

@@ -64,6 +64,7 @@ FIRST_LOCK_WAIT_SECONDS = 0.2
 FURTHER_LOCK_WAIT_SECONDS = 0.35
 MIN_SKIP_SECONDS = 0.5
 MAX_SKIP_SECONDS = 8.0
+LONG_WAITS_SECONDS = 1.0  # A batch that begins so soon after a long wait may wait long, too.
 SAME_LOCK_SECONDS = 3.0  # A command that waits for a lock is tried again within this time.
 
 
@@ -299,6 +300,9 @@ class LongLocks:
         """Record that a batch with this policy has waited for a lock in vain."""
         self.note_long_lock()
 
+    def note_commit(self, policy: LockPolicy, seconds: float) -> None:
+        """Record that a batch with this policy was committed after so many seconds."""
+
     def note_long_lock(self) -> None:
         self._skip_locked_until = monotonic() + SKIP_LOCKED_MODE_DURATION_SECONDS
 
@@ -324,6 +328,7 @@ class ActiveConsumerLocks(LongLocks):
     def __init__(self) -> None:
         super().__init__()
         self._first_timeout_at = -inf
+        self._long_waits_since = -inf
         self._long_waits_until = -inf
         self._no_long_waits_until = -inf
 
@@ -350,6 +355,12 @@ class ActiveConsumerLocks(LongLocks):
         pause = min(max(MIN_SKIP_SECONDS, now - self._first_timeout_at), MAX_SKIP_SECONDS)
         self._skip_locked_until = now + pause
 
+    def note_commit(self, policy: LockPolicy, seconds: float) -> None:
+        # A large batch is slow without any lock, so there has to be an end.
+        if policy.timeout is None and seconds > FIRST_LOCK_WAIT_SECONDS:
+            end = self._long_waits_since + SKIP_LOCKED_MODE_DURATION_SECONDS
+            self._long_waits_until = min(monotonic() + LONG_WAITS_SECONDS, end)
+
     def note_long_lock(self) -> None:
         """Do nothing: a command that has waited for long needs a batch that queues."""
 
@@ -357,6 +368,7 @@ class ActiveConsumerLocks(LongLocks):
         now = monotonic()
         if now < self._no_long_waits_until:
             return False
-        self._long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
+        self._long_waits_since = now
+        self._long_waits_until = now + LONG_WAITS_SECONDS
         self._retry_tables_at = dict.fromkeys(self._retry_tables_at, now)
         return True

@@ -99,6 +99,16 @@ def test_a_change_is_repeated_after_its_flush_was_rolled_back(postgresql, create
     assert run(postgresql, (purses, try_twice)) == (2, ["new"])
 
 
+def test_a_value_is_changed_back_after_a_refresh(postgresql, create):
+    def refresh_and_clear(dto, session):
+        session.execute(purses.table.update().values(value=["new"]))
+        session.refresh(dto)
+        dto.value.clear()
+
+    purses = create(sa.ARRAY(sa.Text), list[str], [])
+    assert run(postgresql, (purses, refresh_and_clear)) == (3, [])
+
+
 def test_the_write_of_another_type_does_not_update_a_row_twice(postgresql, create):
     first, second = (create(sa.ARRAY(sa.Text), list[str], [], name=name) for name in "ab")
     assert run(postgresql, (first, append), (second, append)) == (2, ["new"])

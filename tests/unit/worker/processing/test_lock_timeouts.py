@@ -246,3 +246,15 @@ def test_the_active_consumer_waits_long_only_until_that_fails():
     locks.note_timeout(locks.policy())
     assert not locks.try_long_waits()
     assert locks.policy().timeout
+
+
+@pytest.mark.parametrize(("batch_seconds", "end"), [(0.125, 1), (0.5, 30)])
+def test_long_waits_end_when_batches_are_quick_again(monkeypatch, batch_seconds, end):
+    clock = Mock(return_value=0.0)
+    monkeypatch.setattr(recovery, "monotonic", clock)
+    locks = recovery.ActiveConsumerLocks()
+    locks.try_long_waits()
+    while (policy := locks.policy()).timeout is None and clock() < 60:
+        clock.return_value += batch_seconds
+        locks.note_commit(policy, batch_seconds)
+    assert clock() == end
