@@ -328,6 +328,7 @@ class ActiveConsumerLocks(LongLocks):
     def __init__(self) -> None:
         super().__init__()
         self._first_timeout_at = -inf
+        self._timeout_while_skipping = FURTHER_LOCK_WAIT_SECONDS
         self._long_waits_since = -inf
         self._long_waits_until = -inf
         self._no_long_waits_until = -inf
@@ -338,7 +339,7 @@ class ActiveConsumerLocks(LongLocks):
         if now < self._long_waits_until:
             return policy._replace(waits=False, timeout=None)
         if not policy.waits:
-            return policy
+            return policy._replace(timeout=self._timeout_while_skipping)
         is_further = now < self._skip_locked_until + SAME_LOCK_SECONDS
         timeout = FURTHER_LOCK_WAIT_SECONDS if is_further else FIRST_LOCK_WAIT_SECONDS
         return policy._replace(timeout=timeout)
@@ -348,8 +349,10 @@ class ActiveConsumerLocks(LongLocks):
         if policy.timeout is None or now < self._no_long_waits_until:
             self._long_waits_until = -inf
             self._no_long_waits_until = now + SKIP_LOCKED_MODE_DURATION_SECONDS
-        if not policy.waits:
+        if not policy.waits:  # The batch is split now, and each part may meet the same lock.
+            self._timeout_while_skipping = SHORT_LOCK_TIMEOUT_SECONDS
             return
+        self._timeout_while_skipping = FURTHER_LOCK_WAIT_SECONDS
         if policy.timeout == FIRST_LOCK_WAIT_SECONDS:
             self._first_timeout_at = now
         pause = min(max(MIN_SKIP_SECONDS, now - self._first_timeout_at), MAX_SKIP_SECONDS)
