@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any, TypeVar
 from uuid import UUID
 
-from sqlalchemy import Table, text
+from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.aggregate_root import D
@@ -282,7 +282,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """
         if self._database.is_postgresql:
             with translate_driver_errors():
-                self._transaction.execute(text(f"SET LOCAL lock_timeout = {int(seconds * 1000)}"))
+                statement = f"SET LOCAL lock_timeout = {int(seconds * 1000)}"
+                self._transaction.connection.exec_driver_sql(statement)
 
     def commit(self) -> None:
         """Write the pending changes, unless `write` was called, and commit.
