@@ -33,8 +33,8 @@ _PUT_FIRST_IN_SEARCH_PATH = """
 """
 _SCHEMA_EXISTS = "SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = %(schema)s)"
 _SELECT_SEARCHED_SCHEMAS = "SELECT current_schemas(false)"
-# What the search path hides in our schema, each table with the schema that hides it. It leaves out
-# the component's functions, and what is never called by name: a column's sequence, and a trigger.
+# The objects of our schema that the search path hides, each table with the schema of its namesake.
+# The component's functions are left out, and so are trigger functions and the sequences of columns.
 _SELECT_HIDDEN_NAMES = """
     SELECT coalesce(json_object_agg(name, namesake_schema), '{}') FROM (
         SELECT own.relname::text, nspname

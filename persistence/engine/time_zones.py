@@ -1,4 +1,4 @@
-"""Reads PostgreSQL's times in UTC, whatever the time zone of the session is."""
+"""Reads PostgreSQL's times in UTC, also in a session with another time zone."""
 
 from datetime import UTC, datetime
 

@@ -319,7 +319,7 @@ class LongLocks:
 
 
 class ActiveConsumerLocks(LongLocks):
-    """The locks that a consumer meets which works alone, so that each lock is another program's.
+    """Remembers the locks that the active consumer meets, which are always another program's.
 
     It waits only briefly. But a busy row is never free, and only a batch that queues for it gets
     it. So it waits again after a pause, which grows while the timeouts go on.
