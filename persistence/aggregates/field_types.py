@@ -70,7 +70,7 @@ def is_convertible_text(column_type: TypeEngine[Any], hint: Any) -> bool:
 
 @cache
 def find_unfit_columns(dto_class: type) -> list[WrongType]:
-    """Return the fields of a DTO and its parts whose columns give another type."""
+    """Return each field of a DTO or a part that gets another type from its column."""
     problems: list[WrongType] = []
     for mapper in walk_mappers(sa.inspect(dto_class), set()):
         for name, column in mapped_columns(mapper):
@@ -165,7 +165,7 @@ def _loaded_class(plain: TypeEngine[Any]) -> type[Any]:
         return Decimal
     try:
         return object if isinstance(plain, sa.TypeDecorator) else plain.python_type
-    except NotImplementedError:
+    except NotImplementedError:  # A library's type need not name its class.
         return object
 
 

@@ -32,7 +32,7 @@ _KINDS_OF_TYPES = (
 
 
 class _Difference(NamedTuple):
-    """How the database differs from a model, and what helps besides correcting one of the two."""
+    """A difference between the database and a model, with further advice if there is any."""
 
     description: str
     advice: str = ""

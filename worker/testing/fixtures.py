@@ -134,7 +134,7 @@ def wire(request: pytest.FixtureRequest, aggregates: str, world_database_url: ob
 
 @pytest.fixture(scope="session")
 def _omissions() -> dict[str, list[str]]:
-    """What each template lacks of the application's tables, and why."""
+    """The application's tables that each template lacks, each with the cause."""
     return defaultdict(list)
 
 

@@ -3,6 +3,8 @@
 import logging
 from contextlib import closing
 from datetime import UTC, datetime
+from threading import Event
+from unittest.mock import Mock
 
 import psycopg
 import pytest
@@ -10,7 +12,7 @@ import sqlalchemy as sa
 
 from persistence.engine import poolers
 from persistence.engine.database import Database
-from persistence.engine.errors import StatementRefused, UnsuitableDatabase
+from persistence.engine.errors import NoAnswer, StatementRefused, UnsuitableDatabase
 from persistence.engine.locks import LockSession, create_inter_process_lock
 from persistence.schema.migrating import migrate
 from tests.support.host import SETTINGS, unfriendly_host
@@ -69,22 +71,23 @@ def test_a_reader_has_its_settings_in_each_transaction_of_a_shared_session(poole
             session.listen("due")
 
 
-def test_a_pooler_that_is_full_for_a_while_is_not_taken_for_one_of_whole_sessions(
-    postgresql_database, monkeypatch
-):
-    connect_again = poolers._connect_again
+def test_a_full_pool_proves_nothing_if_our_own_query_had_to_wait_too(monkeypatch):
+    """A real pooler gives us the same session after such a wait only by chance, so this is fake."""
+    own, other, has_timed_out = Mock(), Mock(closed=False), Event()
 
-    def fill_the_pool(connection):
-        application.pgconn.send_query(b"SELECT pg_sleep(1.5)")
-        return connect_again(connection)
+    def time_out(_):
+        other.closed = True
+        has_timed_out.set()
+        raise NoAnswer("no answer")
 
-    monkeypatch.setattr(poolers, "_connect_again", fill_the_pool)
-    with (
-        pgbouncer(postgresql_database, "transaction", pool_size=1) as url,
-        closing(psycopg.connect(url.replace("+psycopg", ""))) as application,
-        closing(Database(url).open_session()) as session,
-    ):
-        assert session.is_shared
+    def answer_late(_):
+        assert own.query_scalar.call_count == 1 or has_timed_out.wait(10)
+        return 7
+
+    own.query_scalar.side_effect, other.query_scalar.side_effect = answer_late, time_out
+    monkeypatch.setattr(poolers, "_connect_again", lambda _: other)
+
+    assert poolers.is_shared(own)
 
 
 def test_no_lock_is_taken_in_a_shared_session(pooled):
@@ -136,6 +139,23 @@ def test_a_session_takes_the_zone_of_its_url_and_reads_every_time_in_utc(host, z
             assert repr(session.query_scalar("SELECT %(time)s", {"time": time})) == repr(time)
         with pytest.raises(psycopg.DataError, match="infinity"):
             session.query_scalar("SELECT CAST('infinity' AS timestamptz)")
+
+
+def test_a_name_in_the_options_of_the_url_is_kept(postgresql_database):
+    with Database(f"{postgresql_database}?options=-capplication_name%3Dmine") as database:
+        assert database.read(sa.text("SHOW application_name")) == [("mine",)]
+
+
+def test_a_shared_session_reads_committed_rows_whatever_the_default_is(postgresql_database):
+    name = sa.make_url(postgresql_database).database
+    with connect(postgresql_database) as direct:
+        direct.exec_driver_sql(
+            f"ALTER DATABASE {name} SET default_transaction_isolation = serializable"
+        )
+    with pgbouncer(postgresql_database, "transaction") as url, Database(url) as database:
+        for _ in range(2):
+            assert database.read(sa.text("SHOW transaction_isolation")) == [("read committed",)]
+            database.read_without_transaction(sa.text("SELECT 1"))
 
 
 def test_our_functions_stay_in_our_schema(host, make_system):
