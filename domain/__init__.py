@@ -6,6 +6,7 @@ This package uses the standard library only, and does no input or output.
 from domain import _old_paths
 from domain.aggregate_root import AggregateRoot
 from domain.command_handler import Change, CommandHandler, Listener, handles
+from domain.context import CommandContext
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
@@ -29,6 +30,7 @@ __all__ = [
     "Change",
     "Command",
     "CommandAccepted",
+    "CommandContext",
     "CommandHandler",
     "CommandID",
     "DomainError",

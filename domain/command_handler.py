@@ -17,6 +17,7 @@ from typing import (
 )
 
 from domain.aggregate_root import A, HasID
+from domain.context import CommandContext
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
 from domain.introspection.annotations import qualified_class_name
@@ -168,6 +169,8 @@ class CommandHandler(Generic[A]):
         repository: Loads aggregates in the transaction of the current command.
         now: The time at which the command is applied, in UTC and by the database's clock. `after`
             in `Change.then` counts from it. In a scenario, it is `world.now`.
+        context: The `CommandContext` of the running command, which tells who has sent it. A unit
+            test may assign one. An attribute of your own with this name takes its place.
         events: The classes of the public events. List those that the project defines itself, and
             those of other aggregates that the handler changes. The rest is generated and appended.
 
@@ -183,8 +186,10 @@ class CommandHandler(Generic[A]):
 
     if TYPE_CHECKING:
         now: datetime
+        context: CommandContext
     else:
         now = FallbackAttribute(lambda handler: handler.repository.now())
+        context = FallbackAttribute(lambda handler: handler.repository.command_context())
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
     _event_factories: ClassVar[dict[type[Any], "_PublicEventFactory"]] = {}

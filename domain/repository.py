@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 from typing import Generic
 
 from domain.aggregate_root import A
+from domain.context import CommandContext
 from domain.exceptions import AlreadyExists, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
@@ -80,6 +81,16 @@ class Repository(ABC, Generic[A]):
             The time in UTC. Without a database, that of the system's clock.
         """
         return datetime.now(UTC)
+
+    def command_context(self) -> CommandContext:
+        """Tell who has sent the current command.
+
+        A command handler reads it as `self.context`.
+
+        Returns:
+            The context. Without a database, that of a first attempt without headers.
+        """
+        return CommandContext()
 
     def get(self, aggregate_id: AggregateId) -> A:
         """Load an aggregate that must exist.

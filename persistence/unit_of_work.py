@@ -4,13 +4,15 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime
 from functools import partial
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 from uuid import UUID
 
 from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError, SQLAlchemyError
 
 from domain.aggregate_root import D
+from domain.context import CommandContext
+from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
 from domain.plain_errors import cause_of_error, plain_error
 from persistence.aggregates.columns_map import (
@@ -48,6 +50,10 @@ from persistence.waiting.wait_lists import WaitListHead, read_wait_list_heads
 T = TypeVar("T")
 
 
+class NoRunningCommand(AttributeError):
+    """`context` was read between commands. A constructor may ask for it with `hasattr`."""
+
+
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     """The database transaction in which a batch of commands is applied.
 
@@ -65,6 +71,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             to abort the transaction.
 
     Attributes:
+        context: The `CommandContext` of the running command. Read it in the listener itself: its
+            factory is called once for a whole batch.
         follow_ups: The follow-ups that the current command has scheduled, not yet encoded.
         uses_savepoints: Whether each command runs in a savepoint.
         inbox: The record of the commands that were processed.
@@ -85,6 +93,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         ```
     """
 
+    if TYPE_CHECKING:
+        context: CommandContext
+    else:
+        context = FallbackAttribute(lambda unit: unit.command_context())
+
     def __init__(
         self, database: Database, component: str, alive: Callable[[], None] = lambda: None
     ) -> None:
@@ -96,6 +109,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.uses_savepoints = False
         self._is_written = False
         self._batch_time: datetime | None = None
+        self._build_context: Callable[[], CommandContext] | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
         self._saved_events: list[SavedEvent] = []  # of the current command
         self.follow_ups: list[FollowUp] = []
@@ -107,6 +121,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         # Drop the references, so that a reference cycle cannot keep the batch in memory.
+        self._build_context = None
         self._saved_events.clear()
         self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
@@ -156,6 +171,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Return the time from which the delays of follow-ups count: a handler's `now`."""
         return self._batch_time or self.now()
 
+    def command_context(self) -> CommandContext:
+        """Return the context of the running command, or raise `NoRunningCommand`."""
+        if self._build_context is None:
+            raise NoRunningCommand(
+                "No command is running, so there is no `context`. A handler, a listener or a"
+                " dependency is created for a whole batch: read `context` when it is called."
+            )
+        return self._build_context()
+
     def identity_map(
         self, dto_class: type[D], name: str, *, removable: bool = False
     ) -> IdentityMap[D]:
@@ -186,8 +210,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 self._identity_maps[dto_class] = ObjectsMap(self.session, *arguments)
         return self._identity_maps[dto_class]
 
-    def command(self) -> AbstractContextManager[None]:
+    def command(
+        self, build_context: Callable[[], CommandContext] = CommandContext
+    ) -> AbstractContextManager[None]:
         """Begin one command of the batch, so that its changes can be undone without the others'.
+
+        Args:
+            build_context: Called whenever the command's `context` is read.
 
         Returns:
             A context manager that undoes the command's changes if its block raises.
@@ -198,6 +227,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             CommandRefused: From the block, if savepoints are on and the database rejected the
                 command's writes.
         """
+        self._build_context = build_context
         self._saved_events.clear()
         self.follow_ups.clear()
         for identity_map in self._identity_maps.values():

@@ -9,7 +9,6 @@ from domain import QueryHandler
 from domain.ids import AggregateId, aggregate_uuid
 from domain.messages import CancelCommand, Command
 from persistence.engine.database import Database
-from persistence.schema.number_check import install_number_column_check
 from persistence.unit_of_work import UnitOfWork
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
@@ -258,6 +257,9 @@ class Component:
             order = orders.get(order_id)  # an OrderView
             ```
         """
+        # Imported here, because it loads Alembic, which a `Client` does not need.
+        from persistence.schema.number_check import install_number_column_check  # noqa: PLC0415
+
         aggregate = self.aggregate_with_name_or_view(name)
         install_number_column_check(database)
         return QueryHandler(aggregate.views(database))

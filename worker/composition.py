@@ -8,7 +8,6 @@ import schemas.builtin
 from domain.messages import Command
 from persistence.aggregates.field_types import warn_of_unfit_columns
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
-from persistence.schema.foreign_tables import check_foreign_mappings
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
@@ -122,6 +121,9 @@ def check_aggregate_classes(settings: Settings) -> None:
         MappingError: A DTO does not fit its table.
         UnsuitableDatabase: The kind of database cannot hold a table that others migrate.
     """
+    # Imported here, because it loads Alembic, which a `Client` does not need.
+    from persistence.schema.foreign_tables import check_foreign_mappings  # noqa: PLC0415
+
     definition = import_definition()
     build_message_catalogue(definition)
     with settings.open_database() as database:  # no connection is opened

@@ -53,12 +53,20 @@ def parse_annotation(hint: Any) -> ParsedAnnotation:
     """
     layers = list(_iter_annotation_layers(hint))
     meta: dict[str, Any] = {}
-    for layer in reversed(layers):
-        extras = get_args(layer)[1:] if get_origin(layer) is Annotated else ()
-        for extra in extras:
-            if isinstance(extra, Meta):
-                meta |= {name: value for name, value in vars(extra).items() if value is not None}
+    for extra in _extras_of_layers(layers):
+        if isinstance(extra, Meta):
+            meta |= {name: value for name, value in vars(extra).items() if value is not None}
     return ParsedAnnotation(layers[-1], meta, any(map(_is_optional_annotation, layers)))
+
+
+def annotation_extras(hint: Any) -> list[Any]:
+    """Return the objects that `Annotated` adds to the plain type, the innermost first."""
+    return _extras_of_layers(list(_iter_annotation_layers(hint)))
+
+
+def _extras_of_layers(layers: list[Any]) -> list[Any]:
+    annotated = (layer for layer in reversed(layers) if get_origin(layer) is Annotated)
+    return [extra for layer in annotated for extra in get_args(layer)[1:]]
 
 
 def newtype_wrappers_of(hint: Any) -> list[NewType]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, TypeVar
 
-from domain import Repository
+from domain import CommandContext, Repository
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
 from domain.messages import Event
@@ -32,6 +32,7 @@ class ORMRepository(Repository[A]):
     name: str  # the public name of the type
     _follow_ups: list[FollowUp] = field(default_factory=list)  # the list of the unit of work
     _clock: Callable[[], datetime] | None = None
+    _read_context: Callable[[], CommandContext] = CommandContext
 
     def lock(self, ids: Iterable[AggregateId], *, wait: bool = True) -> set[AggregateId]:
         """Lock and load aggregates. Without `wait`, skip and return the ids locked by others."""
@@ -59,6 +60,9 @@ class ORMRepository(Repository[A]):
 
     def now(self) -> datetime:
         return self._clock() if self._clock else super().now()
+
+    def command_context(self) -> CommandContext:
+        return self._read_context()
 
     def schedule(self, follow_ups: Sequence[FollowUp]) -> None:
         self._follow_ups.extend(follow_ups)

@@ -7,6 +7,7 @@ import os
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
+from pkgutil import iter_modules
 from types import ModuleType
 
 _FRAMEWORK_PACKAGE_NAMES = ("domain", "schemas", "persistence", "worker")
@@ -51,6 +52,19 @@ def source_folder() -> Path:
         return Path(__file__).parents[2]
     depth = module.__name__.count(".") + hasattr(module, "__path__")
     return Path(module.__file__ or "").parents[depth]
+
+
+def source_package_names() -> set[str]:
+    """Return the project's package, and those beside it unless that folder holds libraries."""
+    name = project_package_name()
+    if name is None:
+        return set(_FRAMEWORK_PACKAGE_NAMES)
+    if not getattr(import_aggregates_module(), "__file__", None):
+        return {name}
+    folder = source_folder()
+    if any(folder.glob("*.dist-info")):
+        return {name}
+    return {name, *(module.name for module in iter_modules([str(folder)]))}
 
 
 def cli_program_name() -> str:

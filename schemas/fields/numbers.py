@@ -158,8 +158,8 @@ class Decimal(Field[decimal.Decimal]):
         with decimal.localcontext(_UNLIMITED_CONTEXT):
             self._smallest_unit = decimal.Decimal(1).scaleb(-places)
             largest = (10**digits - 1) * self._smallest_unit
-            self._min = decimal.Decimal(-largest if min is None else min)
-            self._max = decimal.Decimal(largest if max is None else max)
+            self._min = decimal.Decimal(str(-largest if min is None else min))
+            self._max = decimal.Decimal(str(largest if max is None else max))
             self._pattern = re.compile(decimal_range_pattern(self._min, self._max, places))
             example = decimal.Decimal("12.5").quantize(self._smallest_unit, decimal.ROUND_DOWN)
         self._example = f"{sorted((self._min, example, self._max))[1]:f}"

@@ -298,6 +298,46 @@ def parse_correlation_header_names(text: str) -> tuple[str, ...]:
     return names
 
 
+def checked_sender_headers(headers: object) -> dict[str, str | int]:
+    """Return a copy of the headers that a caller adds to a command. None stands for none.
+
+    Raises:
+        TypeError: It is no mapping of names to text or integers.
+        ValueError: A name is invalid or reserved, or a handler would not get a value as it is.
+    """
+    if headers is None:
+        return {}
+    if not isinstance(headers, Mapping):
+        raise TypeError(f"headers must be a mapping, not {type(headers).__name__}.")
+    if len(headers) > MAX_CORRELATION_HEADERS:
+        raise ValueError(f"A command may have at most {MAX_CORRELATION_HEADERS} headers of yours.")
+    return {_checked_name(name): _checked_value(name, value) for name, value in headers.items()}
+
+
+def _checked_name(name: object) -> str:
+    if not isinstance(name, str) or not _VALID_HEADER_NAME_PATTERN.fullmatch(name):
+        raise ValueError(
+            f"{name!r} is no name of a header. Use up to {MAX_HEADER_NAME_BYTES} letters, digits,"
+            " dots, dashes and underscores, as in user-id."
+        )
+    is_interpreted = name in (*_ALWAYS_KEPT_HEADERS, UNREADABLE_HEADER_MARKER)
+    if is_interpreted or _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
+        raise ValueError(f"The header {name} has a meaning of its own, and cannot be set this way.")
+    return str.__str__(name)
+
+
+def _checked_value(name: str, value: object) -> str | int:
+    if isinstance(value, bool) or not isinstance(value, str | int):
+        raise TypeError(f"The header {name} must be a str or an int, not {type(value).__name__}.")
+    plain = str.__str__(value) if isinstance(value, str) else int(value)  # It may be an enum.
+    if to_storable_scalar(plain) != plain:
+        raise ValueError(
+            f"The header {name} must be an integer of 64 bits, or at most 1,024 bytes of valid text"
+            " without NUL."
+        )
+    return plain
+
+
 def select_correlation_headers(headers: dict[str, Any], names: Sequence[str]) -> dict[str, Any]:
     """Return those of the named headers whose values are text or integers."""
     if not headers:

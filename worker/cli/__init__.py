@@ -30,7 +30,10 @@ def main() -> None:
         cli(prog_name=cli_program_name(), obj=set_up_process)
     except Exception as error:
         from worker.cli.errors import exit_with_error, message_for_user_fixable_error  # noqa: PLC0415
+        from worker.runtime.error_records import report_fatal_error  # noqa: PLC0415
 
+        if is_service:
+            report_fatal_error(error)
         if is_service and message_for_user_fixable_error(error) is None:
             raise  # a bug: its traceback belongs in the service's log
         exit_with_error(error)

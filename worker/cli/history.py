@@ -60,6 +60,8 @@ def _describe_details(history: History, entry: HistoryEntry) -> Iterator[str]:
         yield f"run of the schedule {entry.schedule}"
     if entry.cause_id and not entry.depth:
         yield f"follow-up of {entry.cause_id}"
+    if entry.headers:
+        yield ", ".join(f"{name} {value}" for name, value in entry.headers.items())
     if entry.due_at:
         yield f"due at {format_utc_time(entry.due_at)}"
     yield from filter(None, [describe_attempts(entry), entry.reason])

@@ -23,14 +23,16 @@ from worker.amqp.declarations import shard_exchange, subscription_queue_declarat
 from worker.amqp.topology import declare_subscription_queue
 from worker.cli.errors import explain_missing_package_extra
 from worker.cli.migrate import migrate_database
-from worker.cli.resources import load_settings_and_logging, open_read_only_database
+from worker.cli.resources import load_settings_and_logging, open_read_only_database, start_project
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
 from worker.consumer.queue_claims import claim_queues
+from worker.definition.code_warnings import code_warnings
 from worker.definition.shard_checks import shard_warnings
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
+from worker.runtime.error_records import flush_reports, report_fatal_error
 from worker.runtime.exceptions import (
     BrokerUnavailable,
     SettingsError,
@@ -160,7 +162,8 @@ def run_tasks(**supervisor_options: Any) -> None:
     """Run the stored tasks in this process until it is stopped."""
     try:
         _run_with_metrics_and_watchdog(TaskProcess, ROLE_TASKS, "tasks", **supervisor_options)
-    except TaskThreadsStuck:
+    except TaskThreadsStuck as error:
+        report_fatal_error(error)
         exit_immediately(HUNG_EXIT_CODE)
 
 
@@ -183,7 +186,7 @@ def _run_with_metrics_and_watchdog(
         pulse_descriptor: The pipe on which this process shows the supervisor that it is alive.
         process_name: The name that the supervisor has assigned, such as `consume-1`.
     """
-    settings = load_settings_and_logging(process_name or command_name)
+    settings = start_project(process_name or command_name)
     component_name = settings.component_name
     stop = StopFlag(settings.drain_timeout, supervisor_pid)
     stop.install_signal_handlers()
@@ -194,6 +197,8 @@ def _run_with_metrics_and_watchdog(
     if role != ROLE_RELAY:
         for warning in shard_warnings(component.definition, settings.shard_keys):
             log.warning(warning)
+        for advice in code_warnings(component.definition):
+            log.warning(str(advice))
     if not component.database.is_postgresql:
         install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)
@@ -249,6 +254,7 @@ def _run_with_metrics_and_watchdog(
             presence.stop()
             metrics.summary.log_and_reset()
             component.tracing.finish()
+    flush_reports()
     exit_if_threads_remain()
 
 

@@ -3,12 +3,14 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+from persistence.config.project import source_package_names
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli.shared_options import user_name_for_audit_log
-from worker.composition import compose
+from worker.composition import compose, import_definition
 from worker.operations.actions import OperatorActions
+from worker.runtime import standard_logging
 from worker.runtime.logger import configure_logs
 from worker.settings import Settings, read_settings
 
@@ -20,7 +22,22 @@ def load_settings_and_logging(process_name: str | None = None) -> Settings:
         process_name: The name that identifies this process in each log line.
     """
     settings = read_settings()
-    configure_logs(settings.log_level, settings.log_format, process_name)
+    configure_logs(settings.log_level, settings.log_format, process_name, source_package_names())
+    return settings
+
+
+def start_project(process_name: str) -> Settings:
+    """Read the settings, configure logging, and call the functions in `ON_START`."""
+    settings = read_settings()
+    packages = source_package_names()
+    forwarder = configure_logs(settings.log_level, settings.log_format, process_name, packages)
+    definition = import_definition()
+    packages |= {name.partition(".")[0] for name in definition.code_module_names if name}
+    try:
+        for function in definition.on_start:
+            function()
+    finally:  # The project may have configured `logging` since.
+        standard_logging.connect(forwarder, settings.log_level, packages)
     return settings
 
 

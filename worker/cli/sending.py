@@ -15,6 +15,7 @@ from schemas.errors import Undecodable
 from schemas.fields.json_numbers import parse_json_float
 from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import Destination
+from worker.amqp.wire import checked_sender_headers
 from worker.cli import printing
 from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines
 from worker.cli.resources import load_settings_and_logging
@@ -36,10 +37,12 @@ def send_commands(
     fields: tuple[str, ...],
     file: IO[bytes] | None,
     version: int,
+    header_arguments: tuple[str, ...],
     wait: bool,
     timeout_seconds: float,
 ) -> None:
     """Validate and publish commands, and exit with status 1 if any of them did not succeed."""
+    headers = _parse_header_arguments(header_arguments)
     settings = load_settings_and_logging()
     actor = user_name_for_audit_log()
     component = compose(settings)
@@ -57,7 +60,7 @@ def send_commands(
     with settings.open_broker("send") as broker:
         on_outcome = report.add_outcome if wait else None
         destination = Destination(settings.command_queue, settings.command_exchange)
-        sender = CommandSender(broker, destination, report.add_confirm, on_outcome)
+        sender = CommandSender(broker, destination, report.add_confirm, on_outcome, headers)
         if command:
             sender.send(command)
             _wait_for_confirms_and_outcomes(
@@ -177,3 +180,18 @@ def _parse_field_argument(argument: str) -> tuple[str, Any]:
         raise click.UsageError(
             f"{value!r} is not JSON. To send a string, use = instead of :=."
         ) from error
+
+
+def _parse_header_arguments(arguments: tuple[str, ...]) -> dict[str, str | int]:
+    headers = {}
+    for argument in arguments:
+        name, equals_sign, value = argument.partition("=")
+        if not equals_sign:
+            raise click.UsageError(f"--header {argument!r} is not NAME=TEXT.")
+        if name in headers:
+            raise click.UsageError(f"--header {name!r} is given twice.")
+        headers[name] = value
+    try:
+        return checked_sender_headers(headers)
+    except ValueError as error:
+        raise click.UsageError(f"--header: {error}") from error

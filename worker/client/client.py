@@ -2,6 +2,7 @@
 
 import os
 import weakref
+from collections.abc import Mapping
 from datetime import datetime
 from threading import TIMEOUT_MAX
 from typing import Self
@@ -66,6 +67,7 @@ class Client:
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
         correlation_id: str | None = None,
+        headers: Mapping[str, str | int] | None = None,
     ) -> None:
         """Send a command, and return when the broker has confirmed that it is in the queue.
 
@@ -75,6 +77,8 @@ class Client:
             expected_version: Reject the command unless its aggregate has this version.
             deliver_at: Apply the command at this time, which must have a time zone.
             correlation_id: Copied to all events of the command. By default, its `command_id`.
+            headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
+                `CORRELATION_HEADERS` names.
 
         Raises:
             TimeoutError: The time is over. The command may still take effect: send the same
@@ -85,7 +89,9 @@ class Client:
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """
-        message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
+        message = self._encoder.encode(
+            command, expected_version, deliver_at, correlation_id, headers
+        )
         self._perform(Request(message, wants_outcome=False), _checked_timeout(timeout))
 
     def call(
@@ -96,6 +102,7 @@ class Client:
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
         correlation_id: str | None = None,
+        headers: Mapping[str, str | int] | None = None,
     ) -> Outcome:
         """Send a command, and wait for its outcome.
 
@@ -106,6 +113,8 @@ class Client:
             deliver_at: Apply the command at this time, which must have a time zone. The outcome
                 arrives only then.
             correlation_id: Copied to all events of the command. By default, its `command_id`.
+            headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
+                `CORRELATION_HEADERS` names.
 
         Returns:
             The outcome, also of a command that was rejected or has failed. A command that was sent
@@ -120,7 +129,9 @@ class Client:
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
         """
-        message = self._encoder.encode(command, expected_version, deliver_at, correlation_id)
+        message = self._encoder.encode(
+            command, expected_version, deliver_at, correlation_id, headers
+        )
         request = Request(message, wants_outcome=True)
         self._perform(request, _checked_timeout(timeout))
         assert request.reply is not None

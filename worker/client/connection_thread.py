@@ -7,6 +7,7 @@ from threading import Event, RLock, Thread, current_thread
 
 from worker.amqp.broker import Broker
 from worker.amqp.command_channel import Destination, explain_missing_exchange, is_user_id_refusal
+from worker.amqp.pika_logs import drop_pika_records_of
 from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
 from worker.client.requests import OpenRequests, Request
 from worker.client.session import Session
@@ -16,6 +17,7 @@ from worker.settings import Settings
 FIRST_RECONNECT_DELAY_SECONDS = 0.05
 MAX_RECONNECT_DELAY_SECONDS = 1.0
 CLOSE_WAIT_SECONDS = 2.0  # A silent broker must not delay the caller. The thread ends later then.
+THREAD_NAME = "worker.Client"
 _WAKE_UP_READ_BYTES = 4096
 
 # The client runs in a project's own program, which does not configure the worker's logger.
@@ -87,8 +89,9 @@ class ConnectionThread:
     def _start_once(self) -> None:
         with self._lock:
             if self._thread is None:
+                drop_pika_records_of(THREAD_NAME)
                 # A daemon, so that a program can exit without closing its client.
-                thread = Thread(target=self._run, name="worker.Client", daemon=True)
+                thread = Thread(target=self._run, name=THREAD_NAME, daemon=True)
                 thread.start()
                 self._thread = thread
 

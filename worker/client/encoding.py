@@ -1,5 +1,6 @@
 """Checks a command object and the options of a call, and converts them to a message."""
 
+from collections.abc import Mapping
 from datetime import UTC, datetime
 from uuid import UUID
 
@@ -10,7 +11,11 @@ from domain.messages import Command, InternalCommand
 from schemas.codec import MessageCodec
 from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import CommandMessage
-from worker.amqp.wire import EXPECTED_VERSION_HEADER, MAX_AMQP_PROPERTY_BYTES
+from worker.amqp.wire import (
+    EXPECTED_VERSION_HEADER,
+    MAX_AMQP_PROPERTY_BYTES,
+    checked_sender_headers,
+)
 from worker.definition.component import ComponentDefinition
 from worker.processing.headers import DELIVER_AT_HEADER
 from worker.processing.ownership import routing_key_of
@@ -46,6 +51,7 @@ class CommandEncoder:
         expected_version: int | None,
         deliver_at: datetime | None,
         correlation_id: str | None,
+        own_headers: Mapping[str, str | int] | None,
     ) -> CommandMessage:
         """Build the message of a command, with the trace context of the calling thread.
 
@@ -55,7 +61,7 @@ class CommandEncoder:
         """
         self._check_class(command)
         _check_command_id(command)
-        headers: dict[str, str | int] = {}
+        headers = checked_sender_headers(own_headers)
         if expected_version is not None:
             _check_expected_version(expected_version)
             headers[EXPECTED_VERSION_HEADER] = int(expected_version)

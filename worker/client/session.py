@@ -17,7 +17,8 @@ _BLOCKED_REASON = "the broker blocks publishers, because it is short of memory o
 _UNCONFIRMED_REASON = "the broker has not confirmed it"
 _NO_OUTCOME_REASON = (
     "the broker has accepted it, but no outcome has arrived; the consumer or the relay may be"
-    " stopped, or the command waits for its date or for a retry"
+    " stopped, or the command waits for its date, for a retry, or for a lock on its row, which an"
+    " open transaction of the caller itself may hold"
 )
 _ID_IN_USE_REASON = "another command with this command_id and other content has no outcome yet"
 

@@ -79,7 +79,7 @@ class Redactor:
         return {name: value for name, value in parameters.items() if name not in hidden}
 
     def redact_history(self, history: History) -> History:
-        """Return a timeline without the bodies, reasons and errors that the user may not see."""
+        """Return a timeline without the bodies, headers and errors that the user may not see."""
         if self.may_see_bodies:
             return history
         entries = [
@@ -87,6 +87,7 @@ class Redactor:
                 entry,
                 error=None,  # It may be of any kind, and so begin with a sender's text.
                 reason=None,
+                headers={},
                 events=[replace(event, body=None) for event in entry.events],
             )
             for entry in history.entries

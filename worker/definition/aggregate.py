@@ -177,7 +177,12 @@ class Aggregate:
         self.mapping.apply()
         dtos = unit_of_work.identity_map(self.mapping.dto, self.name, removable=self.removable)
         return ORMRepository(
-            dtos, self.aggregate, self.name, unit_of_work.follow_ups, unit_of_work.batch_time
+            dtos,
+            self.aggregate,
+            self.name,
+            unit_of_work.follow_ups,
+            unit_of_work.batch_time,
+            unit_of_work.command_context,
         )
 
     def views(self, database: Database) -> SQLViews[Any]:

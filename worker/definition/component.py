@@ -1,14 +1,14 @@
 """The parts that a project lists in its `component.py`, and the checks that span them."""
 
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from types import ModuleType
 from typing import Any
 
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import qualified_class_name
-from domain.introspection.functions import called_function
+from domain.introspection.functions import called_function, check_is_synchronous
 from domain.messages import Command, Task
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
@@ -36,6 +36,7 @@ class ComponentDefinition:
         schedules: The entries of `SCHEDULES`.
         subscriptions: The entries of `SUBSCRIPTIONS`.
         reactions: The functions in `REACTIONS`.
+        on_start: The functions in `ON_START`.
     """
 
     aggregates: tuple[Aggregate, ...]
@@ -43,6 +44,7 @@ class ComponentDefinition:
     schedules: tuple[Schedule, ...] = ()
     subscriptions: tuple[Subscription, ...] = ()
     reactions: tuple[Reaction, ...] = ()
+    on_start: tuple[Callable[[], object], ...] = ()
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
@@ -56,6 +58,16 @@ class ComponentDefinition:
     def mappings(self) -> list[Mapping]:
         """The mapping of each aggregate to its table."""
         return [entry.mapping for entry in self.aggregates]
+
+    @property
+    def code_module_names(self) -> list[str]:
+        """The names of the modules that define its handlers and functions."""
+        code: list[Any] = [entry.handler for entry in self.aggregates]
+        code += self.task_handlers
+        code += [called_function(each.function) for each in self.schedules]
+        code += [called_function(each.function) for each in self.subscriptions]
+        code += [called_function(each.function) for each in self.reactions]
+        return [getattr(each, "__module__", None) or "" for each in code]
 
     @property
     def bindings(self) -> list[Binding]:
@@ -72,7 +84,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
     """Read the parts that a module lists.
 
     Raises:
-        DefinitionError: A function in `REACTIONS` has a mistake.
+        DefinitionError: A function in `REACTIONS` or `ON_START` has a mistake.
         SettingsError: The module has no `AGGREGATES`, or a list is not a tuple.
     """
     aggregates = getattr(module, "AGGREGATES", None)
@@ -84,7 +96,19 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         schedules=_read_entries(module, "SCHEDULES"),
         subscriptions=_read_entries(module, "SUBSCRIPTIONS"),
         reactions=tuple(map(Reaction, _read_entries(module, "REACTIONS"))),
+        on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
     )
+
+
+def _checked_start_function(function: object) -> Callable[[], object]:
+    if not callable(function):
+        raise SettingsError(
+            f"ON_START lists a value of the type {type(function).__name__}. List a function that"
+            " takes no argument, without calling it."
+        )
+    name = getattr(called_function(function), "__qualname__", "A function")
+    check_is_synchronous(function, f"{name} in ON_START")
+    return function
 
 
 def _read_entries(module: ModuleType, name: str) -> tuple[Any, ...]:
@@ -147,13 +171,7 @@ def _check_task_types_are_unique(handlers: Iterable[TaskHandlerClass]) -> None:
 def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[ModuleType]:
     """Yield the modules whose code returns follow-ups, and their imports from the same package."""
     modules = [entry.commands for entry in definition.aggregates]
-    handlers: list[Any] = [entry.handler for entry in definition.aggregates]
-    handlers += definition.task_handlers
-    handlers += [called_function(each.function) for each in definition.schedules]
-    handlers += [called_function(each.function) for each in definition.subscriptions]
-    handlers += [called_function(each.function) for each in definition.reactions]
-    module_names = [getattr(each, "__module__", "") for each in handlers]
-    modules += [sys.modules[name] for name in module_names if name in sys.modules]
+    modules += [sys.modules[name] for name in definition.code_module_names if name in sys.modules]
     for module in modules:
         yield module
         package = module.__name__.partition(".")[0]

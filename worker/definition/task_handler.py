@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
 
+from domain.context import CommandContext
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.ids import AggregateId
@@ -27,6 +28,12 @@ from persistence.engine.database import Database
 from persistence.waiting.task_rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
+from worker.definition.advice import Advice
+from worker.definition.async_clients import (
+    describe_shared_clients,
+    explaining_shared_clients,
+    is_coroutine_method,
+)
 from worker.definition.give_up import check_give_up_methods, give_up_methods
 from worker.definition.rate import Rate, check_rate_limit
 from worker.definition.retry_later import raise_if_unanimous
@@ -112,6 +119,8 @@ class TaskHandler(Generic[SettingsT]):
             those of `RETRY_DELAYS`, and the last one repeats. Then the task becomes a dead letter.
         schemas: Schemas and upcasters for tasks whose JSON form you define yourself.
         settings: The project's own settings, as `read_team_settings` has returned them.
+        context: The `CommandContext` of the running task, which tells who has sent the command
+            that caused it. An attribute of your own with this name takes its place.
         database: The database that `queries` reads, for SQL of your own. It refuses to write.
             `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
             projection. All threads of a process share four connections.
@@ -143,12 +152,15 @@ class TaskHandler(Generic[SettingsT]):
     schemas: ClassVar[Sequence[type[CommandSchema]]] = ()
 
     if TYPE_CHECKING:
+        context: CommandContext
         database: Database
         owns: Owns
     else:
+        context = FallbackAttribute(lambda handler: handler._context_of_task)
         database = FallbackAttribute(_database_of)
         owns = FallbackAttribute(_owns_of)
 
+    _context_of_task = CommandContext()
     _methods: ClassVar[dict[type[Task], Callable[[Any, Any], object]]] = {}
     _give_up_methods: ClassVar[dict[type[Task], Callable[[Any, Any, str], object]]] = {}
 
@@ -221,6 +233,11 @@ def event_loop_of(handler: TaskHandler[Any]) -> EventLoop:
     return handler._event_loop_of_tasks
 
 
+def set_context(handler: TaskHandler[Any], context: CommandContext) -> None:
+    """Give a handler the context of its next attempt. The threads that it starts see that too."""
+    object.__setattr__(handler, "_context_of_task", context)  # It may be a frozen dataclass.
+
+
 def call_give_up_method(handler: TaskHandler[Any], task: Task, reason: str) -> list[FollowUp]:
     """Run the method under `@on_give_up` for a task, as `handle` runs that under `@handles`."""
     return _follow_ups_of_call(handler, handler._give_up_methods[type(task)], task, reason)
@@ -232,7 +249,8 @@ def _follow_ups_of_call(
     result = method(handler, *arguments)
     if inspect.isawaitable(result):
         try:
-            result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
+            with explaining_shared_clients(type(handler)):
+                result = event_loop_of(handler).run(result, type(handler).timeout.total_seconds())
         except ExceptionGroup as group:  # `asyncio.TaskGroup` wraps `RetryLater` and refusals.
             raise_if_unanimous(group)
             raise
@@ -241,7 +259,8 @@ def _follow_ups_of_call(
 
 TaskHandlerClass = type[TaskHandler[Any]]
 
-_NAMES_THAT_MAY_BE_HIDDEN = {"database", "owns", "rate_limit"}  # The worker can do without these.
+# The worker can do without these.
+_NAMES_THAT_MAY_BE_HIDDEN = {"context", "database", "owns", "rate_limit"}
 _PUBLIC_NAMES = {name for name in vars(TaskHandler) if name[0] != "_"} - _NAMES_THAT_MAY_BE_HIDDEN
 
 
@@ -269,6 +288,14 @@ def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callab
         *handler._give_up_methods.items(),
     ]
     return [method for handled, method in methods if issubclass(handled, task)]
+
+
+def shared_client_warnings(handler: TaskHandlerClass) -> list[Advice]:
+    """Return a warning for each async client that the threads of a class would share."""
+    methods = methods_for_task(handler, Task)
+    if handler.concurrency == 1 or not any(map(is_coroutine_method, methods)):
+        return []
+    return describe_shared_clients(handler, TaskHandler)
 
 
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:

@@ -6,7 +6,7 @@ writes the audit log.
 
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from enum import StrEnum
@@ -34,7 +34,11 @@ from persistence.stored_messages import OutgoingMessage
 from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from schemas.codec import uuid_or_none
-from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER, message_from_stored_command
+from worker.amqp.wire import (
+    NEW_AGGREGATE_VERSION_HEADER,
+    message_from_stored_command,
+    select_correlation_headers,
+)
 from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
 from worker.operations.events import summarise_event_body
@@ -100,6 +104,7 @@ class HistoryEntry:
         exchange: For a foreign event, where it was published.
         routing_key: Its routing key there.
         schedule: For a run of a schedule, the name of that schedule.
+        headers: Its headers that `CORRELATION_HEADERS` names, such as `user-id`.
         depth: How many of its causes stand above it in the timeline, up to `MAX_DEPTH`.
     """
 
@@ -122,6 +127,7 @@ class HistoryEntry:
     exchange: str | None
     routing_key: str | None
     schedule: str | None
+    headers: Mapping[str, str | int] = field(default_factory=dict)
     depth: int = 0
 
 
@@ -297,6 +303,7 @@ class Historian:
             failed_at=_parse_times(row.details.failed_at),
             error=row.details.error and mask_secrets(row.details.error),
             events=describe_events(row.events, unsent_ids),
+            headers=self._correlation_headers(outcome.headers),
         )
         if command.state == REJECTED:
             return replace(entry, reason=mask_secrets(f"{report['code']}: {report['reason']}"))
@@ -327,7 +334,11 @@ class Historian:
             due_at=None if view.is_running else view.due_at,
             failed_at=_parse_times(decode_attempt(message.headers, view.attempt).history),
             error=view.error or message.headers.get(EARLIER_ERROR_HEADER),
+            headers=self._correlation_headers(message.headers),
         )
+
+    def _correlation_headers(self, headers: dict[str, Any]) -> dict[str, str | int]:
+        return select_correlation_headers(headers, self._component.settings.correlation_headers)
 
     def _begin_entry(self, command: CommandStatus, subject: Subject | None) -> HistoryEntry:
         assert isinstance(command.id, UUID)

@@ -1,7 +1,7 @@
 """Publish commands to the broker as any other program would, and receive their outcomes."""
 
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from worker.amqp.broker import Broker
 from worker.amqp.command_channel import (
@@ -37,6 +37,7 @@ class CommandSender:
         destination: Where commands are published.
         on_confirm: Called with each command and whether the broker accepted it, in sending order.
         on_outcome: Called once with each command and its outcome. Without it, no reply is asked.
+        headers: Further headers for every command.
 
     Attributes:
         pending_commands: The commands whose confirm or outcome is still expected, by their id.
@@ -48,11 +49,13 @@ class CommandSender:
         destination: Destination,
         on_confirm: Callable[[CommandDraft, bool], None],
         on_outcome: Callable[[CommandDraft, ReceivedMessage], None] | None = None,
+        headers: Mapping[str, str | int] | None = None,
     ) -> None:
         self._broker = broker
         self._destination = destination
         self._on_confirm = on_confirm
         self._on_outcome = on_outcome
+        self._headers = headers or {}
         self.pending_commands: dict[str, CommandDraft] = {}
         self._unconfirmed: deque[tuple[CommandDraft, PublishStatus]] = deque()
         self._is_user_id_checked = False
@@ -98,7 +101,12 @@ class CommandSender:
     def _publish(self, command: CommandDraft) -> PublishStatus:
         body = json_text(command.content).encode()
         message = CommandMessage(
-            command.type, command.version, command.command_id, body, routing_key=command.routing_key
+            command.type,
+            command.version,
+            command.command_id,
+            body,
+            self._headers,
+            routing_key=command.routing_key,
         )
         return self._channel.publish(message, wants_outcome=self._on_outcome is not None)
 

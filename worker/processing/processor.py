@@ -415,9 +415,9 @@ class Processor:
         """Forget the crash counts of the deleted rows, and write the batch's log lines."""
         row_ids = {item.row.id for item, _ in settled if item.row}
         self._activity.crash_counts.forget(row_ids - settlement.kept_row_ids)
-        settlement.failures.write()
         for lost in unit.lost_parts():
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
+        settlement.failures.write(self._heartbeat)
 
     @contextmanager
     def _counting_crashes(self, batch: MessageBatch) -> Iterator[MessageBatch]:

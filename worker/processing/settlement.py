@@ -4,9 +4,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import datetime
+from functools import partial
 from typing import Protocol
 from uuid import UUID
 
+from domain.context import CommandContext
 from domain.exceptions import DomainError, VersionConflict
 from domain.follow_ups import FollowUp
 from domain.messages import Command, CommandAccepted, Event, RunSchedule
@@ -43,6 +45,7 @@ from worker.processing import (
     ownership,
 )
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
+from worker.processing.context import build_context
 from worker.processing.decisions import (
     Decision,
     Duplicate,
@@ -67,7 +70,9 @@ from worker.processing.recorder import Recorder
 from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
+from worker.runtime.exceptions import GivenUp
 from worker.runtime.logger import log
+from worker.runtime.standard_logging import running_command
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000
@@ -180,6 +185,7 @@ class Settlement:
         command = item.command
         assert command is not None
         details = NO_DETAILS
+        running = running_command.set((item.command_id, item.message.type))
         try:
             if isinstance(command, BuiltinCommand):
                 builtin = BuiltinHandlers(self._unit, self._component, self._recorder)
@@ -187,7 +193,7 @@ class Settlement:
             elif isinstance(command, RunSchedule):
                 outcome, details = self._run_schedule(command, item.message)
             else:
-                outcome, details = self._run_handler(command, item.message, expected_version)
+                outcome, details = self._run_handler(command, item, expected_version)
         except Undecodable as fault:  # from a built-in handler
             return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
@@ -196,10 +202,12 @@ class Settlement:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
             return self._fail_attempt(item, error)
+        finally:
+            running_command.reset(running)
         return self._recorder.record_applied(item, outcome, details)
 
     def _run_handler(
-        self, command: Command, message: ReceivedMessage, expected_version: int | None
+        self, command: Command, item: DecodedMessage, expected_version: int | None
     ) -> tuple[OutgoingMessage, Details]:
         """Apply a command, add its events and follow-ups to the batch, and return its outcome.
 
@@ -210,10 +218,12 @@ class Settlement:
             if version != expected_version:
                 raise VersionConflict(f"The version is {version}, not {expected_version}.")
         unit = self._unit
+        message = item.message
         follow_ups: Sequence[EncodedFollowUp] = ()
         further_events: Sequence[OutgoingMessage] = ()
         try:
-            with unit.command(), self._guard:  # undone if anything in the block raises
+            # The command is undone if anything in the block raises.
+            with unit.command(partial(self._context_of, item)), self._guard:
                 # The project's handler runs here. Its first event is the command's outcome.
                 returned = self._dispatcher.handle(command)
                 outcome_event = returned[0]
@@ -247,6 +257,13 @@ class Settlement:
         if self._observer:
             self._observer.applied(returned)
         return outcome, details
+
+    def _context_of(self, item: DecodedMessage) -> CommandContext:
+        number = self._current_attempt(item).counted_attempts
+        return build_context(self._settings, item.message, item.command_id, number)
+
+    def _current_attempt(self, item: DecodedMessage) -> CommandAttempt:
+        return attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
 
     def _react(self, events: Sequence[SavedEvent]) -> dict[str, list[FollowUp]]:
         """Call the reactions to a command's events; return their results, by their names."""
@@ -347,8 +364,9 @@ class Settlement:
         """Make a dead letter of a rejected internal command, since no sender would hear of it."""
         code = rejection_code(rejection)
         reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
-        attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        attempt = self._current_attempt(item)
         self.failures.add("internal command rejected", item, attempt.number, code)
+        self.failures.add_error(item, rejection, attempt, is_last=True)
         dead_letter = dead_letters.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )
@@ -360,6 +378,8 @@ class Settlement:
         if self._observer:
             fault = decision.decoding_error or Undecodable(decision.kind, decision.reason)
             self._observer.refused(fault)
+        if error := _error_to_report(decision):
+            self.failures.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(
                 item, dead_letters.build_undecodable_dead_letter(item, decision.decoding_error)
@@ -387,9 +407,11 @@ class Settlement:
         """Store the command for its next attempt, or fail it after `MAX_ATTEMPTS`."""
         if self._observer:
             self._observer.failed(error)
-        attempt = attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
+        attempt = self._current_attempt(item)
         self.failures.add_traceback(item, error)
-        if attempt.counted_attempts >= self._settings.max_attempts:
+        is_last = attempt.counted_attempts >= self._settings.max_attempts
+        self.failures.add_error(item, error, attempt, is_last=is_last)
+        if is_last:
             return self._fail_last_attempt(item, attempt, error)
         due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
@@ -479,3 +501,10 @@ class Settlement:
             self._wait_lists.block(in_list.key)
         if wait.reason == row.reason == Reason.LOCK:
             self.met_long_lock |= place_at(self._now) - in_list.place > LONG_LOCK_MICROSECONDS
+
+
+def _error_to_report(decision: Fail) -> BaseException | None:
+    """Return why a command fails at once, if the project's code is to blame and not the message."""
+    if decision.kind == FAILURE_KIND_CRASH:
+        return GivenUp(decision.reason)
+    return decision.decoding_error.bug if decision.decoding_error else None

@@ -3,12 +3,14 @@
 import asyncio
 import weakref
 from collections.abc import Awaitable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from math import inf
 from time import monotonic
+from typing import Any
 
 from worker.runtime.exceptions import TaskTimeout
+from worker.runtime.logger import log
 
 
 class EventLoop:
@@ -34,12 +36,38 @@ class EventLoop:
         with ThreadPoolExecutor(1) as other_thread:  # An async test has a loop in this one.
             return other_thread.submit(copy_context().run, self._run, awaitable, seconds).result()
 
+    def run_until_done(self, future: Future[Any]) -> None:
+        """Run the loop, if it exists, so that a kept client notices when a connection is closed."""
+        if not self._exists:
+            return
+        try:
+            loop = self._runner.get_loop()
+            loop.run_until_complete(asyncio.wrap_future(future, loop=loop))
+        except BaseException as error:  # Work that a task has left behind may exit, or stop it.
+            log.warning("an event loop was stopped between tasks", error=type(error).__name__)
+
     def close(self) -> None:
-        """Cancel the remaining asyncio tasks, and close the loop."""
-        if self.cancels_at == -inf:
+        """Cancel the remaining asyncio tasks, and close the loop with its connections."""
+        if not self._exists:
             return
         with ThreadPoolExecutor(1) as other_thread:
-            other_thread.submit(self._runner.close).result()
+            other_thread.submit(self._close).result()
+
+    @property
+    def _exists(self) -> bool:
+        return self.cancels_at != -inf
+
+    def _close(self) -> None:
+        with self._runner:
+            loop = self._runner.get_loop()
+            self._cancel(loop, asyncio.all_tasks(loop))  # first, as they may still send something
+            # asyncio has no public list of them. Another kind of loop closes its own.
+            for transport in list(getattr(loop, "_transports", {}).values()):
+                if not transport.is_closing():
+                    transport.abort()
+            loop.run_until_complete(asyncio.sleep(0))
+        # A client such as aiohttp's would report itself as unclosed when it is freed.
+        loop.set_exception_handler(lambda _loop, _details: None)
 
     def _run(self, awaitable: Awaitable[object], seconds: float) -> object:
         loop = self._runner.get_loop()

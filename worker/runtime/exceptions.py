@@ -78,5 +78,9 @@ class TaskTimeout(Exception):
         super().__init__(f"The attempt timed out after {seconds:g} s.")
 
 
+class GivenUp(Exception):
+    """Stands for the cause of a dead letter that has no exception, such as repeated crashes."""
+
+
 class TaskThreadsStuck(Exception):
     """All threads of a task handler class have exceeded their timeout, so the process must exit."""

@@ -1,9 +1,9 @@
 """The logger that all modules of the worker share, and its output as JSON or for a terminal."""
 
-import logging
 import os
 import sys
 import threading
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Any, TextIO
@@ -12,6 +12,7 @@ import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
+from worker.runtime import standard_logging
 from worker.runtime.showing import sanitize_log_event
 
 log = structlog.get_logger()
@@ -19,49 +20,54 @@ log = structlog.get_logger()
 IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
 
-class _StructlogForwarder(logging.Handler):
-    """Forwards the records of the standard `logging` module to structlog."""
-
-    def emit(self, record: logging.LogRecord) -> None:
-        try:
-            # structlog knows only the standard levels, so round custom levels down.
-            level = min(record.levelno // 10 * 10, logging.CRITICAL)
-            log.log(level, record.getMessage(), logger=record.name, exc_info=record.exc_info)
-        except Exception:
-            self.handleError(record)
-
-
-def configure_logs(level: str, format: str, process: str | None = None) -> None:
-    """Set up structlog, and send library logs, warnings and uncaught exceptions through it.
+def configure_logs(
+    level: str, format: str, process: str | None = None, project_packages: Iterable[str] = ()
+) -> standard_logging.Forwarder:
+    """Set up structlog, and send `logging`, warnings and uncaught exceptions through it.
 
     Args:
         level: The lowest level that is logged.
         format: `console` for readable text. Any other value selects JSON.
         process: A name to add to each line, for processes that share one log.
+        project_packages: The top-level packages whose loggers get that level too.
+
+    Returns:
+        The handler that it has added to the root logger.
     """
     renderer: Processor = structlog.processors.JSONRenderer(default=str)
     if format == "console":
         renderer = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
     # A service keeps its stream, because one of its tasks may redirect `sys.stderr`.
     stream = sys.stderr if process else None
+    processors: list[Processor] = [
+        structlog.contextvars.merge_contextvars,
+        _add_running_command,
+        structlog.processors.add_log_level,
+        structlog.processors.TimeStamper(fmt="iso", utc=True),
+        structlog.processors.format_exc_info,
+        partial(_write_log_line, renderer, process, stream),
+    ]
     structlog.configure(
-        processors=[
-            structlog.contextvars.merge_contextvars,
-            structlog.processors.add_log_level,
-            structlog.processors.TimeStamper(fmt="iso", utc=True),
-            structlog.processors.format_exc_info,
-            partial(_write_log_line, renderer, process, stream),
-        ],
+        processors=processors,
         wrapper_class=structlog.make_filtering_bound_logger(level),
         logger_factory=structlog.ReturnLoggerFactory(),  # The last processor writes the line.
         cache_logger_on_first_use=True,
     )
-    logging.basicConfig(handlers=[_StructlogForwarder()], level=logging.WARNING, force=True)
-    logging.captureWarnings(True)
-    # pika logs a traceback for every lost connection. The worker reports that in one line.
-    logging.getLogger("pika").setLevel(logging.CRITICAL)
+    forwarder = standard_logging.Forwarder(partial(_process_at_any_level, processors))
+    standard_logging.connect(forwarder, level, project_packages)
     sys.excepthook = lambda _type, error, _traceback: _log_uncaught_exception(error)
     threading.excepthook = lambda arguments: _log_uncaught_exception(arguments.exc_value)
+    return forwarder
+
+
+def _process_at_any_level(processors: Sequence[Processor], level_name: str, event: Any) -> None:
+    """Write a line whose level `logging` has accepted, even if that is below `LOG_LEVEL`."""
+    for processor in processors:
+        event = processor(None, level_name, event)
+
+
+def _add_running_command(logger: Any, method_name: str, event: EventDict) -> EventDict:
+    return standard_logging.running_command_fields() | dict(event)
 
 
 def _write_log_line(

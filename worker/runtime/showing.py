@@ -22,7 +22,7 @@ _CHARS_TO_ESCAPE_IN_SINGLE_LINE = re.compile(f"[\0-\x1f{_INVISIBLE_CHARACTER_RAN
 _CHARS_TO_ESCAPE_IN_MULTILINE = re.compile(f"[\0-\x08\x0b-\x1f{_INVISIBLE_CHARACTER_RANGES}]")
 # `json.dumps` has escaped the C0 controls already, except for the newlines of its indentation.
 _CHARS_TO_ESCAPE_IN_JSON = re.compile(f"[{_INVISIBLE_CHARACTER_RANGES}]")
-_MULTILINE_LOG_FIELDS = ("exception", "stacks", "traceback")
+_MULTILINE_LOG_FIELDS = ("exception", "stack", "stacks", "traceback")
 
 
 def escape_line(text: str) -> str:

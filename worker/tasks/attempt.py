@@ -2,17 +2,19 @@
 
 import decimal
 from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import Future
 from contextvars import Context, copy_context
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from math import inf
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from domain.exceptions import DomainError
 from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
+from persistence.waiting.encoding import ATTEMPT_NUMBER_HEADER, decode_attempt
 from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
@@ -23,8 +25,10 @@ from worker.definition.task_handler import (
     TaskHandler,
     call_give_up_method,
     event_loop_of,
+    set_context,
 )
 from worker.dispatch import ProjectCodeGuard
+from worker.processing.context import build_context
 from worker.processing.decoding import CommandDecoder, may_be_known_to_another_release
 from worker.processing.error_texts import (
     masked_error_class_and_message,
@@ -35,7 +39,11 @@ from worker.processing.error_texts import (
 from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
 from worker.processing.ownership import WrongShard
 from worker.runtime.event_loop import EventLoop
+from worker.runtime.standard_logging import running_command
+from worker.settings import Settings
 from worker.tasks.giving_up import given_up_task_and_reason
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +70,7 @@ class AttemptFailed:
         traceback: Where the error was raised, or where the thread is stuck.
         loggable_traceback: The same without the messages of exceptions, which may quote data.
         is_readable: False if the task could not be decoded.
+        error: The exception, for an error tracker.
     """
 
     error_name: str
@@ -69,12 +78,13 @@ class AttemptFailed:
     traceback: str | None
     loggable_traceback: str | None
     is_readable: bool = True
+    error: BaseException | None = field(default=None, compare=False, repr=False)
 
     @classmethod
     def from_error(cls, error: Exception) -> "AttemptFailed":
         reason = masked_error_class_and_message(error)
-        loggable_traceback = traceback_without_messages(error)
-        return cls(type(error).__name__, reason, masked_traceback(error), loggable_traceback)
+        frames = traceback_without_messages(error)
+        return cls(type(error).__name__, reason, masked_traceback(error), frames, error=error)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +97,7 @@ class FailedForGood:
         traceback: Where the project's code has raised, if it has.
         errors: The validation errors of each field, if the task cannot be decoded.
         is_readable: False if the task could not be decoded.
+        error: The exception, for an error tracker.
     """
 
     kind: str
@@ -94,6 +105,7 @@ class FailedForGood:
     traceback: str | None = None
     errors: Mapping[str, list[str]] = field(default_factory=dict)
     is_readable: bool = True
+    error: BaseException | None = field(default=None, compare=False, repr=False)
 
 
 AttemptResult = Succeeded | Deferred | AttemptFailed | FailedForGood
@@ -131,6 +143,12 @@ class AttemptRunner:
         """The monotonic time at which its latest coroutine times out. Any thread may read this."""
         return -inf if self._event_loop is None else self._event_loop.cancels_at
 
+    def wait_for(self, future: Future[T]) -> T:
+        """Return the result of a future. The handler's event loop keeps running meanwhile."""
+        if self._event_loop:
+            self._event_loop.run_until_done(future)
+        return future.result()
+
     def run(self, task: ClaimedTask) -> AttemptResult:
         """Run a task once. Every exception of the project's code becomes a result."""
         try:
@@ -152,6 +170,7 @@ class AttemptRunner:
 
     def _run_in_span(self, handler: TaskHandler[Any], task: ClaimedTask) -> AttemptResult:
         message = message_from_stored_command(task.message)
+        running_command.set((task.command_id, task.type))
         span = self._component.tracing.task_span(task.type, message.headers, message.message_id)
         with span, self._guard:
             return self._decode_and_handle(handler, message)
@@ -164,15 +183,25 @@ class AttemptRunner:
             return replace(_failure_from_decoding(decoded.error), is_readable=False)
         assert isinstance(decoded.command, Task)
         try:
-            follow_ups = call_method(handler, decoded.command, message)
+            follow_ups = call_method(handler, decoded.command, message, self._component.settings)
         except RetryLater as request:
             return Deferred(checked_retry_delay(request.after))
         now = self._component.database.last_known_time()
         return Succeeded(self._follow_up_encoder.encode(follow_ups, decoded.command, message, now))
 
 
-def call_method(handler: TaskHandler[Any], task: Task, message: ReceivedMessage) -> list[FollowUp]:
+def attempt_number(message: ReceivedMessage) -> int:
+    """Return the number of the attempt that a stored task waits for, since its last replay."""
+    stored_number = message.headers.get(ATTEMPT_NUMBER_HEADER)
+    number = stored_number if isinstance(stored_number, int) else 1
+    return decode_attempt(message.headers, number).counted_attempts
+
+
+def call_method(
+    handler: TaskHandler[Any], task: Task, message: ReceivedMessage, settings: Settings
+) -> list[FollowUp]:
     """Call the method under `@handles` or, for a give-up task, that under `@on_give_up`."""
+    set_context(handler, build_context(settings, message, task.command_id, attempt_number(message)))
     if is_give_up_type(message.type or ""):
         return call_give_up_method(handler, *given_up_task_and_reason(task, message))
     return handler.handle(task)
@@ -189,7 +218,8 @@ def _failure_from_decoding(error: Exception) -> AttemptFailed | FailedForGood:
     # An unknown version or field is retried: in a rolling update, the next process may know it.
     if isinstance(error, Undecodable) and not may_be_known_to_another_release(error):
         traceback = masked_traceback(error.bug) if error.bug else None
-        return FailedForGood(error.kind, error.reason, traceback, error.errors or {})
+        errors = error.errors or {}
+        return FailedForGood(error.kind, error.reason, traceback, errors, error=error.bug or error)
     return _failure_from_error(error)
 
 
@@ -197,7 +227,7 @@ def _failure_from_error(error: Exception) -> AttemptFailed | FailedForGood:
     if isinstance(error, DomainError):
         return failure_from_rejection(error)
     if isinstance(error, WrongShard):  # A retry would repeat the work, with the same result.
-        return FailedForGood(DEAD_LETTER_KIND_WRONG_SHARD, str(error))
+        return FailedForGood(DEAD_LETTER_KIND_WRONG_SHARD, str(error), error=error)
     return AttemptFailed.from_error(error)
 
 
@@ -205,4 +235,5 @@ def failure_from_rejection(rejection: DomainError) -> FailedForGood:
     code = rejection_code(rejection)
     # Unlike the rejection of a command, this one may quote a request to another system.
     reason = to_storable_text(f"{code}: {masked_error_message(rejection)}")
-    return FailedForGood(DEAD_LETTER_KIND_REJECTED, reason, masked_traceback(rejection))
+    traceback = masked_traceback(rejection)
+    return FailedForGood(DEAD_LETTER_KIND_REJECTED, reason, traceback, error=rejection)

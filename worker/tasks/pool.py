@@ -3,12 +3,15 @@
 import sys
 import threading
 import traceback
+from collections import deque
 from collections.abc import Callable
+from concurrent.futures import Future
 from dataclasses import dataclass
 from datetime import timedelta
 from math import inf
 from queue import Empty, SimpleQueue
 from time import monotonic
+from types import FrameType, TracebackType
 
 from persistence.config.masking import mask_secrets
 from persistence.waiting.task_claims import ClaimedTask
@@ -28,19 +31,54 @@ from worker.tasks.attempt import (
 CANCELLATION_SECONDS = 2.0
 
 
+class _TaskThread:
+    """A thread that runs one attempt after another, with a runner of its own."""
+
+    def __init__(
+        self,
+        name: str,
+        create_runner: Callable[[], AttemptRunner],
+        on_result: Callable[["_RunningAttempt", AttemptResult], None],
+    ) -> None:
+        self._create_runner = create_runner
+        self._on_result = on_result
+        self._runner: AttemptRunner | None = None
+        self._next_attempt = Future[_RunningAttempt]()
+        self._thread = threading.Thread(target=self._run_forever, name=name, daemon=True)
+        self._thread.start()
+
+    @property
+    def cancels_at(self) -> float:
+        return self._runner.cancels_at if self._runner else -inf
+
+    @property
+    def frame(self) -> FrameType | None:
+        """The place at which the thread is now."""
+        return sys._current_frames().get(self._thread.ident or 0)
+
+    def give(self, attempt: "_RunningAttempt") -> None:
+        """Let it run an attempt. The result of the previous one must have arrived."""
+        self._next_attempt.set_result(attempt)
+
+    def _run_forever(self) -> None:
+        self._runner = self._create_runner()
+        while True:
+            attempt = self._runner.wait_for(self._next_attempt)
+            self._next_attempt = Future()
+            self._on_result(attempt, self._runner.run(attempt.task))
+
+
 @dataclass(eq=False)
 class _RunningAttempt:
     task: ClaimedTask
+    thread: _TaskThread
     started_at: float  # by `monotonic`
     times_out_at: float
-    # The thread that runs it sets these two.
-    thread_id: int | None = None
-    runner: AttemptRunner | None = None
     is_overdue: bool = False
 
     @property
     def overdue_at(self) -> float:
-        cancels_at = self.runner.cancels_at if self.runner else -inf
+        cancels_at = self.thread.cancels_at
         is_coroutine = cancels_at >= self.times_out_at  # An earlier time is an earlier attempt's.
         return cancels_at + CANCELLATION_SECONDS if is_coroutine else self.times_out_at
 
@@ -71,10 +109,9 @@ class TaskPool:
         self.timeout = timeout
         self._create_runner = create_runner
         self._on_finish = on_finish
-        self._thread_count = 0
         self._stuck_since: float | None = None
         self._running: set[_RunningAttempt] = set()
-        self._to_run = SimpleQueue[_RunningAttempt]()
+        self._idle_threads = deque[_TaskThread]()
         self._finished = SimpleQueue[tuple[_RunningAttempt, AttemptResult, float]]()
 
     @property
@@ -113,14 +150,11 @@ class TaskPool:
 
     def start(self, task: ClaimedTask) -> None:
         """Hand a task to a free thread."""
+        thread = self._idle_threads.popleft() if self._idle_threads else self._start_thread()
         now = monotonic()
-        attempt = _RunningAttempt(task, now, now + self.timeout.total_seconds())
+        attempt = _RunningAttempt(task, thread, now, now + self.timeout.total_seconds())
         self._running.add(attempt)
-        if self._thread_count < len(self._running):
-            self._thread_count += 1
-            thread_name = f"{self.name}-{self._thread_count}"
-            threading.Thread(target=self._run_forever, name=thread_name, daemon=True).start()
-        self._to_run.put(attempt)
+        thread.give(attempt)
 
     def collect(self) -> list[FinishedAttempt]:
         """Return the attempts that have finished or timed out since the last call."""
@@ -140,6 +174,7 @@ class TaskPool:
             except Empty:
                 return finished
             self._running.remove(attempt)
+            self._idle_threads.append(attempt.thread)
             # An overdue attempt has counted as failed already, but a late success still counts.
             if isinstance(result, Succeeded) or not attempt.is_overdue:
                 finished.append(FinishedAttempt(attempt.task, result, seconds))
@@ -151,28 +186,37 @@ class TaskPool:
         for attempt in self._running:
             if not attempt.is_overdue and attempt.overdue_at <= now:
                 attempt.is_overdue = True
-                reason = f"TaskTimeout: {TaskTimeout(seconds)}"
-                stack = _format_stack(attempt.thread_id)
-                failure = AttemptFailed("TaskTimeout", reason, stack, loggable_traceback=stack)
+                failure = _timeout_at(attempt.thread.frame, seconds)
                 timed_out.append(FinishedAttempt(attempt.task, failure, seconds))
         return timed_out
 
-    def _run_forever(self) -> None:
-        runner = self._create_runner()
-        while True:
-            attempt = self._to_run.get()
-            attempt.thread_id = threading.get_ident()
-            attempt.runner = runner
-            result = runner.run(attempt.task)
-            self._finished.put((attempt, result, monotonic() - attempt.started_at))
-            self._on_finish()
+    def _start_thread(self) -> _TaskThread:
+        name = f"{self.name}-{len(self._running) + 1}"
+        return _TaskThread(name, self._create_runner, self._hand_over)
+
+    def _hand_over(self, attempt: _RunningAttempt, result: AttemptResult) -> None:
+        """Pass a result from its thread to the main thread."""
+        self._finished.put((attempt, result, monotonic() - attempt.started_at))
+        self._on_finish()
 
 
-def _format_stack(thread_id: int | None) -> str | None:
+def _timeout_at(frame: FrameType | None, seconds: float) -> AttemptFailed:
+    """Return the failure of a thread that is stuck at this place."""
+    error = TaskTimeout(seconds).with_traceback(_traceback_to(frame))
+    stack = _format_stack(frame) if frame else None
+    return AttemptFailed("TaskTimeout", f"TaskTimeout: {error}", stack, stack, error=error)
+
+
+def _traceback_to(frame: FrameType | None) -> TracebackType | None:
+    result = None
+    while frame:
+        result = TracebackType(result, frame, frame.f_lasti, frame.f_lineno or 0)
+        frame = frame.f_back
+    return result
+
+
+def _format_stack(frame: FrameType) -> str:
     """Return the place at which a thread is stuck, in the form of a traceback."""
-    frame = sys._current_frames().get(thread_id) if thread_id else None
-    if frame is None:
-        return None
     stack = "".join(traceback.format_stack(frame))[-MAX_TRACEBACK_BYTES:]
     text = f"Traceback (most recent call last):\n{stack}TaskTimeout\n"
     return mask_secrets(to_storable_text(text, max_bytes=sys.maxsize))

@@ -13,9 +13,18 @@ from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
 from worker.processing.log_lines import LogLineFields, command_log_line
+from worker.runtime.error_records import FailedAttempt, report_failed_attempt
+from worker.runtime.exceptions import GivenUp
 from worker.runtime.health import Health
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
-from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, FinishedAttempt, Succeeded
+from worker.tasks.attempt import (
+    AttemptFailed,
+    Deferred,
+    FailedForGood,
+    FinishedAttempt,
+    Succeeded,
+    attempt_number,
+)
 from worker.tasks.pool import TaskPool
 from worker.tasks.recent_attempts import RecentAttempts
 
@@ -133,6 +142,10 @@ class TaskReporter:
         self._metrics.summary.add({state: 1}, attempt.seconds)
         self._recent.add(task.type, attempt.result)
         self._attempt_log.write(attempt, state)
+        if error := _error_to_report(attempt, state):
+            number = attempt_number(message_from_stored_command(task.message))
+            is_last = state == results.FAILED
+            report_failed_attempt(FailedAttempt(error, task.command_id, task.type, number, is_last))
 
     def note_load(self, unrecorded_count: int) -> None:
         """Update the load that the table of processes shows. Call it when the threads' use changes.
@@ -146,3 +159,12 @@ class TaskReporter:
         self._activity.note_task_load(running_count + unrecorded_count, busy_seconds)
         self._busy_share = max((pool.busy_threads / pool.size for pool in self._pools), default=0.0)
         self._load_noted_at = now
+
+
+def _error_to_report(attempt: FinishedAttempt, state: CommandResult) -> BaseException | None:
+    match attempt.result:
+        case AttemptFailed() | FailedForGood() as failure:
+            return failure.error or GivenUp(failure.reason)
+        case Deferred() if state == results.FAILED:
+            return GivenUp("The task was still being deferred when `retry_for` ended.")
+    return None

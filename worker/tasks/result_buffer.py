@@ -92,6 +92,7 @@ class ResultBuffer:
         self._postponed += recorded.postponed
         for attempt, state in recorded.settled:
             self._reporter.report(attempt, state)
+            self._report_alive()  # An error tracker takes its time for each failure.
 
 
 def count_for_one_transaction(attempts: Sequence[FinishedAttempt]) -> int:

@@ -1,5 +1,6 @@
 """Writes the command that a scenario handles as the message that the component would get."""
 
+from collections.abc import Mapping
 from typing import Any
 from uuid import UUID
 
@@ -14,11 +15,13 @@ from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.testing.foreign_events import to_json
 
 
-def encode_command(codec: MessageCodec, command: Command) -> ReceivedMessage:
+def encode_command(
+    codec: MessageCodec, command: Command, own_headers: Mapping[str, str | int]
+) -> ReceivedMessage:
     """Build a sender's message, or that of a follow-up if only a follow-up can be this command."""
     schema = codec.newest_schema(command)
     body = _encode_body(codec, schema, command).encode()
-    sent = CommandMessage(schema.type, schema.version, str(command.command_id), body)
+    sent = CommandMessage(schema.type, schema.version, str(command.command_id), body, own_headers)
     message = message_from_pika(sent.properties(reply_to=None), body)
     is_internal = isinstance(command, InternalCommand)
     if not is_internal and not has_derived_id(command):

@@ -17,6 +17,7 @@ from persistence.unit_of_work import UnitOfWork
 from schemas.catalogue import derive_missing_schemas_and_fields
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
+from worker.amqp.wire import checked_sender_headers
 from worker.component import Component
 from worker.composition import build_message_codec, import_definition
 from worker.definition.aggregate import Aggregate
@@ -112,7 +113,9 @@ class Facade:
             raise ending.error
         return ending.events
 
-    def encode(self, command: Command) -> DecodedMessage:
+    def encode(
+        self, command: Command, headers: Mapping[str, str | int] | None = None
+    ) -> DecodedMessage:
         """Return a command as the consumer gets it: from a sender, or as a waiting follow-up.
 
         Raises:
@@ -129,11 +132,15 @@ class Facade:
             error = TypeError(f"no command handler for {name}")
             error.add_note("Check that its aggregate is in AGGREGATES.")
             raise error
+        own_headers = checked_sender_headers(headers)
         if has_derived_id(command):
             waiting = timeline.find_waiting(command.command_id)
             if waiting and waiting.command == command:
+                if own_headers:
+                    raise TypeError(f"This {name} is a follow-up, and has its cause's headers.")
                 return waiting
-        return timeline.decoder.decode(encode_command(timeline.component.codec, command))
+        message = encode_command(timeline.component.codec, command, own_headers)
+        return timeline.decoder.decode(message)
 
     def apply(self, item: DecodedMessage) -> Ending:
         """Apply a message at once. An exception of the project's code propagates."""

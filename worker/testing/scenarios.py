@@ -1,5 +1,6 @@
 """`World`, the state of a test scenario."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cached_property
@@ -167,7 +168,7 @@ class World:
         """
         self.facade.backend.database.write(statement)
 
-    def handle(self, command: Command) -> None:
+    def handle(self, command: Command, *, headers: Mapping[str, str | int] | None = None) -> None:
         """Handle a command in its own transaction, and record its outcome.
 
         A refusal is stored in `error` and not raised. Any other exception propagates, and leaves no
@@ -176,12 +177,13 @@ class World:
 
         Args:
             command: A command of any aggregate of the project. It may be internal.
+            headers: Those of a sender, such as `{"user-id": "ann"}`, for the handler's `context`.
 
         Raises:
             TypeError: The command is a task, or has no handler.
         """
         self.error = None
-        item = self.facade.encode(command)
+        item = self.facade.encode(command, headers)
         self.commands.append(command)
         self._record(self.facade.apply(item))
 

@@ -15,7 +15,12 @@ from persistence.engine.database import Database
 from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
-from worker.definition.task_handler import TaskQueries, check_task_handler_settings, event_loop_of
+from worker.definition.task_handler import (
+    TaskQueries,
+    check_task_handler_settings,
+    event_loop_of,
+    shared_client_warnings,
+)
 from worker.processing import ownership
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.tasks.attempt import (
@@ -29,6 +34,7 @@ from worker.tasks.recording import record_attempts
 from worker.team import TeamSettings
 from worker.testing.backends import open_reader, read_test_settings
 from worker.testing.follow_ups import WaitingFollowUp
+from worker.testing.summary import show_warnings
 
 TaskResult = Command | FollowUp | Sequence[Command | FollowUp] | None
 
@@ -87,6 +93,7 @@ def call_task_handler(
             f" {type(project_settings).__name__}."
         )
     handler_class = component.handler_by_task[type(task)]
+    show_warnings(shared_client_warnings(handler_class))
     check_task_handler_settings(handler_class, replace(component.settings, team=project_settings))
     with (
         open_reader(component.database) as reader,
@@ -98,7 +105,7 @@ def call_task_handler(
         handler = context.run(handler_class, project_settings, queries)
         message = message_from_stored_command(claimed.message)
         with closing(event_loop_of(handler)):
-            return context.run(call_method, handler, task, message)
+            return context.run(call_method, handler, task, message, component.settings)
 
 
 def create_query_handler(

@@ -15,6 +15,7 @@ from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
+from worker.definition.code_warnings import ignored_limit_warnings
 from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
@@ -26,6 +27,7 @@ from worker.team import TeamSettings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 from worker.testing.foreign_events import ForeignEventSource
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
+from worker.testing.summary import show_warnings
 from worker.testing.tasks import (
     TaskResult,
     call_task_handler,
@@ -59,7 +61,9 @@ class Timeline:
 
     @cached_property
     def component(self) -> Component:
-        return self._create_component()
+        component = self._create_component()
+        show_warnings(ignored_limit_warnings(component.definition))
+        return component
 
     @cached_property
     def decoder(self) -> CommandDecoder:

@@ -181,6 +181,12 @@ send = lazy_cli_command(
             type=IntRange(1),
             help="The version of the command's schema.",
         ),
+        Option(
+            ["--header", "header_arguments"],
+            multiple=True,
+            metavar="NAME=TEXT",
+            help="Add a header, such as user-id=ann. May be given more than once.",
+        ),
         Option(["--wait"], is_flag=True, help="Wait for the outcome, and print it."),
         Option(
             ["--timeout", "timeout_seconds"],

@@ -18,6 +18,7 @@ from worker.amqp.declarations import queue_and_exchange_declarations, subscripti
 from worker.amqp.management import ManagementClient
 from worker.component import Component
 from worker.composition import compose, import_definition
+from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.doctor import database
 from worker.operations.doctor.broker import (
@@ -277,6 +278,8 @@ def examine_settings(settings: Settings) -> FindingIterator:
         yield SETTINGS_CHECK_SUBJECT.ok(
             f"The settings are valid. Aggregates of {settings.component_name}: {names}."
         )
+        for advice in code_warnings(component.definition):
+            yield SETTINGS_CHECK_SUBJECT.warning(advice.problem, advice.remedy)
     if settings.prefetch_count < settings.batch_size:
         sentence = (
             "PREFETCH_COUNT limits the size of batches."

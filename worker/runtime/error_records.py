@@ -1,0 +1,88 @@
+"""Reports exceptions as records of the logger `worker.errors`, for an error tracker to read.
+
+The text of an exception may hold a sender's data. So these records never reach the worker's log.
+"""
+
+import logging
+import sys
+from functools import cache
+from logging import ERROR, NOTSET, WARNING
+from typing import Any, NamedTuple
+from uuid import UUID
+
+import structlog
+
+ERROR_LOGGER_NAME = "worker.errors"
+SENTRY_FLUSH_SECONDS = 2.0
+
+_logger = logging.getLogger(ERROR_LOGGER_NAME)
+
+
+class FailedAttempt(NamedTuple):
+    """An attempt of a command or a task that has failed. `number` counts from the last replay."""
+
+    error: BaseException
+    command_id: UUID | None
+    command_type: str | None
+    number: int
+    is_last: bool
+
+
+def report_failed_attempt(attempt: FailedAttempt) -> None:
+    """Report the first and the last failure as errors, and those between them as warnings."""
+    fields = {
+        "command_id": attempt.command_id and str(attempt.command_id),
+        "command_type": attempt.command_type,
+        "attempt": attempt.number,
+        "is_last": attempt.is_last,
+    }
+    level = ERROR if attempt.number == 1 or attempt.is_last else WARNING
+    message = "attempt failed, given up" if attempt.is_last else "attempt failed"
+    _report(level, message, attempt.error, fields)
+
+
+def report_fatal_error(error: BaseException) -> None:
+    """Report the exception that ends this process."""
+    fields = {"command_id": None, "command_type": None, "attempt": None, "is_last": True}
+    _report(ERROR, "the process ends", error, fields)
+    flush_reports()
+
+
+def flush_reports() -> None:
+    """Let Sentry send what it holds. A process that has threads left runs no exit handler."""
+    if sentry := sys.modules.get("sentry_sdk"):
+        sentry.flush(SENTRY_FLUSH_SECONDS)
+
+
+def _report(level: int, message: str, error: BaseException, fields: dict[str, Any]) -> None:
+    try:
+        _prepare_logger()
+        exc_info = (type(error), error, error.__traceback__)
+        _logger.log(level, message, exc_info=exc_info, extra=fields)
+    except Exception as failure:  # A project's handler or filter can raise anything.
+        structlog.get_logger().warning("an error cannot be reported", error=type(failure).__name__)
+
+
+def _prepare_logger() -> None:
+    """Set the logger up, also after a `dictConfig` has disabled it, or has reset it as a child."""
+    _logger.disabled = False
+    if not _logger.handlers:
+        _logger.propagate = False
+        _logger.addHandler(logging.NullHandler())
+    if _logger.level == NOTSET:
+        _logger.setLevel(WARNING)
+    if "sentry_sdk" in sys.modules and (handler := _sentry_handler()):
+        _logger.addHandler(handler)
+
+
+@cache
+def _sentry_handler() -> logging.Handler | None:
+    """Return the handler that Sentry needs from its version 3 on. Before, it reads every logger."""
+    if sys.modules["sentry_sdk"].VERSION.startswith(("0.", "1.", "2.")):
+        return None
+    from sentry_sdk.integrations.logging import EventHandler  # noqa: PLC0415 - no dependency
+
+    return EventHandler(ERROR)
+
+
+_prepare_logger()

@@ -1,0 +1,141 @@
+"""Connects Python's `logging`, which projects and libraries use, to the worker's log.
+
+A project may configure `logging` too, at its import or in `ON_START`. Its levels and handlers stay.
+"""
+
+import logging
+import os
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from contextvars import ContextVar
+from logging import CRITICAL, NOTSET, WARNING, Handler, Logger, LogRecord
+from logging.handlers import QueueHandler
+from typing import Any
+
+from worker.runtime.error_records import ERROR_LOGGER_NAME
+
+# The id and the type of the command or task whose code runs in this context.
+running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
+    "running_command", default=None
+)
+
+_OUR_PACKAGES = ("worker", "persistence")
+_STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
+_OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
+_STDOUT_AND_STDERR = (1, 2)
+
+
+def running_command_fields() -> dict[str, Any]:
+    """Return the fields that name the running command or task in a log line, if one runs."""
+    command = running_command.get()
+    if command is None:
+        return {}
+    command_id, command_type = command
+    return {"command_id": str(command_id), "command_type": command_type}
+
+
+class Forwarder(Handler):
+    """Writes each record as a line of the worker's log, unless another handler prints it.
+
+    Args:
+        write: Takes the name of the level, and the fields of the line.
+    """
+
+    def __init__(self, write: Callable[[str, dict[str, Any]], None]) -> None:
+        super().__init__()
+        self._write = write
+
+    def emit(self, record: LogRecord) -> None:
+        try:
+            if record.name != ERROR_LOGGER_NAME and not any(map(_prints, _handlers_of(record))):
+                self._write(_standard_level_name(record.levelno), _fields_of(record))
+        except Exception:  # A call with wrong arguments must not fail its caller.
+            self.handleError(record)
+
+
+def _standard_level_name(level: int) -> str:
+    rounded_down = min(max(level // 10 * 10, logging.DEBUG), CRITICAL)
+    return logging.getLevelName(rounded_down).lower()
+
+
+def _fields_of(record: LogRecord) -> dict[str, Any]:
+    fields = {
+        f"extra_{name}" if name in _OUR_KEYS else str(name): value
+        for name, value in vars(record).items()
+        if name not in _STANDARD_ATTRIBUTES
+    }
+    if record.exc_info:
+        fields["exc_info"] = record.exc_info
+    if record.stack_info:
+        fields["stack"] = record.stack_info
+    return {"logger": record.name, **fields, "event": record.getMessage()}
+
+
+def _handlers_of(record: LogRecord) -> Iterator[Handler]:
+    logger: Logger | None = logging.getLogger(record.name)
+    while logger:
+        yield from logger.handlers
+        logger = logger.parent
+
+
+def _prints(handler: Any) -> bool:
+    """Tell whether a handler writes where our log goes. One for a file or a tracker does not."""
+    if isinstance(handler, QueueHandler):
+        listener = getattr(handler, "listener", None)  # Only a `dictConfig` tells its targets.
+        return listener is None or any(map(_prints, listener.handlers))
+    with suppress(AttributeError, OSError, ValueError):  # It has no open file.
+        stream = handler.console.file if hasattr(handler, "console") else handler.stream  # of Rich
+        return any(os.path.sameopenfile(stream.fileno(), each) for each in _STDOUT_AND_STDERR)
+    return False
+
+
+def connect(forwarder: Forwarder, level_name: str, project_packages: Iterable[str]) -> None:
+    """Send all records to the forwarder, and set the levels that the project has left open.
+
+    It can be called again, after the project has changed its configuration.
+
+    Args:
+        forwarder: Replaces any earlier one.
+        level_name: The setting `LOG_LEVEL`.
+        project_packages: The top-level packages to which it applies. Others stay at `warning`.
+    """
+    root = logging.getLogger()
+    others = [handler for handler in root.handlers if not isinstance(handler, Forwarder)]
+    root.handlers = [forwarder, *others]
+    _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
+    logging.captureWarnings(True)
+    for logger in _existing_loggers():
+        if logger.name.partition(".")[0] in _OUR_PACKAGES:
+            logger.disabled = False  # By default, `dictConfig` disables all that it does not name.
+        for handler in logger.handlers:
+            handler.addFilter(_add_running_command)
+
+
+class _DefaultLevel(int):
+    """A level that we have set, and may change again. Any other is the project's."""
+
+
+def _set_levels(level: int, project_packages: Iterable[str]) -> None:
+    root = logging.getLogger()
+    is_root_untouched = root.level == WARNING or isinstance(root.level, _DefaultLevel)
+    if is_root_untouched:
+        root.setLevel(_DefaultLevel(max(level, WARNING)))
+    defaults = dict.fromkeys(project_packages, level if is_root_untouched else NOTSET)
+    # pika logs a traceback for every lost connection. The worker reports that in one line.
+    defaults["pika"] = CRITICAL
+    for name, default in defaults.items():
+        logger = logging.getLogger(name)
+        if logger.level == NOTSET or isinstance(logger.level, _DefaultLevel):
+            logger.setLevel(_DefaultLevel(default))
+
+
+def _existing_loggers() -> list[Logger]:
+    named = list(Logger.manager.loggerDict.values())
+    return [logging.getLogger(), *(each for each in named if isinstance(each, Logger))]
+
+
+def _add_running_command(record: LogRecord) -> bool:
+    # Not in a record factory: `logging` would refuse these names in a caller's `extra`.
+    for name, value in running_command_fields().items():
+        vars(record).setdefault(name, value)
+    return True
