@@ -135,7 +135,7 @@ def _inclusive_bound(value: object, steps: int, annotation: ParsedAnnotation) ->
     if not isinstance(value, int | float | Decimal) or not math.isfinite(value):
         return None
     if annotation.type is float:
-        return math.nextafter(value, steps * math.inf) if steps else value
+        return None if steps else value
     if annotation.type is int and value == int(value):
         return int(value) + steps
     if annotation.type is Decimal and "places" in annotation.meta:

@@ -13,7 +13,7 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support import interpreter
+from tests.support import interpreter, samples
 from tests.support.changing_shop import edit
 from tests.support.foreign import SentCommand
 from tests.support.project import ROOT, environment
@@ -53,6 +53,40 @@ ORIGINS = [
     NEWEST,
 ]
 IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]
+
+
+# The four tasks pass the barrier only if each blocks in a thread of its own.
+ASYNC_COMPONENT = """
+import sqlite3
+import threading
+from pathlib import Path
+
+from domain import handles
+from worker import TaskHandler
+
+from shop.bookings import AGGREGATES, Charge, Confirm
+
+NAME = "shop"
+MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
+barrier = threading.Barrier(4)
+
+
+class Payments(TaskHandler):
+    concurrency = 4
+
+    def __init__(self, settings, queries):
+        super().__init__(settings, queries)
+        self.connection = sqlite3.connect(":memory:")
+
+    @handles(Charge)
+    async def charge(self, task: Charge) -> Confirm:
+        barrier.wait(20)
+        ((booking_id,),) = self.connection.execute("SELECT ?", [task.booking_id])
+        return Confirm(booking_id=booking_id)
+
+
+TASK_HANDLERS = (Payments,)
+"""
 
 
 class Project:
@@ -230,3 +264,27 @@ def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_
     edit(folder / "shop/types.py", "zip:", "postcode:")
     with pytest.raises(AssertionError, match=r"MigrationMissing.*orders\.address\.zip"):
         current.run_tests()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("origin", [NEWEST], ids=["ac803f46"])
+@pytest.mark.parametrize("kind", ["postgresql"])
+def test_coroutines_that_block_and_use_a_connection_of_their_thread_run_unchanged(
+    origin: Origin, earlier_code: Path, folder: Path, system: System
+) -> None:
+    sample = (ROOT / "tests/sample/with_tasks.py").read_text()
+    (folder / "shop/bookings.py").write_text(sample.partition("# No migration")[0])
+    (folder / "shop/component.py").write_text(ASYNC_COMPONENT)
+    Project(system, folder, earlier_code).call("new", "migration", "bookings")
+
+    for round_, code in enumerate([earlier_code, ROOT], 1):
+        project = Project(system, folder, code)
+        project.call("migrate")
+        project.call("declare")
+        ids = range(round_ * 100, round_ * 100 + 12)
+        system.sender().send(samples.command("booking.Book", booking_id=id_) for id_ in ids)
+        process = system.start("run", root=folder, PYTHONPATH=f"{code}:{folder}")
+        count = round_ * 12
+        wait_for(lambda count=count: system.count("bookings", "version = 2") == count, "results")
+        assert process.stop() == 0
+        assert "attempt failed" not in process.log()

@@ -141,7 +141,9 @@ def test_outcomes_and_options(system, make_client):
 def test_calls_with_one_command_id_get_the_outcome_of_their_own_content(system, make_client):
     client = make_client(system)
     command = Create()
-    with pytest.raises(TimeoutError, match=r"no outcome has arrived.*may still take effect"):
+    with pytest.raises(
+        TimeoutError, match=r"no outcome.*lock.*the caller itself.*may still take effect"
+    ):
         client.call(command, timeout=SHORT_TIMEOUT_SECONDS)
     other_content = replace(command, thing_id=new_thing_id())
     rebuilt = replace(command, timestamp=datetime.now(UTC))

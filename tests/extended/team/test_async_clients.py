@@ -1,0 +1,97 @@
+"""A client that a thread keeps survives pauses, timeouts and failed calls, and leaks nothing."""
+
+import threading
+from collections import Counter
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+
+from tests.sample import with_async_clients
+from tests.sample.with_async_clients import AIOHTTP, FAILED_GATHER, HTTPX, TIMEOUT
+from tests.support.samples import command, start_sample
+from tests.support.waiting import wait_for
+
+
+class Answer(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    timeout = None  # It closes idle connections only when the test says so.
+
+    def handle(self):
+        self.server.connections.add(self.connection)
+        with suppress(ConnectionError):
+            super().handle()
+        self.server.connections.discard(self.connection)
+
+    def do_POST(self):
+        self.server.paths.append(self.path)
+        if self.path == "/hang":
+            self.rfile.read(1)  # until the client leaves
+            self.close_connection = True
+            return
+        self.send_response(500 if self.path == "/error" else 200)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
+
+    def log_message(self, *arguments):
+        pass
+
+
+class Provider(ThreadingHTTPServer):
+    request_queue_size = 128
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), Answer)
+        self.paths = []
+        self.connections = set()
+
+    def close_idle_connections(self):
+        assert self.connections
+        for connection in list(self.connections):
+            with suppress(OSError):  # The client has just closed it.
+                connection.shutdown(2)
+        wait_for(lambda: not self.connections, "closed connections")
+
+
+@pytest.fixture
+def provider():
+    with Provider() as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+def test_each_task_makes_one_call_and_no_file_stays_open(system, provider):
+    start_sample(system, with_async_clients)
+    tasks = system.start(
+        "tasks",
+        AGGREGATES=with_async_clients.__name__,
+        PROVIDER_URL=f"http://127.0.0.1:{provider.server_port}",
+        NO_PROXY="127.0.0.1",
+        PYTHONWARNINGS="",
+    )
+    troubles = [TIMEOUT] * 2 + [FAILED_GATHER] * 10
+    amounts = [HTTPX, AIOHTTP] * 25 + troubles + [HTTPX, AIOHTTP] * 25
+    sender = system.sender()
+    ended = "type = 'task.Charge' AND status <> 'retrying'"
+    open_files = []
+    for round_ in range(1, 6):
+        numbered = enumerate(amounts, round_ * 1000)
+        with sender.at_once():
+            sender.send(command("booking.Book", booking_id=id_, amount=n) for id_, n in numbered)
+        total = round_ * len(amounts)
+        wait_for(lambda total=total: system.count("inbox", ended) == total, "the tasks")
+        open_files.append(len(list(Path(f"/proc/{tasks.pid}/fd").iterdir())))
+        provider.close_idle_connections()
+
+    calls = Counter(path for path in provider.paths if path.startswith("/charges"))
+    assert list(calls.values()) == [1] * 500
+    reasons = [
+        reason.partition(":")[0] for (reason,) in system.query("SELECT reason FROM dead_letters")
+    ]
+    assert Counter(reasons) == {"TaskTimeout": 10, "HTTPStatusError": 25, "ClientResponseError": 25}
+    # Each of the four threads may have a loop, with three files, and a few connections.
+    assert max(open_files) - min(open_files) <= 16, open_files
+    assert tasks.stop() == 0
+    assert "Unclosed" not in tasks.log()

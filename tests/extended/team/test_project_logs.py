@@ -1,0 +1,93 @@
+"""What a project logs by `logging` appears once, with its fields and its command."""
+
+import json
+
+import pytest
+
+from tests.support.errands import log_lines
+
+DICT_CONFIG = """
+import logging.config
+logging.config.dictConfig({
+    "version": 1,
+    "disable_existing_loggers": False,
+    "formatters": {"own": {"format": "OWN %%(message)s %%(step)s %%(command_type)s"}},
+    "handlers": {"own": {"class": "logging.StreamHandler", "formatter": "own"}},
+    %s,
+})
+"""
+
+
+def run_job(jobs, **settings):
+    """Run one job to its end; return the consumer and the task process."""
+    processes = jobs.start("consume", **settings), jobs.start("tasks", **settings)
+    jobs.wait_for(finished=1)
+    assert [process.stop() for process in processes] == [0, 0]
+    return processes
+
+
+def test_a_line_of_a_handler_has_its_fields_and_its_command(jobs):
+    (sent,) = jobs.send("")
+    consumer, tasks = run_job(jobs)
+    lines = log_lines(consumer, "step of 1") + log_lines(tasks, "step of 1")
+    assert [(line["step"], line["command_type"]) for line in lines] == [
+        ("command", "job.Start"),
+        ("listener", "job.Start"),
+        ("follow-up", "job.Continue"),
+        ("result", "job.Finish"),
+        ("listener", "job.Finish"),
+        ("task", "task.Work"),
+    ]
+    assert lines[0]["command_id"] == sent.command_id
+    assert len({line["command_id"] for line in lines}) == 4
+    assert {(each["level"], each["logger"]) for each in lines} == {
+        ("info", "tests.sample.with_reports")
+    }
+    assert "command_id" not in log_lines(consumer, "stopped")[0]
+
+
+@pytest.mark.parametrize("when", ["IMPORT_SCRIPT", "START_SCRIPT"])
+@pytest.mark.parametrize(
+    "entry",
+    [
+        '"root": {"handlers": ["own"], "level": "INFO"}',
+        '"loggers": {"tests": {"handlers": ["own"]}}',
+    ],
+)
+def test_a_handler_of_the_project_prints_each_line_in_place_of_ours(jobs, when, entry):
+    jobs.send("")
+    _, tasks = run_job(jobs, **{when: DICT_CONFIG % entry})
+    lines = [line for line in tasks.log().splitlines() if "step of 1" in line]
+    assert lines == ["OWN step of 1 task task.Work"]
+
+
+LOG_AT_EACH_LEVEL = """
+for name in "tests.own", "urllib3":
+    for level in logging.DEBUG, logging.INFO, logging.WARNING:
+        logging.getLogger(name).log(level, "probe", extra={"event": 1, "sum": 2})
+"""
+
+
+@pytest.mark.parametrize(
+    ("log_level", "own_setup", "own_count", "library_count"),
+    [
+        ("debug", "", 3, 1),
+        ("info", "", 2, 1),
+        ("error", "", 0, 0),
+        ("info", "logging.getLogger('tests').setLevel('DEBUG')", 3, 1),
+        ("debug", "logging.getLogger('tests').setLevel('ERROR')", 0, 1),
+        ("warning", "logging.getLogger('urllib3').setLevel('INFO')", 1, 2),
+        ("info", "logging.getLogger().setLevel('DEBUG')", 3, 3),
+        ("info", "logging.getLogger().addHandler(logging.FileHandler('/dev/null'))", 2, 1),
+    ],
+)
+def test_log_level_applies_to_the_project_unless_it_sets_its_own(
+    jobs, log_level, own_setup, own_count, library_count
+):
+    script = LOG_AT_EACH_LEVEL + "raise SystemExit"
+    relay = jobs.start("relay", LOG_LEVEL=log_level, IMPORT_SCRIPT=own_setup, START_SCRIPT=script)
+    assert relay.wait() == 0
+    lines = [json.loads(line) for line in relay.log().splitlines() if '"probe"' in line]
+    names = ["tests.own"] * own_count + ["urllib3"] * library_count
+    assert [line["logger"] for line in lines] == names
+    assert all((line["extra_event"], line["sum"]) == (1, 2) for line in lines)

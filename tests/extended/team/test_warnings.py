@@ -1,0 +1,64 @@
+"""The start, the doctor and a project's tests warn of code that will not do what it says."""
+
+import json
+from pathlib import Path
+from subprocess import CalledProcessError
+
+import pytest
+
+from tests.sample import with_tasks
+from tests.support import interpreter
+from tests.support.project import ROOT, environment
+from worker.tooling.dev.ports import find_free_port
+
+CARELESS_CODE = """
+from typing import Annotated
+import httpx, pydantic
+http = httpx.AsyncClient()
+"""
+TEST = """
+from careless import Book
+
+def test_charge(world):
+    world.handle(Book(booking_id=1, amount=-5))
+    world.run_task(*world.tasks)
+"""
+LIMIT = "careless.Book.amount has a limit that is not enforced: gt=0."
+META = "Add `Meta(min=1)`"
+CLIENT = "careless.http belongs to one event loop"
+PROPERTY = "@cached_property def client(self): return AsyncClient(...)"
+
+
+@pytest.fixture
+def variables(tmp_path):
+    sample = Path(with_tasks.__file__).read_text().partition("# No migration")[0]
+    sample = sample.replace("amount: int = 10", "amount: Annotated[int, pydantic.Field(gt=0)]")
+    sample = sample.replace("def charge", "async def charge")
+    (tmp_path / "careless.py").write_text(CARELESS_CODE + sample)
+    return {"AGGREGATES": "careless", "PYTHONPATH": f"{tmp_path}:{ROOT}"}
+
+
+def test_the_start_and_the_doctor_warn(system, variables):
+    tasks = system.start("tasks", **variables)
+    for words in LIMIT, META, CLIENT, PROPERTY:
+        tasks.wait_for_log(words)
+
+    with pytest.raises(CalledProcessError) as failure:  # No consumer is running.
+        system.call(
+            "doctor", "--json", MANAGEMENT_URL=f"http://127.0.0.1:{find_free_port()}", **variables
+        )
+    findings = json.loads(failure.value.stdout)["findings"]
+    limit, client = (each for each in findings if "careless" in each["sentence"])
+    assert (limit["state"], limit["sentence"]) == ("warning", LIMIT)
+    assert META in limit["way_out"]
+    assert PROPERTY in client["way_out"]
+
+
+@pytest.mark.slow
+def test_a_test_that_passes_shows_the_warnings_even_if_warnings_are_errors(tmp_path, variables):
+    (tmp_path / "test_careless.py").write_text(TEST)
+    arguments = ["pytest", "-p", "worker.testing", "-W", "error", "-k", "memory"]
+    done = interpreter.run(arguments, environment(**variables), tmp_path)
+    assert done.returncode == 0, done.stdout + done.stderr
+    for words in LIMIT, META, CLIENT, PROPERTY:
+        assert words in done.stdout
