@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 from uuid import uuid4
@@ -35,7 +36,7 @@ from worker.testing.facade import Facade
 from worker.testing.scenarios import World
 from worker.testing.wire import Wire
 
-pytest_plugins = ["worker.testing.steps"]
+pytest_plugins = ["worker.testing.steps"] if find_spec("pytest_bdd") else []
 
 log = logging.getLogger(__name__)
 
