@@ -13,6 +13,7 @@ import pytest
 
 from domain import Repository, Views
 from persistence.engine.database import Database
+from persistence.engine.sessions import PostgresConnection, SQLiteConnection
 from persistence.mapping import Mapping
 from persistence.schema.without_migrations import (
     create_missing_tables,
@@ -26,6 +27,20 @@ from worker.definition.aggregate import Aggregate
 from worker.settings import Settings, read_settings
 
 TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
+
+_ALLOW_IDLE_TRANSACTIONS = (
+    "SELECT set_config('idle_in_transaction_session_timeout', '0', %(is_local)s)"
+)
+
+
+class PausableDatabase(Database):
+    """A test's database, whose transactions survive a handler that is stopped in a debugger."""
+
+    def open_session(self) -> PostgresConnection | SQLiteConnection:
+        session = super().open_session()
+        if isinstance(session, PostgresConnection):
+            session.configure(_ALLOW_IDLE_TRANSACTIONS)
+        return session
 
 
 def read_test_settings(database: Database | None = None) -> Settings:
@@ -41,7 +56,8 @@ def read_test_settings(database: Database | None = None) -> Settings:
 
 def open_reader(database: Database) -> Database:
     """Open a test's database once more, as the queries of a task do. The caller closes it."""
-    return Database(_url_of(database), read_only=True, refuses_writes=True, schema=database.schema)
+    url = _url_of(database)
+    return PausableDatabase(url, read_only=True, refuses_writes=True, schema=database.schema)
 
 
 def skip_unless_sqlite_fits(mappings: Sequence[Mapping]) -> None:

@@ -28,6 +28,7 @@ from worker.settings import read_settings
 from worker.testing.backends import (
     Backend,
     MemoryBackend,
+    PausableDatabase,
     SQLBackend,
     open_reader,
     skip_unless_sqlite_fits,
@@ -90,7 +91,10 @@ def _application_database(world_database_url: object) -> Iterator[Database]:
     """The database of `world_database_url`, in which the component's tables are empty."""
     schema = read_settings().database_schema
     mappings = import_definition().mappings
-    with open_application_database(world_database_url, schema, mappings) as database:
+    with (
+        open_application_database(world_database_url, schema, mappings) as reserved,
+        PausableDatabase(reserved.configured_url, schema=schema) as database,
+    ):
         yield database
 
 
@@ -200,11 +204,17 @@ def _temporary_postgresql_database(template: str) -> Iterator[Database]:
     with Database(settings.database_url, deadline=None) as server:
         if not server.is_postgresql:
             pytest.skip("DATABASE_URL names no PostgreSQL on which to create a database.")
-        with server.autocommit_connection() as connection:
-            connection.exec_driver_sql(f'CREATE DATABASE "{name}" TEMPLATE "{template}"')
-            try:
-                url = server.url.set(database=name).render_as_string(hide_password=False)
-                with Database(url, schema=settings.database_schema) as database:
-                    yield database
-            finally:
-                connection.exec_driver_sql(f'DROP DATABASE "{name}" WITH (FORCE)')
+        _execute_and_disconnect(server, f'CREATE DATABASE "{name}" TEMPLATE "{template}"')
+        try:
+            url = server.url.set(database=name).render_as_string(hide_password=False)
+            with PausableDatabase(url, schema=settings.database_schema) as database:
+                yield database
+        finally:
+            _execute_and_disconnect(server, f'DROP DATABASE "{name}" WITH (FORCE)')
+
+
+def _execute_and_disconnect(server: Database, statement: str) -> None:
+    with server.autocommit_connection() as connection:
+        connection.exec_driver_sql(statement)
+    # The server would end a session that stays idle while the tests run.
+    server.dispose()
