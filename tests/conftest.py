@@ -245,6 +245,18 @@ def sqlite(migrated_sqlite_url: str) -> Iterator[Database]:
     database.dispose()
 
 
+@pytest.fixture
+def _worker_postgresql(postgresql: Database) -> Database:
+    """Run `world` on our database. It would take `postgresql` for an application's fixture."""
+    return postgresql
+
+
+@pytest.fixture
+def _worker_sqlite(sqlite: Database) -> Database:
+    """Run `world` on our database. It would take `sqlite` for an application's fixture."""
+    return sqlite
+
+
 @pytest.fixture(params=["sqlite", "postgresql"])
 def database(request: pytest.FixtureRequest) -> Database:
     """A migrated database of this test's own, on each kind of database in turn."""

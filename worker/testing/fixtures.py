@@ -1,14 +1,19 @@
-"""The pytest fixtures that `worker.testing` provides."""
+"""The pytest fixtures that `worker.testing` provides.
+
+An application may use names such as `backend` or `postgresql` for fixtures of its own. So the work
+is done by fixtures with the prefix `_worker_`, and the public names only pass their values on. Our
+fixtures get each other by `_get_fixture`, which passes over those of the application.
+"""
 
 import logging
 import shutil
 from collections import defaultdict
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 from uuid import uuid4
 
 import pytest
@@ -41,6 +46,8 @@ pytest_plugins = ["worker.testing.steps"] if find_spec("pytest_bdd") else []
 
 log = logging.getLogger(__name__)
 
+T = TypeVar("T")
+
 # Names that this module had in earlier releases, each with its present module and name.
 _MOVED_NAMES = {
     "MemoryRepository": ("worker.testing.memory", "MemoryRepository"),
@@ -61,33 +68,137 @@ def __getattr__(name: str) -> Any:
     return getattr(import_module(module_name), present_name)
 
 
+@pytest.hookimpl(trylast=True)  # after pytest has read the fixtures of the plugins
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Keep our databases from hiding another plugin's fixtures, such as pytest-postgresql's."""
+    for name in ("sqlite", "sqlite_template", "postgresql", "postgresql_template"):
+        *hidden, visible = _visible_definitions(session, name)
+        if hidden and _is_ours([visible]):
+            other = hidden[-1]
+            pytest.register_fixture(
+                name=name,
+                func=other.func,
+                node=session,
+                scope=other.scope,
+                params=other.params,
+                ids=other.ids,
+            )
+
+
+@pytest.hookimpl(tryfirst=True)  # before pytest reads the marks of a test
+def pytest_pycollect_makeitem(collector: pytest.Module | pytest.Class) -> None:
+    """Make `usefixtures("backend")` mean our fixture in a module with scenarios for `world`."""
+    mark = pytest.mark.usefixtures("backend").mark
+    if mark not in collector.own_markers:
+        return
+    module = collector.module
+    if getattr(module, "World", None) is not World or not hasattr(module, "scenarios"):
+        return
+    if not _is_ours(_visible_definitions(collector, "backend")):
+        collector.own_markers.remove(mark)
+        collector.add_marker(pytest.mark.usefixtures("_worker_backend"))
+
+
 @pytest.hookimpl(tryfirst=True)  # before pytest reads the parameters of the fixtures
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Replace a test's runs by one in the application's database, if the project names that."""
+    """Replace a test's runs by those that it chooses, or by one in the application's database."""
+    test = metafunc.definition
     names = metafunc.fixturenames
-    if "world_database_url" not in names or "_no_world_database" in names:
+    parametrized = ["wire"] if "wire" in names and _is_ours(_definitions(test, "wire")) else []
+    if "_worker_backend" in names:
+        if _chooses_backend(test):
+            _take_runs_from_backend(metafunc)
+            parametrized.append("backend")
+        else:
+            parametrized.append("_worker_backend")
+    if "world_database_url" not in names or "_worker_no_database_url" in names:
         return
-    run = pytest.param("_application_database", id="postgresql")
-    markers = metafunc.definition.iter_markers("parametrize")
-    chosen = [marker.args[0] for marker in markers if marker.args]  # by the test itself
-    for name in ("backend", "wire"):
-        if name in names and name not in chosen:
-            metafunc.definition.add_marker(pytest.mark.parametrize(name, [run], indirect=True))
+    run = pytest.param("_worker_application_database", id="postgresql")
+    for name in parametrized:
+        if name not in _marked_parameters(test):
+            test.add_marker(pytest.mark.parametrize(name, [run], indirect=True))
+
+
+def _chooses_backend(test: pytest.Function) -> bool:
+    """Tell whether the project parametrizes our `backend`, by a mark or by extending it."""
+    definitions = _definitions(test, "backend")
+    has_parameters = any(definition.params for definition in definitions)
+    return _is_ours(definitions) and (has_parameters or "backend" in _marked_parameters(test))
+
+
+def _take_runs_from_backend(metafunc: pytest.Metafunc) -> None:
+    """Have pytest parametrize `backend` in the place of `_worker_backend`."""
+    test = metafunc.definition
+    names = metafunc.fixturenames
+    if "backend" not in names:
+        metafunc._arg2fixturedefs["backend"] = _definitions(test, "backend")
+        names.insert(names.index("_worker_backend"), "backend")
+    no_run = pytest.param(None, id=pytest.HIDDEN_PARAM)
+    test.add_marker(pytest.mark.parametrize("_worker_backend", [no_run], indirect=True))
+
+
+def _marked_parameters(test: pytest.Function) -> set[str]:
+    """Return the names in a test's `parametrize` marks."""
+    names: set[str] = set()
+    for marker in test.iter_markers("parametrize"):
+        given = marker.args[0] if marker.args else marker.kwargs["argnames"]
+        names.update(map(str.strip, given.split(",") if isinstance(given, str) else given))
+    return names
+
+
+def _definitions(test: pytest.Function, name: str) -> Sequence[pytest.FixtureDef[Any]]:
+    """Return what a name stands for in a test. Each definition overrides those before it."""
+    if name in test.fixturenames:  # A parameter of the test hides all fixtures of its name.
+        return test._fixtureinfo.name2fixturedefs.get(name, ())
+    return _visible_definitions(test, name)
+
+
+def _visible_definitions(
+    node: pytest.Item | pytest.Collector, name: str
+) -> Sequence[pytest.FixtureDef[Any]]:
+    # pytest has no public way to tell whose a fixture is without running it.
+    return node.session._fixturemanager.getfixturedefs(name, node) or ()
+
+
+def _is_ours(definitions: Sequence[pytest.FixtureDef[Any]]) -> bool:
+    """Tell whether a fixture is ours, or extends ours by requesting its own name."""
+    for definition in reversed(definitions):
+        if definition.argname not in definition.argnames:
+            return bool(definition.func.__module__ == __name__)
+    return False
+
+
+def _get_fixture(request: pytest.FixtureRequest, name: str, expected: type[T]) -> T:
+    """Return the value of one of our fixtures, as the project has extended it."""
+    if _is_ours(_definitions(request.node, name)):
+        extended = request.getfixturevalue(name)
+        if isinstance(extended, expected):
+            return extended
+    value: T = request.getfixturevalue(f"_worker_{name}")
+    return value
+
+
+def _get_database(request: pytest.FixtureRequest, run: str) -> Database:
+    """Return the database that a run's parameter names. That may be a fixture of the project."""
+    if run in ("sqlite", "postgresql"):
+        return _get_fixture(request, run, Database)
+    database: Database = request.getfixturevalue(run)
+    return database
 
 
 @pytest.fixture(scope="session")
-def _no_world_database() -> None:
+def _worker_no_database_url() -> None:
     """Do nothing. A test has this fixture unless the project overrides `world_database_url`."""
 
 
 @pytest.fixture(scope="session")
-def world_database_url(_no_world_database: None) -> object:
+def world_database_url(_worker_no_database_url: None) -> object:
     """Override it with the URL of the application's test database, to run `world` only there."""
     return None
 
 
 @pytest.fixture
-def _application_database(world_database_url: object) -> Iterator[Database]:
+def _worker_application_database(world_database_url: object) -> Iterator[Database]:
     """The database of `world_database_url`, in which the component's tables are empty."""
     schema = read_settings().database_schema
     mappings = import_definition().mappings
@@ -101,28 +212,42 @@ def _application_database(world_database_url: object) -> Iterator[Database]:
 @pytest.fixture
 def kind() -> Aggregate | None:
     """The aggregate that `world.id` is for. Override it if the project has several."""
+    return _only_aggregate()
+
+
+def _only_aggregate() -> Aggregate | None:
     aggregates = import_aggregate_definitions()
     return aggregates[0] if len(aggregates) == 1 else None
 
 
-# `backend` and `wire` name `world_database_url`, so that pytest knows its fixtures when it collects
-# the tests. pytest-django creates its database only for those.
+# This fixture and `wire` name `world_database_url`, so that pytest knows its fixtures when it
+# collects the tests. pytest-django creates its database only for those.
 @pytest.fixture(params=["memory", "sqlite", "postgresql"])
-def backend(request: pytest.FixtureRequest, world_database_url: object) -> Iterator[Backend]:
-    """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
-    if request.param == "memory":
+def _worker_backend(
+    request: pytest.FixtureRequest, world_database_url: object
+) -> Iterator[Backend]:
+    run = request.param or request.node.callspec.params["backend"]
+    if run == "memory":
         with closing(MemoryBackend()) as memory:
             yield memory
         return
-    database = request.getfixturevalue(request.param)
+    database = _get_database(request, run)
     with open_reader(database) as reader:
         yield SQLBackend(database, reader)
 
 
 @pytest.fixture
-def world(kind: Aggregate | None, backend: Backend) -> World:
+def backend(_worker_backend: Backend) -> Backend:
+    """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
+    return _worker_backend
+
+
+# It names `_worker_backend`, so that pytest knows the runs when it collects the tests.
+@pytest.fixture
+def world(request: pytest.FixtureRequest, kind: object, _worker_backend: Backend) -> World:
     """The state of a scenario, which starts with no stored aggregate."""
-    return World(Facade(kind, backend))
+    aggregate = kind if isinstance(kind, Aggregate) else _only_aggregate()
+    return World(Facade(aggregate, _get_fixture(request, "backend", Backend)))
 
 
 @pytest.fixture
@@ -132,13 +257,30 @@ def aggregates() -> str:
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
-def wire(request: pytest.FixtureRequest, aggregates: str, world_database_url: object) -> Wire:
+def wire(request: pytest.FixtureRequest, aggregates: object, world_database_url: object) -> Wire:
     """A `Wire` for sending JSON commands. Each test runs on SQLite and on PostgreSQL."""
-    return Wire(request.getfixturevalue(request.param), aggregates)
+    return Wire(_get_database(request, request.param), _module_for_wire(aggregates))
+
+
+def _module_for_wire(aggregates: object) -> str:
+    """Return the value of `aggregates`, unless the application means something else by it."""
+    if not isinstance(aggregates, str):
+        return aggregates_module_name()
+    if _defines_aggregates(aggregates):
+        return aggregates
+    log.warning("`wire` ignores `aggregates`: %r is no module with AGGREGATES.", aggregates)
+    return aggregates_module_name()
+
+
+def _defines_aggregates(module_name: str) -> bool:
+    spec = None
+    with suppress(ImportError, ValueError):  # raised if there is no such parent package
+        spec = find_spec(module_name)
+    return spec is not None and hasattr(import_module(module_name), "AGGREGATES")
 
 
 @pytest.fixture(scope="session")
-def _omissions() -> dict[str, list[str]]:
+def _worker_omissions() -> dict[str, list[str]]:
     """The application's tables that each template lacks, each with the cause."""
     return defaultdict(list)
 
@@ -150,49 +292,73 @@ def _log_omissions(omissions: list[str]) -> None:
 
 
 @pytest.fixture(scope="session")
-def sqlite_template(
-    tmp_path_factory: pytest.TempPathFactory, _omissions: dict[str, list[str]]
+def _worker_sqlite_template(
+    tmp_path_factory: pytest.TempPathFactory, _worker_omissions: dict[str, list[str]]
 ) -> Path:
-    """The path of a migrated SQLite file, which is copied for each test."""
     mappings = import_definition().mappings
     skip_unless_sqlite_fits(mappings)
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
-        _omissions["sqlite"] = create_foreign_tables(database, mappings)
+        _worker_omissions["sqlite"] = create_foreign_tables(database, mappings)
         migrate(database)
     return path
 
 
+@pytest.fixture(scope="session")
+def sqlite_template(_worker_sqlite_template: Path) -> Path:
+    """The path of a migrated SQLite file, which is copied for each test."""
+    return _worker_sqlite_template
+
+
 @pytest.fixture
-def sqlite(
-    sqlite_template: Path, tmp_path: Path, _omissions: dict[str, list[str]]
+def _worker_sqlite(
+    request: pytest.FixtureRequest, tmp_path: Path, _worker_omissions: dict[str, list[str]]
 ) -> Iterator[Database]:
-    """A migrated SQLite database for one test."""
-    _log_omissions(_omissions["sqlite"])
-    path = shutil.copy(sqlite_template, tmp_path / "component.db")
+    template = _get_fixture(request, "sqlite_template", Path)
+    _log_omissions(_worker_omissions["sqlite"])
+    path = shutil.copy(template, tmp_path / "component.db")
     with Database(f"sqlite:///{path}") as database:
         turn_off_fsync(database)
         yield database
 
 
+@pytest.fixture
+def sqlite(_worker_sqlite: Database) -> Database:
+    """A migrated SQLite database for one test."""
+    return _worker_sqlite
+
+
 @pytest.fixture(scope="session")
-def postgresql_template(_omissions: dict[str, list[str]]) -> Iterator[str]:
-    """The name of a migrated PostgreSQL database, which is copied for each test."""
+def _worker_postgresql_template(_worker_omissions: dict[str, list[str]]) -> Iterator[str]:
     mappings = import_definition().mappings
     with _temporary_postgresql_database("template0") as database:
         with Database(database.configured_url) as without_schema:
-            _omissions["postgresql"] = create_foreign_tables(without_schema, mappings)
+            _worker_omissions["postgresql"] = create_foreign_tables(without_schema, mappings)
         migrate(database)
         database.dispose()  # PostgreSQL cannot copy a database that has open connections.
         yield str(database.url.database)
 
 
+@pytest.fixture(scope="session")
+def postgresql_template(_worker_postgresql_template: str) -> str:
+    """The name of a migrated PostgreSQL database, which is copied for each test."""
+    return _worker_postgresql_template
+
+
 @pytest.fixture
-def postgresql(postgresql_template: str, _omissions: dict[str, list[str]]) -> Iterator[Database]:
-    """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
-    _log_omissions(_omissions["postgresql"])
-    with _temporary_postgresql_database(postgresql_template) as database:
+def _worker_postgresql(
+    request: pytest.FixtureRequest, _worker_omissions: dict[str, list[str]]
+) -> Iterator[Database]:
+    template = _get_fixture(request, "postgresql_template", str)
+    _log_omissions(_worker_omissions["postgresql"])
+    with _temporary_postgresql_database(template) as database:
         yield database
+
+
+@pytest.fixture
+def postgresql(_worker_postgresql: Database) -> Database:
+    """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
+    return _worker_postgresql
 
 
 @contextmanager
