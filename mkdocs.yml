@@ -81,6 +81,7 @@ nav:
           - Add an example to your project: how-to/combine-examples.md
           - Add a setting: how-to/own-settings.md
           - Add a metric: how-to/own-metrics.md
+          - Log, and report errors: how-to/log-and-report-errors.md
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md

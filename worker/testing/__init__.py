@@ -47,6 +47,9 @@ else:
         return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
 
+pytest_plugins = ["worker.testing.databases"]
+
+
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the option `component` to pytest's configuration file."""
     parser.addini("component", "The module with the AGGREGATES to test, such as shop.component")

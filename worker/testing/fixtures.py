@@ -42,7 +42,9 @@ from worker.testing.facade import Facade
 from worker.testing.scenarios import World
 from worker.testing.wire import Wire
 
-pytest_plugins = ["worker.testing.steps"] if find_spec("pytest_bdd") else []
+pytest_plugins = ["worker.testing.databases"]
+if find_spec("pytest_bdd"):
+    pytest_plugins.append("worker.testing.steps")
 
 log = logging.getLogger(__name__)
 
@@ -55,6 +57,10 @@ _MOVED_NAMES = {
     "Saved": ("worker.testing.memory", "Saved"),
     "aggregate_named": ("worker.testing.scenarios", "aggregate_named"),
     "it_is_refused": ("worker.testing.steps", "it_is_refused"),
+    "postgresql": ("worker.testing.databases", "postgresql"),
+    "postgresql_template": ("worker.testing.databases", "postgresql_template"),
+    "sqlite": ("worker.testing.databases", "sqlite"),
+    "sqlite_template": ("worker.testing.databases", "sqlite_template"),
     "the_outcome_is": ("worker.testing.steps", "the_outcome_is"),
     "the_reason_names_it": ("worker.testing.steps", "the_reason_names_the_id"),
 }
@@ -66,23 +72,6 @@ def __getattr__(name: str) -> Any:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     module_name, present_name = _MOVED_NAMES[name]
     return getattr(import_module(module_name), present_name)
-
-
-@pytest.hookimpl(trylast=True)  # after pytest has read the fixtures of the plugins
-def pytest_sessionstart(session: pytest.Session) -> None:
-    """Keep our databases from hiding another plugin's fixtures, such as pytest-postgresql's."""
-    for name in ("sqlite", "sqlite_template", "postgresql", "postgresql_template"):
-        *hidden, visible = _visible_definitions(session, name)
-        if hidden and _is_ours([visible]):
-            other = hidden[-1]
-            pytest.register_fixture(
-                name=name,
-                func=other.func,
-                node=session,
-                scope=other.scope,
-                params=other.params,
-                ids=other.ids,
-            )
 
 
 @pytest.hookimpl(tryfirst=True)  # before pytest reads the marks of a test
@@ -164,7 +153,7 @@ def _is_ours(definitions: Sequence[pytest.FixtureDef[Any]]) -> bool:
     """Tell whether a fixture is ours, or extends ours by requesting its own name."""
     for definition in reversed(definitions):
         if definition.argname not in definition.argnames:
-            return bool(definition.func.__module__ == __name__)
+            return bool(definition.func.__module__ in (__name__, "worker.testing.databases"))
     return False
 
 
@@ -304,12 +293,6 @@ def _worker_sqlite_template(
     return path
 
 
-@pytest.fixture(scope="session")
-def sqlite_template(_worker_sqlite_template: Path) -> Path:
-    """The path of a migrated SQLite file, which is copied for each test."""
-    return _worker_sqlite_template
-
-
 @pytest.fixture
 def _worker_sqlite(
     request: pytest.FixtureRequest, tmp_path: Path, _worker_omissions: dict[str, list[str]]
@@ -320,12 +303,6 @@ def _worker_sqlite(
     with Database(f"sqlite:///{path}") as database:
         turn_off_fsync(database)
         yield database
-
-
-@pytest.fixture
-def sqlite(_worker_sqlite: Database) -> Database:
-    """A migrated SQLite database for one test."""
-    return _worker_sqlite
 
 
 @pytest.fixture(scope="session")
@@ -339,12 +316,6 @@ def _worker_postgresql_template(_worker_omissions: dict[str, list[str]]) -> Iter
         yield str(database.url.database)
 
 
-@pytest.fixture(scope="session")
-def postgresql_template(_worker_postgresql_template: str) -> str:
-    """The name of a migrated PostgreSQL database, which is copied for each test."""
-    return _worker_postgresql_template
-
-
 @pytest.fixture
 def _worker_postgresql(
     request: pytest.FixtureRequest, _worker_omissions: dict[str, list[str]]
@@ -353,12 +324,6 @@ def _worker_postgresql(
     _log_omissions(_worker_omissions["postgresql"])
     with _temporary_postgresql_database(template) as database:
         yield database
-
-
-@pytest.fixture
-def postgresql(_worker_postgresql: Database) -> Database:
-    """A migrated PostgreSQL database for one test, on the server in `DATABASE_URL`."""
-    return _worker_postgresql
 
 
 @contextmanager

@@ -26,6 +26,7 @@ JOINED_PAGES = (
     "foreign-event",
     "http-call",
     "index-aggregate",
+    "log-and-report-errors",
     "mail",
     "nightly-job",
     "numbering",

@@ -21,6 +21,9 @@ SCHEDULES: tuple[Schedule, ...] = ()
 # For example: (Subscription("shipping.events", "parcel.Dispatched", dispatched),)
 SUBSCRIPTIONS: tuple[Subscription, ...] = ()
 
+# Functions that each process calls at its start. For example: (start_sentry,)
+ON_START = ()
+
 MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
 
 

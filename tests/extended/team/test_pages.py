@@ -1,0 +1,77 @@
+"""What the manual advises about trackers, programs and reactions works as printed."""
+
+import asyncio
+import json
+import os
+import sys
+from datetime import timedelta
+from textwrap import indent
+
+import pytest
+
+from domain import handles
+from persistence.aggregates.identity_map import SavedEvent
+from tests.sample.with_reports import SENDERS_TEXT
+from tests.sample.with_tasks import Book, Booking, BookingHandler, Charge
+from tests.support import pages
+from tests.support.waiting import wait_for
+from worker import TaskHandler
+from worker.definition.reaction import Reaction
+from worker.definition.task_handler import event_loop_of
+from worker.runtime.exceptions import TaskTimeout
+from worker.testing import MemoryRepository
+
+TO_FILE = """
+from functools import partial
+from tests.sample.with_reports import append
+class ToFile(sentry_sdk.Transport):
+    def capture_envelope(self, envelope):
+        append("sentry", envelope.get_event())
+sentry_sdk.init = partial(sentry_sdk.init, transport=ToFile)
+start_sentry()
+"""
+
+
+def test_the_setup_of_sentry_sends_no_data_of_a_sender(jobs):
+    script = pages.files("how-to/log-and-report-errors.md")["shop/tracker.py"] + TO_FILE
+    jobs.send("command:raise", "task:raise")
+    for role in "consume", "tasks":
+        jobs.start(role, START_SCRIPT=script, SENTRY_DSN="http://key@127.0.0.1:9/1")
+    wait_for(lambda: len(list(filter(None, jobs.notes("sentry")))) == 4, "four events")
+    sent = json.dumps(jobs.notes("sentry"))
+    assert "misbehave" in sent
+    assert SENDERS_TEXT not in sent
+    assert "user-1" not in sent
+
+
+def test_a_timeout_ends_a_program():
+    programs = []
+    listing = pages.example("reference/tasks.md", "kill a program")
+    names = {"asyncio": asyncio, "programs": programs}
+    body = listing.replace("try:", "programs.append(program.pid)\ntry:")
+    exec(f"async def run(*arguments):\n{indent(body, '    ')}", names)
+
+    class Converter(TaskHandler):
+        timeout = timedelta(seconds=0.5)
+
+        @handles(Charge)
+        async def convert(self, task):
+            await names["run"](sys.executable, "-c", "import time; time.sleep(60)")
+
+    converter = Converter(None, None)
+    with pytest.raises(TaskTimeout):
+        converter.handle(Charge(booking_id=1, amount=1))
+    event_loop_of(converter).close()
+    with pytest.raises(ProcessLookupError):
+        os.kill(*programs, 0)
+
+
+def test_a_reaction_gets_a_subclass_of_its_event():
+    def react(event: Booking.Booked) -> None:
+        seen.append((type(event) is Booking.Booked, isinstance(event, Booking.Booked)))
+
+    seen = []
+    (event,) = BookingHandler(MemoryRepository(Booking, "booking")).handle(Book(booking_id=1))
+    Reaction(react).follow_ups([SavedEvent(event, "booking", 1, 1)])
+    assert seen == [(False, True)]
+    assert "a subclass of yours" in pages.page_path("reference/reactions.md").read_text()
