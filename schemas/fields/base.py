@@ -45,6 +45,7 @@ class Field(fields.Field[T], ABC):
         invalid: The error message for a value that the field refuses.
         writes_null: Whether None may be serialized. False in a field that is derived from a type
             without `| None`.
+        is_derived: Whether the field was derived from an annotation, and not written in a schema.
 
     Example:
         ```python
@@ -63,6 +64,7 @@ class Field(fields.Field[T], ABC):
 
     invalid = "Not a valid value."
     writes_null = True
+    is_derived = False
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)

@@ -22,6 +22,7 @@ from domain import (
     Task,
     handles,
 )
+from persistence.engine.errors import DatabaseUnavailable
 from worker import Aggregate, RetryLater, Schedule, TaskHandler
 
 log = logging.getLogger(__name__)
@@ -91,6 +92,8 @@ def misbehave(step: str, command: Start | Continue | Work, context: CommandConte
         return
     if trouble == "raise" or (trouble == "once" and context.attempt == 1):
         raise LookupError(command.customer)
+    if trouble == "outage" and context.attempt == 1:
+        raise DatabaseUnavailable("as `self.queries` does")
     if trouble == "reject":
         raise Refused(command.customer)
     if trouble == "defer" and time.time() < command.timestamp.timestamp() + 0.5:

@@ -10,7 +10,6 @@ from persistence.schema.migrating import check_migrations_applied
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose, import_definition
 from worker.operations.actions import OperatorActions
-from worker.runtime import standard_logging
 from worker.runtime.logger import configure_logs
 from worker.settings import Settings, read_settings
 
@@ -28,16 +27,15 @@ def load_settings_and_logging(process_name: str | None = None) -> Settings:
 
 def start_project(process_name: str) -> Settings:
     """Read the settings, configure logging, and call the functions in `ON_START`."""
-    settings = read_settings()
-    packages = source_package_names()
-    forwarder = configure_logs(settings.log_level, settings.log_format, process_name, packages)
+    settings = load_settings_and_logging(process_name)
     definition = import_definition()
+    packages = source_package_names()
     packages |= {name.partition(".")[0] for name in definition.code_module_names if name}
     try:
         for function in definition.on_start:
             function()
-    finally:  # The project may have configured `logging` since.
-        standard_logging.connect(forwarder, settings.log_level, packages)
+    finally:  # The project may have configured `logging` or structlog since.
+        configure_logs(settings.log_level, settings.log_format, process_name, packages)
     return settings
 
 

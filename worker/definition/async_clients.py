@@ -6,10 +6,12 @@ client fails now and then, often after the other system has done the work.
 
 import inspect
 import sys
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections import deque
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext, suppress
 from functools import cache
-from types import ModuleType
+from itertools import islice
+from types import FunctionType, ModuleType
 from typing import Any
 
 from domain.introspection.annotations import qualified_class_name
@@ -24,9 +26,9 @@ _WRONG_LOOP_MESSAGES = (
     "Timeout context manager should be used inside a task",  # aiohttp's words for it
 )
 _MAX_EXAMINED_ERRORS = 100
-# These have `__aenter__`, but belong to no loop.
-_HARMLESS_MODULES = ("contextlib", "unittest.mock")
-_MAX_DEPTH = 2  # as in `clients.payments.http`
+_MAX_DEPTH = 4  # as in: its module, an imported function, the module of that, a client
+_MAX_DICT_ITEMS = 100
+_LIMITER_ADVICE = "To limit calls, use the handler's `concurrency` or `rate_limit` instead."
 
 
 def is_coroutine_method(method: Callable[..., object]) -> bool:
@@ -36,22 +38,16 @@ def is_coroutine_method(method: Callable[..., object]) -> bool:
 
 def describe_shared_clients(handler: type[Any], base: type[Any]) -> list[Advice]:
     """Return a warning for each async client in a class's attributes or modules."""
-    found: dict[int, tuple[str, object]] = {}
-    for cls in handler.__mro__:
-        if cls in base.__mro__:
-            continue
-        package = cls.__module__.partition(".")[0]
-        module_names = getattr(sys.modules.get(cls.__module__), "__dict__", {})
-        for prefix, names in (qualified_class_name(cls), vars(cls)), (cls.__module__, module_names):
-            for place, client in _find_clients(prefix, names, package, _MAX_DEPTH):
-                found.setdefault(id(client), (place, client))
+    seen: set[int] = set()
+    own_classes = [cls for cls in handler.__mro__ if cls not in base.__mro__]
     return [
         Advice(
             f"The threads of {qualified_class_name(handler)} share an async object. {place} belongs"
             " to one event loop, but each thread has its own, so calls fail and are made twice.",
-            _remedy(type(client).__name__),
+            _LIMITER_ADVICE if _is_limiter(client_class) else _remedy(client_class.__name__),
         )
-        for place, client in found.values()
+        for cls in own_classes
+        for place, client_class in _find_clients(cls, seen)
     ]
 
 
@@ -62,30 +58,53 @@ def _remedy(class_name: str) -> str:
     )
 
 
-def _find_clients(
-    prefix: str, names: Mapping[str, object], package: str, depth: int
-) -> Iterator[tuple[str, object]]:
-    """Yield the clients among some names, also those in the project's own modules and objects."""
-    # Only types are examined, because a lazy object runs code when it is touched.
-    for name, value in list(names.items()):
+def _find_clients(handler: type[Any], seen: set[int]) -> Iterator[tuple[str, type[Any]]]:
+    """Yield the place and the class of each client that a class reaches within its package."""
+    package = handler.__module__.partition(".")[0]
+    pending = deque[tuple[str, object, int]]([(qualified_class_name(handler), handler, 0)])
+    while pending:
+        place, value, depth = pending.popleft()
+        if id(value) in seen:
+            continue
+        seen.add(id(value))
         if _is_async_client(type(value)):
-            yield f"{prefix}.{name}", value
-        elif depth and _home_of(value).partition(".")[0] == package:
-            with suppress(AttributeError):  # It has slots.
-                inner_names = object.__getattribute__(value, "__dict__")
-                yield from _find_clients(f"{prefix}.{name}", inner_names, package, depth - 1)
+            yield place, type(value)
+        elif depth < _MAX_DEPTH:
+            pending += [(*member, depth + 1) for member in _members(place, value, package)]
 
 
-def _home_of(value: Any) -> str:
-    return str(value.__name__ if type(value) is ModuleType else type(value).__module__)
+def _members(place: str, value: Any, package: str) -> list[tuple[str, object]]:
+    """Return the attributes of a value of the project, and its module. No lazy object is woken."""
+    cls = type(value)
+    if cls is dict:
+        return [(f"{place}[...]", item) for item in islice(value.copy().values(), _MAX_DICT_ITEMS)]
+    if cls is ModuleType:
+        module_name = place = value.__name__
+    else:
+        is_definition = cls is FunctionType or issubclass(cls, type)
+        module_name = value.__module__ if is_definition else cls.__module__
+    if str(module_name).partition(".")[0] != package:
+        return []
+    attributes = {}
+    with suppress(Exception):  # It has slots, or a `__dict__` that runs the project's code.
+        attributes = dict(object.__getattribute__(value, "__dict__"))
+    members = [(f"{place}.{name}", item) for name, item in attributes.items() if name[:2] != "__"]
+    return [*members, (qualified_class_name(cls), cls), (module_name, sys.modules.get(module_name))]
 
 
 def _is_async_client(cls: type[Any]) -> bool:
-    if cls.__module__ in _HARMLESS_MODULES:
+    if cls is nullcontext or "Mock" in cls.__name__:
         return False
-    members = {name: member for base in cls.__mro__[::-1] for name, member in vars(base).items()}
-    closers = (members.get(name) for name in ("aclose", "close", "dispose"))
-    return "__aenter__" in members or any(map(inspect.iscoroutinefunction, closers))
+    # SQLAlchemy's `AsyncEngine` is no context manager, but has `dispose`.
+    return any(
+        "__aenter__" in members or inspect.iscoroutinefunction(members.get("dispose"))
+        for members in map(vars, cls.__mro__)
+    )
+
+
+def _is_limiter(cls: type[Any]) -> bool:
+    """Tell a semaphore, a lock or a rate limiter from a pool of connections."""
+    return hasattr(cls, "acquire") and not hasattr(cls, "close")
 
 
 @contextmanager

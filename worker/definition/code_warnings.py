@@ -1,13 +1,19 @@
 """Collects the warnings about a project's code that the start, the doctor and tests show."""
 
-from functools import lru_cache
+from collections.abc import Callable, Sequence
+from dataclasses import fields
+from functools import cache
 from typing import Any
 
-from domain.introspection.ignored_limits import find_ignored_limits
+from domain.introspection.ignored_limits import IgnoredLimit, find_ignored_limits
+from domain.messages import Command
+from schemas.base import SchemaClass
+from schemas.fields.parts import derived_attributes
 from worker.definition.advice import Advice
-from worker.definition.aggregate import sorted_command_classes
 from worker.definition.component import ComponentDefinition
-from worker.definition.task_handler import shared_client_warnings, sorted_task_classes
+from worker.definition.task_handler import derive_task_schemas, shared_client_warnings
+
+_ONLY_COMMANDS = " Only commands are checked, so give their fields that limit too."
 
 
 def code_warnings(definition: ComponentDefinition) -> list[Advice]:
@@ -20,33 +26,45 @@ def code_warnings(definition: ComponentDefinition) -> list[Advice]:
 
 def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
     """Return a warning for each field that has a limit of another library."""
-    incoming: list[type[Any]] = [each.event_class for each in definition.subscriptions]
-    others: list[type[Any]] = []
-    for entry in definition.aggregates:
-        incoming += sorted_command_classes(entry.handler)
-        others += [*entry.handler.events, entry.mapping.dto]
+    schemas = [schema for entry in definition.aggregates for schema in entry.schemas]
     for handler in definition.task_handlers:
-        incoming += sorted_task_classes(handler)
-    return list(_describe_ignored_limits(tuple(incoming), tuple(others)))
+        schemas += _task_schemas(handler)
+    newest = {each.message: each for each in sorted(schemas, key=lambda each: each.version)}
+    limits: list[IgnoredLimit] = []
+    for message, schema in newest.items():
+        if issubclass(message, Command):
+            limits += _limits_of_class(message, _own_fields(schema))
+    for subscription in definition.subscriptions:
+        limits += _limits_of_class(subscription.event_class)
+    advice_by_limit = {limit: _advise(limit) for limit in limits}
+    for entry in definition.aggregates:
+        for cls in (*entry.handler.events, entry.mapping.dto):
+            for limit in _limits_of_class(cls):
+                advice_by_limit.setdefault(limit, _advise(limit, _ONLY_COMMANDS))
+    return list(advice_by_limit.values())
 
 
-@lru_cache(maxsize=8)  # Each test with `world` asks again.
-def _describe_ignored_limits(
-    incoming: tuple[type[Any], ...], others: tuple[type[Any], ...]
-) -> tuple[Advice, ...]:
-    checked_places = {limit.place for limit in find_ignored_limits(incoming)}
-    advices = []
-    for limit in find_ignored_limits(incoming + others):
-        remedies = []
-        if limit.meta:
-            remedies.append(f"Add `{limit.meta}` to its `Annotated`.")
-        if limit.without_meta:
-            remedies.append(
-                f"`Meta` has no exact form for {limit.without_meta}: check that in the aggregate,"
-                " and remove it here."
-            )
-        if limit.meta and limit.place not in checked_places:
-            remedies.append("Only a command is checked, so give its field that limit too.")
-        problem = f"{limit.place} has a limit that is not enforced: {limit.written}."
-        advices.append(Advice(problem, " ".join(remedies)))
-    return tuple(advices)
+# These are cached, because each test with `world` asks again.
+_task_schemas: Callable[[Any], Sequence[SchemaClass]] = cache(derive_task_schemas)
+_limits_of_class: Callable[..., list[IgnoredLimit]] = cache(find_ignored_limits)
+
+
+def _own_fields(schema: Any) -> frozenset[str]:
+    return frozenset(field.name for field in fields(schema.message)) - derived_attributes(schema)
+
+
+def _advise(limit: IgnoredLimit, addition: str = "") -> Advice:
+    remedies = []
+    if limit.has_own_schema:
+        remedies.append(
+            "Your own schema reads this field: set the limit there, and remove it here."
+        )
+    if limit.meta:
+        remedies.append(f"Add `{limit.meta}` to its `Annotated`.{addition}")
+    if limit.without_meta:
+        remedies.append(
+            f"`Meta` has no exact form for {limit.without_meta}: check that in the aggregate,"
+            " and remove it here."
+        )
+    problem = f"{limit.place} has a limit that is not enforced: {limit.written}."
+    return Advice(problem, " ".join(remedies))

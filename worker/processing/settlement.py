@@ -378,7 +378,8 @@ class Settlement:
         if self._observer:
             fault = decision.decoding_error or Undecodable(decision.kind, decision.reason)
             self._observer.refused(fault)
-        if error := _error_to_report(decision):
+        error = _error_to_report(decision)
+        if error is not None:
             self.failures.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(

@@ -12,10 +12,11 @@ from uuid import UUID
 
 import structlog
 
-ERROR_LOGGER_NAME = "worker.errors"
+from domain.plain_errors import plain_error
+
 SENTRY_FLUSH_SECONDS = 2.0
 
-_logger = logging.getLogger(ERROR_LOGGER_NAME)
+_logger = logging.getLogger("worker.errors")
 
 
 class FailedAttempt(NamedTuple):
@@ -57,17 +58,16 @@ def flush_reports() -> None:
 def _report(level: int, message: str, error: BaseException, fields: dict[str, Any]) -> None:
     try:
         _prepare_logger()
-        exc_info = (type(error), error, error.__traceback__)
-        _logger.log(level, message, exc_info=exc_info, extra=fields)
-    except Exception as failure:  # A project's handler or filter can raise anything.
+        _logger.log(level, message, exc_info=plain_error(error), extra=fields)
+    except BaseException as failure:  # A project's handler or filter can raise anything.
         structlog.get_logger().warning("an error cannot be reported", error=type(failure).__name__)
 
 
 def _prepare_logger() -> None:
     """Set the logger up, also after a `dictConfig` has disabled it, or has reset it as a child."""
     _logger.disabled = False
+    _logger.propagate = False
     if not _logger.handlers:
-        _logger.propagate = False
         _logger.addHandler(logging.NullHandler())
     if _logger.level == NOTSET:
         _logger.setLevel(WARNING)

@@ -12,6 +12,8 @@ from typing import Any
 from worker.runtime.exceptions import TaskTimeout
 from worker.runtime.logger import log
 
+MAX_STOPS_BETWEEN_TASKS = 10  # A loop that the project has closed would stop for ever.
+
 
 class EventLoop:
     """An event loop that is created at its first use, and is kept between coroutines.
@@ -40,11 +42,14 @@ class EventLoop:
         """Run the loop, if it exists, so that a kept client notices when a connection is closed."""
         if not self._exists:
             return
-        try:
-            loop = self._runner.get_loop()
-            loop.run_until_complete(asyncio.wrap_future(future, loop=loop))
-        except BaseException as error:  # Work that a task has left behind may exit, or stop it.
-            log.warning("an event loop was stopped between tasks", error=type(error).__name__)
+        for _ in range(MAX_STOPS_BETWEEN_TASKS):
+            try:
+                loop = self._runner.get_loop()
+                loop.run_until_complete(asyncio.wrap_future(future, loop=loop))
+            except BaseException as error:  # Work that a task has left behind may exit, or stop it.
+                log.warning("an event loop was stopped between tasks", error=type(error).__name__)
+            else:
+                return
 
     def close(self) -> None:
         """Cancel the remaining asyncio tasks, and close the loop with its connections."""

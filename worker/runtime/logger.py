@@ -5,13 +5,14 @@ import sys
 import threading
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from typing import Any, TextIO
 
 import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
+from persistence.config.masking import mask_secrets
 from worker.runtime import standard_logging
 from worker.runtime.showing import sanitize_log_event
 
@@ -22,17 +23,16 @@ IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, 
 
 def configure_logs(
     level: str, format: str, process: str | None = None, project_packages: Iterable[str] = ()
-) -> standard_logging.Forwarder:
+) -> None:
     """Set up structlog, and send `logging`, warnings and uncaught exceptions through it.
+
+    It can be called again, after a project has changed the configuration.
 
     Args:
         level: The lowest level that is logged.
         format: `console` for readable text. Any other value selects JSON.
         process: A name to add to each line, for processes that share one log.
         project_packages: The top-level packages whose loggers get that level too.
-
-    Returns:
-        The handler that it has added to the root logger.
     """
     renderer: Processor = structlog.processors.JSONRenderer(default=str)
     if format == "console":
@@ -54,10 +54,15 @@ def configure_logs(
         cache_logger_on_first_use=True,
     )
     forwarder = standard_logging.Forwarder(partial(_process_at_any_level, processors))
-    standard_logging.connect(forwarder, level, project_packages)
+    stdout = sys.stdout if process else sys.stderr  # Other commands print their result there.
+    standard_logging.connect(forwarder, level, project_packages, stdout)
+    _install_exception_hooks()
+
+
+@cache  # A project may replace them in `ON_START`.
+def _install_exception_hooks() -> None:
     sys.excepthook = lambda _type, error, _traceback: _log_uncaught_exception(error)
     threading.excepthook = lambda arguments: _log_uncaught_exception(arguments.exc_value)
-    return forwarder
 
 
 def _process_at_any_level(processors: Sequence[Processor], level_name: str, event: Any) -> None:
@@ -91,7 +96,7 @@ def _write_log_line(
     try:
         line = str(renderer(logger, method_name, sanitize_log_event(event)))
     except Exception as error:  # A logging error must not fail a command.
-        line = f"cannot render a log line: {event.get('event')!r} ({error!r})"
+        line = mask_secrets(f"cannot render a log line: {event.get('event')!r} ({error!r})")
     for candidate in filter(None, (stream, sys.stderr)):
         with suppress(Exception):  # A handler may have detached or replaced the stream.
             candidate.write(f"{line}\n")

@@ -3,16 +3,17 @@
 A project may configure `logging` too, at its import or in `ON_START`. Its levels and handlers stay.
 """
 
+import json
 import logging
 import os
-from collections.abc import Callable, Iterable, Iterator
+import sys
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from contextvars import ContextVar
-from logging import CRITICAL, NOTSET, WARNING, Handler, Logger, LogRecord
+from itertools import filterfalse
+from logging import CRITICAL, NOTSET, WARNING, Handler, Logger, LogRecord, StreamHandler
 from logging.handlers import QueueHandler
-from typing import Any
-
-from worker.runtime.error_records import ERROR_LOGGER_NAME
+from typing import Any, TextIO
 
 # The id and the type of the command or task whose code runs in this context.
 running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
@@ -22,7 +23,8 @@ running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
 _OUR_PACKAGES = ("worker", "persistence")
 _STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
 _OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
-_STDOUT_AND_STDERR = (1, 2)
+_STDOUT_FD = 1
+_STDERR_FD = 2
 
 
 def running_command_fields() -> dict[str, Any]:
@@ -47,7 +49,7 @@ class Forwarder(Handler):
 
     def emit(self, record: LogRecord) -> None:
         try:
-            if record.name != ERROR_LOGGER_NAME and not any(map(_prints, _handlers_of(record))):
+            if not _is_printed_by_others(record):
                 self._write(_standard_level_name(record.levelno), _fields_of(record))
         except Exception:  # A call with wrong arguments must not fail its caller.
             self.handleError(record)
@@ -60,7 +62,7 @@ def _standard_level_name(level: int) -> str:
 
 def _fields_of(record: LogRecord) -> dict[str, Any]:
     fields = {
-        f"extra_{name}" if name in _OUR_KEYS else str(name): value
+        f"extra_{name}" if name in _OUR_KEYS else str(name): _json_value(value)
         for name, value in vars(record).items()
         if name not in _STANDARD_ATTRIBUTES
     }
@@ -71,11 +73,23 @@ def _fields_of(record: LogRecord) -> dict[str, Any]:
     return {"logger": record.name, **fields, "event": record.getMessage()}
 
 
-def _handlers_of(record: LogRecord) -> Iterator[Handler]:
-    logger: Logger | None = logging.getLogger(record.name)
-    while logger:
-        yield from logger.handlers
+def _json_value(value: object) -> object:
+    try:
+        json.dumps(value, allow_nan=False, default=str)
+    except (TypeError, ValueError):  # It has a key that is no text, a cycle, or a NaN.
+        return repr(value)
+    return value
+
+
+def _is_printed_by_others(record: LogRecord) -> bool:
+    """Tell whether another handler prints a record, or has taken over the whole log."""
+    logger = logging.getLogger(record.name)
+    while logger.parent:
+        for handler in filter(_prints, logger.handlers):
+            if record.levelno >= handler.level and handler.filter(record):
+                return True
         logger = logger.parent
+    return any(map(_prints, logger.handlers))
 
 
 def _prints(handler: Any) -> bool:
@@ -85,11 +99,13 @@ def _prints(handler: Any) -> bool:
         return listener is None or any(map(_prints, listener.handlers))
     with suppress(AttributeError, OSError, ValueError):  # It has no open file.
         stream = handler.console.file if hasattr(handler, "console") else handler.stream  # of Rich
-        return any(os.path.sameopenfile(stream.fileno(), each) for each in _STDOUT_AND_STDERR)
+        return any(os.path.sameopenfile(stream.fileno(), fd) for fd in (_STDOUT_FD, _STDERR_FD))
     return False
 
 
-def connect(forwarder: Forwarder, level_name: str, project_packages: Iterable[str]) -> None:
+def connect(
+    forwarder: Forwarder, level_name: str, project_packages: Iterable[str], stdout: TextIO
+) -> None:
     """Send all records to the forwarder, and set the levels that the project has left open.
 
     It can be called again, after the project has changed its configuration.
@@ -98,17 +114,38 @@ def connect(forwarder: Forwarder, level_name: str, project_packages: Iterable[st
         forwarder: Replaces any earlier one.
         level_name: The setting `LOG_LEVEL`.
         project_packages: The top-level packages to which it applies. Others stay at `warning`.
+        stdout: The stream for the project's handlers that print to standard output.
     """
     root = logging.getLogger()
-    others = [handler for handler in root.handlers if not isinstance(handler, Forwarder)]
-    root.handlers = [forwarder, *others]
+    root.handlers = [forwarder, *filterfalse(_gives_way, root.handlers)]
     _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
     logging.captureWarnings(True)
+    # A handler may hold a stream from before it was replaced by one that never blocks.
+    stream_by_fd = {_STDOUT_FD: stdout, _STDERR_FD: sys.stderr}
     for logger in _existing_loggers():
         if logger.name.partition(".")[0] in _OUR_PACKAGES:
             logger.disabled = False  # By default, `dictConfig` disables all that it does not name.
         for handler in logger.handlers:
             handler.addFilter(_add_running_command)
+            if type(handler) is StreamHandler and (fd := _descriptor_of(handler)) in stream_by_fd:
+                handler.setStream(stream_by_fd[fd])
+
+
+def _gives_way(handler: Handler) -> bool:
+    """Tell whether a root handler is ours, or one that nobody has chosen.
+
+    `logging.warning` creates such a handler by itself, as does `basicConfig` with only a level.
+    """
+    if isinstance(handler, Forwarder):
+        return True
+    has_basic_format = getattr(handler.formatter, "_fmt", None) == logging.BASIC_FORMAT
+    return has_basic_format and _descriptor_of(handler) == _STDERR_FD
+
+
+def _descriptor_of(handler: Any) -> int:
+    with suppress(AttributeError, OSError, ValueError):  # It has no open file.
+        return int(handler.stream.fileno())
+    return -1
 
 
 class _DefaultLevel(int):
@@ -123,6 +160,7 @@ def _set_levels(level: int, project_packages: Iterable[str]) -> None:
     defaults = dict.fromkeys(project_packages, level if is_root_untouched else NOTSET)
     # pika logs a traceback for every lost connection. The worker reports that in one line.
     defaults["pika"] = CRITICAL
+    defaults["alembic"] = WARNING  # It logs at each check of the schema.
     for name, default in defaults.items():
         logger = logging.getLogger(name)
         if logger.level == NOTSET or isinstance(logger.level, _DefaultLevel):

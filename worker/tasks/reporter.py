@@ -7,6 +7,7 @@ from math import inf
 from time import monotonic
 
 from domain.messages import CommandID
+from persistence.engine.errors import DatabaseUnavailable
 from persistence.inbox import results
 from persistence.inbox.results import CommandResult
 from worker.amqp.wire import message_from_stored_command
@@ -163,6 +164,8 @@ class TaskReporter:
 
 def _error_to_report(attempt: FinishedAttempt, state: CommandResult) -> BaseException | None:
     match attempt.result:
+        case AttemptFailed(error=DatabaseUnavailable()) if state != results.FAILED:
+            return None  # It has read the database during an outage.
         case AttemptFailed() | FailedForGood() as failure:
             return failure.error or GivenUp(failure.reason)
         case Deferred() if state == results.FAILED:

@@ -1,8 +1,7 @@
 """The pytest fixtures that `worker.testing` provides.
 
-An application may use names such as `backend` or `postgresql` for fixtures of its own. So the work
-is done by fixtures with the prefix `_worker_`, and the public names only pass their values on. Our
-fixtures get each other by `_get_fixture`, which passes over those of the application.
+An application may use names such as `sqlite` or `postgresql` for fixtures of its own. So their work
+is done by fixtures with the prefix `_worker_`, and `_get_fixture` passes over the application's.
 """
 
 import logging
@@ -50,6 +49,8 @@ log = logging.getLogger(__name__)
 
 T = TypeVar("T")
 
+_BACKENDS = ("memory", "sqlite", "postgresql")
+
 # Names that this module had in earlier releases, each with its present module and name.
 _MOVED_NAMES = {
     "MemoryRepository": ("worker.testing.memory", "MemoryRepository"),
@@ -74,56 +75,21 @@ def __getattr__(name: str) -> Any:
     return getattr(import_module(module_name), present_name)
 
 
-@pytest.hookimpl(tryfirst=True)  # before pytest reads the marks of a test
-def pytest_pycollect_makeitem(collector: pytest.Module | pytest.Class) -> None:
-    """Make `usefixtures("backend")` mean our fixture in a module with scenarios for `world`."""
-    mark = pytest.mark.usefixtures("backend").mark
-    if mark not in collector.own_markers:
-        return
-    module = collector.module
-    if getattr(module, "World", None) is not World or not hasattr(module, "scenarios"):
-        return
-    if not _is_ours(_visible_definitions(collector, "backend")):
-        collector.own_markers.remove(mark)
-        collector.add_marker(pytest.mark.usefixtures("_worker_backend"))
-
-
 @pytest.hookimpl(tryfirst=True)  # before pytest reads the parameters of the fixtures
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Replace a test's runs by those that it chooses, or by one in the application's database."""
+    """Give a test its runs if `backend` is the application's, or it has its own database."""
     test = metafunc.definition
     names = metafunc.fixturenames
-    parametrized = ["wire"] if "wire" in names and _is_ours(_definitions(test, "wire")) else []
-    if "_worker_backend" in names:
-        if _chooses_backend(test):
-            _take_runs_from_backend(metafunc)
-            parametrized.append("backend")
-        else:
-            parametrized.append("_worker_backend")
-    if "world_database_url" not in names or "_worker_no_database_url" in names:
-        return
-    run = pytest.param("_worker_application_database", id="postgresql")
-    for name in parametrized:
-        if name not in _marked_parameters(test):
-            test.add_marker(pytest.mark.parametrize(name, [run], indirect=True))
-
-
-def _chooses_backend(test: pytest.Function) -> bool:
-    """Tell whether the project parametrizes our `backend`, by a mark or by extending it."""
-    definitions = _definitions(test, "backend")
-    has_parameters = any(definition.params for definition in definitions)
-    return _is_ours(definitions) and (has_parameters or "backend" in _marked_parameters(test))
-
-
-def _take_runs_from_backend(metafunc: pytest.Metafunc) -> None:
-    """Have pytest parametrize `backend` in the place of `_worker_backend`."""
-    test = metafunc.definition
-    names = metafunc.fixturenames
-    if "backend" not in names:
-        metafunc._arg2fixturedefs["backend"] = _definitions(test, "backend")
-        names.insert(names.index("_worker_backend"), "backend")
-    no_run = pytest.param(None, id=pytest.HIDDEN_PARAM)
-    test.add_marker(pytest.mark.parametrize("_worker_backend", [no_run], indirect=True))
+    parametrized = [name for name in ("backend", "wire") if name in names and _is_ours(test, name)]
+    needs_runs = "_worker_run" in names and "backend" not in parametrized
+    runs: Sequence[object] = _BACKENDS
+    if "world_database_url" in names and "_worker_no_database_url" not in names:
+        runs = [pytest.param("_worker_application_database", id="postgresql")]
+        for name in parametrized:
+            if name not in _marked_parameters(test):
+                test.add_marker(pytest.mark.parametrize(name, runs, indirect=True))
+    if needs_runs:
+        metafunc.parametrize("_worker_run", runs, indirect=True)
 
 
 def _marked_parameters(test: pytest.Function) -> set[str]:
@@ -135,31 +101,22 @@ def _marked_parameters(test: pytest.Function) -> set[str]:
     return names
 
 
-def _definitions(test: pytest.Function, name: str) -> Sequence[pytest.FixtureDef[Any]]:
-    """Return what a name stands for in a test. Each definition overrides those before it."""
-    if name in test.fixturenames:  # A parameter of the test hides all fixtures of its name.
-        return test._fixtureinfo.name2fixturedefs.get(name, ())
-    return _visible_definitions(test, name)
-
-
-def _visible_definitions(
-    node: pytest.Item | pytest.Collector, name: str
-) -> Sequence[pytest.FixtureDef[Any]]:
+def _is_ours(test: pytest.Function, name: str) -> bool:
+    """Tell whether a test's fixture is ours, or extends ours by requesting its own name."""
     # pytest has no public way to tell whose a fixture is without running it.
-    return node.session._fixturemanager.getfixturedefs(name, node) or ()
-
-
-def _is_ours(definitions: Sequence[pytest.FixtureDef[Any]]) -> bool:
-    """Tell whether a fixture is ours, or extends ours by requesting its own name."""
-    for definition in reversed(definitions):
-        if definition.argname not in definition.argnames:
-            return bool(definition.func.__module__ in (__name__, "worker.testing.databases"))
+    if name in test.fixturenames:  # A parameter of the test hides all fixtures of its name.
+        definitions = test._fixtureinfo.name2fixturedefs.get(name, ())
+    else:
+        definitions = test.session._fixturemanager.getfixturedefs(name, test) or ()
+    for definition in reversed(definitions):  # Each overrides those before it.
+        if name not in definition.argnames:
+            return definition.func.__module__ in (__name__, "worker.testing.databases")
     return False
 
 
 def _get_fixture(request: pytest.FixtureRequest, name: str, expected: type[T]) -> T:
     """Return the value of one of our fixtures, as the project has extended it."""
-    if _is_ours(_definitions(request.node, name)):
+    if _is_ours(request.node, name):
         extended = request.getfixturevalue(name)
         if isinstance(extended, expected):
             return extended
@@ -209,13 +166,24 @@ def _only_aggregate() -> Aggregate | None:
     return aggregates[0] if len(aggregates) == 1 else None
 
 
-# This fixture and `wire` name `world_database_url`, so that pytest knows its fixtures when it
-# collects the tests. pytest-django creates its database only for those.
-@pytest.fixture(params=["memory", "sqlite", "postgresql"])
-def _worker_backend(
-    request: pytest.FixtureRequest, world_database_url: object
-) -> Iterator[Backend]:
-    run = request.param or request.node.callspec.params["backend"]
+# `backend`, `_worker_run` and `wire` name `world_database_url`, so that pytest knows its fixtures
+# when it collects the tests. pytest-django creates its database only for those.
+@pytest.fixture(params=_BACKENDS)
+def backend(request: pytest.FixtureRequest, world_database_url: object) -> Iterator[Backend]:
+    """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
+    with _open_backend(request, request.param) as opened:
+        yield opened
+
+
+@pytest.fixture
+def _worker_run(request: pytest.FixtureRequest, world_database_url: object) -> str:
+    """The database of `world` if `backend` is the application's. A step's `world` has no runs."""
+    only_run = "memory" if world_database_url is None else "_worker_application_database"
+    return getattr(request, "param", only_run)
+
+
+@contextmanager
+def _open_backend(request: pytest.FixtureRequest, run: str) -> Iterator[Backend]:
     if run == "memory":
         with closing(MemoryBackend()) as memory:
             yield memory
@@ -226,17 +194,16 @@ def _worker_backend(
 
 
 @pytest.fixture
-def backend(_worker_backend: Backend) -> Backend:
-    """The database of a scenario: SQLite that needs no migration, migrated SQLite, PostgreSQL."""
-    return _worker_backend
-
-
-# It names `_worker_backend`, so that pytest knows the runs when it collects the tests.
-@pytest.fixture
-def world(request: pytest.FixtureRequest, kind: object, _worker_backend: Backend) -> World:
+def world(
+    request: pytest.FixtureRequest, kind: object, backend: object, _worker_run: str
+) -> Iterator[World]:
     """The state of a scenario, which starts with no stored aggregate."""
     aggregate = kind if isinstance(kind, Aggregate) else _only_aggregate()
-    return World(Facade(aggregate, _get_fixture(request, "backend", Backend)))
+    if isinstance(backend, Backend):
+        yield World(Facade(aggregate, backend))
+        return
+    with _open_backend(request, _worker_run) as opened:
+        yield World(Facade(aggregate, opened))
 
 
 @pytest.fixture

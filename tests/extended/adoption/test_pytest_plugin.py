@@ -123,8 +123,12 @@ def unusable(name):
         raise AssertionError(f"The application's {name} was set up.")
     return fixture
 
-for name in ("backend", "sqlite", "postgresql", "sqlite_template", "postgresql_template"):
+for name in ("sqlite", "postgresql", "sqlite_template", "postgresql_template"):
     globals()[name] = unusable(name)
+
+@pytest.fixture
+def backend():
+    return "redis"
 
 @pytest.fixture
 def kind():
@@ -158,14 +162,13 @@ def test_indirect(world, backend):
 """
 SCENARIOS = """
 from pytest_bdd import scenarios
-from worker.testing import World
 
-pytestmark = pytest.mark.usefixtures("backend")
+pytestmark = pytest.mark.usefixtures("world")
 scenarios("time.feature")
 
 @pytest.fixture
 def backend():
-    raise AssertionError("The application's backend was set up.")
+    return "redis"
 """
 FEATURE = "Feature: Time\n  Scenario: Time\n    When 1 hour passes\n    Then no task is due\n"
 INSTALLED_PLUGIN = """
@@ -239,7 +242,8 @@ def test_one_database(world, postgresql):
 
 class TestExtended:
     @pytest.fixture(params=["sqlite"])
-    def backend(self, backend):
+    def backend(self, backend, request):
+        assert request.param == request.node.callspec.params["backend"] == "sqlite"
         return backend
 
     @pytest.fixture

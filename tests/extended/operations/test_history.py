@@ -200,3 +200,19 @@ def test_the_handover_begins_at_the_chosen_time_and_keeps_the_words_of_senders(d
         shown = client.get("/handover?since=5m", headers=head).json()["incidents"]
     assert {one["kind"] for one in shown} == {"hold", "process", "new cause", "action"}
     assert {one["reason"] for one in shown} == {""}
+
+
+def test_only_a_user_who_may_see_bodies_sees_the_headers(database):
+    body = create(uuid4())
+    item = read(CREATE, body)
+    message = item.message._replace(headers={"user-id": "<b>Dagmar</b>"})
+    Processor(component(database)).apply([item._replace(message=message)])
+    query = {"command": body["command_id"]}
+    with console(database) as client:
+        assert "&lt;b&gt;Dagmar" in client.get("/aggregate", params=query, headers=HTML).text
+    with console(database, READER) as client:
+        for headers in HTML, {}:
+            login = {"authorization": "Bearer token-of-reader-0123456789"}
+            response = client.get("/aggregate", params=query, headers=headers | login)
+            assert response.status_code == 200
+            assert "Dagmar" not in response.text

@@ -119,6 +119,17 @@ def test_a_pipe_that_nobody_reads_stops_nobody(tmp_path: Path) -> None:
         os.close(writer)
 
 
+def test_an_earlier_handler_of_the_project_stops_nobody_either() -> None:
+    script = """
+logging.getLogger("shop").addHandler(logging.StreamHandler(sys.__stderr__))
+configure_logs("info", "json", "relay")
+for _ in range(3_000):
+    logging.getLogger("shop").warning("x" * 100)
+"""
+    with start(script, stderr=subprocess.PIPE) as process:
+        assert process.wait(30) == 0
+
+
 def test_stacks_that_nobody_reads_stop_nobody() -> None:
     script = """
 import signal

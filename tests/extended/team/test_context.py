@@ -7,6 +7,7 @@ from subprocess import CalledProcessError
 import pytest
 
 from tests.sample.with_reports import Start
+from tests.support.samples import command
 from tests.support.waiting import wait_for
 from worker import Client
 
@@ -43,6 +44,18 @@ def test_each_step_sees_its_own_sender_under_load_after_kills_and_after_replays(
     assert set(attempts[6, "task"]) == {1}
     assert set(attempts[103, "command"]) == {1, 2, 3, 4, 5}
     assert attempts[103, "command"][-1] == 1
+
+
+def test_a_header_of_bytes_is_the_same_text_at_each_attempt_and_step(jobs):
+    properties = {"headers": {"user-id": b"ann"}}
+    sent = [
+        command("job.Start", properties, job_id=1),
+        command("job.Start", properties, job_id=2, trouble="command:once"),
+    ]
+    jobs.system.sender().send(sent)
+    jobs.start("run")
+    jobs.wait_for(finished=2)
+    assert {note["headers"].get("user-id") for note in jobs.notes("contexts")} == {"ann"}
 
 
 def test_the_client_and_the_command_line_send_headers_and_the_history_shows_them(jobs, monkeypatch):

@@ -75,6 +75,16 @@ def test_an_outage_is_not_reported(jobs):
     assert [exception_of(each)["type"] for each in jobs.notes("sentry")] == ["LookupError"]
 
 
+def test_a_task_that_meets_an_outage_is_not_reported(jobs):
+    jobs.send("task:outage")
+    jobs.start("consume")
+    tasks = jobs.start("tasks", SENTRY="1")
+    jobs.wait_for(finished=1)
+    assert tasks.stop() == 0
+    assert "DatabaseUnavailable" in tasks.log()
+    assert jobs.notes("sentry") == []
+
+
 def test_failures_that_no_sender_hears_of_are_reported(jobs):
     jobs.send("follow-up:reject", "task:reject", "task:block")
     jobs.start("consume", SENTRY="1")
@@ -99,7 +109,8 @@ def test_the_failures_between_the_first_and_the_last_are_warnings(jobs):
 @pytest.mark.parametrize("loggers", ["{}", "{'worker': {'level': 'INFO'}}"])
 def test_a_dict_config_neither_disables_the_records_nor_prints_them(jobs, loggers):
     jobs.send("command:raise")
-    consumer = jobs.start("consume", SENTRY="1", START_SCRIPT=RESETTING_CONFIG % loggers)
+    script = RESETTING_CONFIG % loggers + NOTE_RECORDS
+    consumer = jobs.start("consume", SENTRY="1", START_SCRIPT=script)
     wait_for(lambda: len(jobs.notes("sentry")) == 2, "two events")
     assert consumer.stop() == 0
     assert SENDERS_TEXT not in consumer.log()

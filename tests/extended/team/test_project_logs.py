@@ -91,3 +91,40 @@ def test_log_level_applies_to_the_project_unless_it_sets_its_own(
     names = ["tests.own"] * own_count + ["urllib3"] * library_count
     assert [line["logger"] for line in lines] == names
     assert all((line["extra_event"], line["sum"]) == (1, 2) for line in lines)
+
+
+ADD_HANDLER = "logging.getLogger('tests').addHandler(handler := logging.StreamHandler()); "
+LOG_AND_FAIL = """
+secret = {"cells": {(1, 2): float("nan")}}
+logging.getLogger("tests.own").warning("probe amqp://u:hunter2@h/", extra=secret)
+1 / 0
+"""
+
+
+@pytest.mark.parametrize(
+    "setup",
+    [
+        "logging.warning('creates a handler')",
+        ADD_HANDLER + "handler.setLevel('ERROR')",
+        ADD_HANDLER + "handler.addFilter(lambda record: False)",
+    ],
+)
+def test_a_handler_that_nobody_chose_or_that_refuses_a_line_leaves_it_to_ours(jobs, setup):
+    relay = jobs.start("relay", IMPORT_SCRIPT=setup, START_SCRIPT=LOG_AND_FAIL)
+    assert relay.wait() == 1
+    (line,) = (json.loads(line) for line in relay.log().splitlines() if '"event": "probe' in line)
+    assert line["cells"] == "{(1, 2): nan}"
+    assert "hunter2" not in line["event"]
+
+
+def test_a_configuration_of_structlog_does_not_silence_our_log(jobs):
+    script = (
+        "import structlog; structlog.configure(processors=[structlog.processors.JSONRenderer()])"
+    )
+    jobs.start("relay", START_SCRIPT=script).wait_for_log("relaying")
+
+
+def test_a_handler_on_standard_output_does_not_spoil_the_result_of_a_command(jobs):
+    setup = "import sys; logging.basicConfig(stream=sys.stdout, level='DEBUG')"
+    setup += "; import atexit; atexit.register(logging.warning, 'late')"
+    assert json.loads(jobs.call("dead", "list", "--json", IMPORT_SCRIPT=setup)) == []

@@ -2,7 +2,9 @@
 
 import asyncio
 import sys
+from concurrent.futures import Future
 from dataclasses import dataclass, make_dataclass
+from datetime import date
 from decimal import Decimal
 from functools import cached_property
 from types import ModuleType
@@ -15,14 +17,18 @@ import msgspec
 import pydantic
 import pytest
 
-from domain import Meta, handles
+from domain import Meta, Task, handles
 from domain.introspection import DefinitionError
 from domain.introspection.ignored_limits import find_ignored_limits
+from schemas import CommandSchema
 from schemas.fields import Decimal as DecimalField
+from schemas.fields import Integer
 from tests.sample.with_tasks import Charge
 from worker import RetryLater, TaskHandler
-from worker.definition.component import read_definition
+from worker.definition.code_warnings import code_warnings
+from worker.definition.component import ComponentDefinition, read_definition
 from worker.definition.task_handler import event_loop_of, shared_client_warnings
+from worker.runtime.event_loop import EventLoop
 from worker.runtime.exceptions import SettingsError
 
 MONEY = Meta(digits=9, places=2)
@@ -34,8 +40,13 @@ class Line:
     count: pydantic.PositiveInt
 
 
+class Options(pydantic.BaseModel, frozen=True):
+    metadata: dict | None = None
+    tz: str = "UTC"
+
+
 def limits_of(hint):
-    found = find_ignored_limits([make_dataclass("Order", [("value", hint)])])
+    found = find_ignored_limits(make_dataclass("Order", [("value", hint)]))
     return [(limit.meta, limit.without_meta) for limit in found]
 
 
@@ -47,7 +58,10 @@ def limits_of(hint):
         (Annotated[int, msgspec.Meta(ge=0, multiple_of=5)], "Meta(min=0)", "multiple_of=5"),
         (Annotated[int, annotated_types.Gt(0), Meta(min=0)], "Meta(min=1)", ""),
         (Annotated[Decimal, MONEY, annotated_types.Gt(0)], "Meta(min=Decimal('0.01'))", ""),
-        (Annotated[Decimal, MONEY, pydantic.Field(max_digits=5)], "Meta(digits=5)", ""),
+        (Annotated[Decimal, MONEY, pydantic.Field(max_digits=5)], "", "max_digits=5"),
+        (Annotated[Decimal, MONEY, annotated_types.Gt(0.005)], "", "gt=0.005"),
+        (Annotated[int, pydantic.Field(ge=1, gt=5)], "Meta(min=6)", ""),
+        (Annotated[date, pydantic.PastDate()], "", "PastDate"),
         (Annotated[float, annotated_types.Le(1.5)], "Meta(max=1.5)", ""),
         (Annotated[float, annotated_types.Lt(1)], "", "lt=1"),
         (pydantic.constr(max_length=3, pattern="^A"), "Meta(max_length=3)", "pattern='^A'"),
@@ -68,11 +82,34 @@ def test_a_limit_of_another_library_is_found(hint, meta, without_meta):
         Annotated[int, pydantic.Field(gt=0), Meta(min=1)],
         Annotated[int, pydantic.Field(description="no limit"), msgspec.Meta(title="none"), "text"],
         Annotated[int, pydantic.PlainSerializer(str)],
+        Annotated[list[int], annotated_types.Len(max_length=5), Meta(max_items=5)],
+        make_dataclass("Part", [("options", Options, Options())]),
         pydantic.dataclasses.dataclass(make_dataclass("Part", [("count", pydantic.PositiveInt)])),
     ],
 )
 def test_what_is_enforced_or_is_no_limit_is_not_reported(hint):
     assert limits_of(hint) == []
+
+
+def test_no_meta_covers_a_field_that_a_schema_of_the_project_reads():
+    @dataclass(frozen=True, kw_only=True)
+    class Refund(Task):
+        own: Annotated[int, pydantic.Field(gt=0), Meta(min=1)]
+        derived: Annotated[int, pydantic.Field(gt=0), Meta(min=1)]
+
+    class RefundSchema(CommandSchema):
+        message = Refund
+        own = Integer()
+
+    class Refunds(TaskHandler):
+        schemas = (RefundSchema,)
+
+        @handles(Refund)
+        def refund(self, task): ...
+
+    (advice,) = code_warnings(ComponentDefinition((), task_handlers=(Refunds,)))
+    assert "Refund.own has a limit" in advice.problem
+    assert advice.remedy.startswith("Your own schema")
 
 
 def test_a_float_as_the_limit_of_a_decimal_means_what_is_written():
@@ -99,16 +136,25 @@ def warnings_of(method=coroutine, **attributes):
     return list(map(str, shared_client_warnings(type("Payments", (TaskHandler,), attributes))))
 
 
-def test_a_client_of_a_module_a_class_or_an_object_of_the_project_is_found(module):
-    module.http = httpx.AsyncClient(verify=False)
-    module.clients = ModuleType("shop.clients")
-    module.clients.bank = type("Bank", (), {"__module__": "shop.clients"})()
-    module.clients.bank.http = httpx.AsyncClient(verify=False)
-    of_class, of_module, of_object = warnings_of(limit=asyncio.Semaphore())
-    assert "shop.payments.Payments.limit " in of_class
-    assert "shop.payments.http " in of_module
-    assert "@cached_property def client(self): return AsyncClient(...)" in of_module
-    assert "shop.payments.clients.bank.http " in of_object
+def test_a_client_that_the_class_reaches_in_its_package_is_found(module, monkeypatch):
+    gateway = ModuleType("shop.gateway")
+    monkeypatch.setitem(sys.modules, gateway.__name__, gateway)
+    exec("def charge(): ...\nclass Bank: ...", vars(gateway))
+    module.charge, module.bank = gateway.charge, gateway.Bank()
+    module.http, gateway.http, gateway.Bank.http, module.bank.own = (
+        httpx.AsyncClient(verify=False) for _ in range(4)
+    )
+    warnings = warnings_of(limit=asyncio.Semaphore())
+    by_place = {text.split("object. ")[1].split()[0]: text for text in warnings}
+    assert set(by_place) == {
+        "shop.payments.Payments.limit",
+        "shop.payments.http",
+        "shop.payments.bank.own",
+        "shop.gateway.Bank.http",
+        "shop.gateway.http",
+    }
+    assert "client(self): return AsyncClient(...)" in by_place["shop.payments.http"]
+    assert "`rate_limit`" in by_place["shop.payments.Payments.limit"]
 
 
 def test_a_client_that_no_threads_share_is_not_reported(module):
@@ -118,6 +164,25 @@ def test_a_client_that_no_threads_share_is_not_reported(module):
     module.http = httpx.AsyncClient(verify=False)
     assert warnings_of(concurrency=1) == []
     assert warnings_of(lambda self, task: None) == []
+
+
+def test_the_loop_goes_on_between_tasks_after_a_leftover_has_exited():
+    async def leave_behind(*works):
+        return [asyncio.ensure_future(work) for work in works]
+
+    async def later(seconds, function):
+        await asyncio.sleep(seconds)
+        function()
+
+    next_task = Future()
+    loop = EventLoop()
+    exiting, _ = loop.run(
+        leave_behind(later(0.01, sys.exit), later(0.1, lambda: next_task.set_result(1))), 60
+    )
+    loop.run_until_done(next_task)
+    loop.close()
+    assert isinstance(exiting.exception(), SystemExit)
+    assert next_task.done()
 
 
 def test_the_error_about_another_loop_shows_the_remedy():

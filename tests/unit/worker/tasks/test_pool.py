@@ -29,6 +29,9 @@ class Threads:
         self._finished = Semaphore(0)
         self.pool = TaskPool("Calls", 2, TIMEOUT, lambda: self, self._finished.release)
 
+    def wait_for(self, future):
+        return future.result()
+
     def run(self, task):
         self.started.append(task)
         return self._results.get(timeout=60)
