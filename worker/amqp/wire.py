@@ -179,10 +179,14 @@ def message_from_pika(
 ) -> ReceivedMessage:
     """Build a `ReceivedMessage` from pika's properties and a body, trimming oversized headers.
 
-    If there are too many headers, those named in `priority_headers` are kept first.
+    `priority_headers` are the correlation headers. If there are too many headers, they are kept
+    first. One that is neither text nor an integer is dropped, or a retry would get it as text.
     """
     raw = vars(properties)
     headers = properties.headers or {}
+    for name in priority_headers:
+        if name in headers and not isinstance(headers[name], str | int):
+            del headers[name]
     texts = _read_text_properties(raw, headers)
     properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.
     if properties_bytes > HEADER_TRIMMING_THRESHOLD_BYTES or len(headers) > MAX_HEADERS_PER_MESSAGE:

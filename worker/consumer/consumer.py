@@ -36,6 +36,7 @@ from worker.processing.recovery import ActiveConsumerLocks, LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
+from worker.runtime.error_records import FailedAttempt, report_failed_attempt
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
@@ -222,7 +223,21 @@ class Consumer:
             outage.note_success(source)
         if not outage.seconds:
             self._senders.write_if_due()  # also when idle, to store the last counts
+        if result.errors:
+            self._report_errors(result.errors)
         return bool(result)
+
+    def _report_errors(self, errors: list[FailedAttempt]) -> None:
+        """Report committed failures. A tracker takes its time, so the connection is kept alive."""
+        remaining = iter(errors)
+        try:
+            for error in remaining:
+                report_failed_attempt(error)
+                self._pause.keep_alive_if_due()
+        finally:  # The connection may be lost meanwhile.
+            for error in remaining:
+                report_failed_attempt(error)
+            errors.clear()  # Their tracebacks would keep the batch in memory.
 
     def _back_off(self, source: BatchSource, error: PersistenceError) -> None:
         outage = self._database_outage

@@ -1,6 +1,10 @@
 """`Advice`, a warning about code that runs, but not as its author expects."""
 
-from typing import NamedTuple
+from collections.abc import Callable
+from functools import wraps
+from typing import NamedTuple, TypeVar
+
+T = TypeVar("T")
 
 
 class Advice(NamedTuple):
@@ -11,3 +15,17 @@ class Advice(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.problem} {self.remedy}"
+
+
+def never_raising(check: Callable[[T], list[Advice]]) -> Callable[[T], list[Advice]]:
+    """Turn the exception of a check into a warning, so that it stops no project that works."""
+
+    @wraps(check)
+    def guarded(subject: T) -> list[Advice]:
+        try:
+            return check(subject)
+        except Exception as error:  # It inspects a project's objects, which can be anything.
+            problem = f"A check of your code was skipped. {check.__name__} has raised {error!r}."
+            return [Advice(problem, "Report this as a bug. The component is not affected.")]
+
+    return guarded

@@ -38,12 +38,13 @@ def is_coroutine_method(method: Callable[..., object]) -> bool:
 
 def describe_shared_clients(handler: type[Any], base: type[Any]) -> list[Advice]:
     """Return a warning for each async client in a class's attributes or modules."""
-    seen: set[int] = set()
+    seen = {id(other) for other in base.__subclasses__() if other not in handler.__mro__}
     own_classes = [cls for cls in handler.__mro__ if cls not in base.__mro__]
     return [
         Advice(
             f"The threads of {qualified_class_name(handler)} share an async object. {place} belongs"
-            " to one event loop, but each thread has its own, so calls fail and are made twice.",
+            " to one event loop, but each thread has its own. Calls with it can fail after they"
+            " have taken effect.",
             _LIMITER_ADVICE if _is_limiter(client_class) else _remedy(client_class.__name__),
         )
         for cls in own_classes
@@ -88,7 +89,12 @@ def _members(place: str, value: Any, package: str) -> list[tuple[str, object]]:
     attributes = {}
     with suppress(Exception):  # It has slots, or a `__dict__` that runs the project's code.
         attributes = dict(object.__getattribute__(value, "__dict__"))
-    members = [(f"{place}.{name}", item) for name, item in attributes.items() if name[:2] != "__"]
+    members = [
+        (f"{place}.{name}", item)
+        for name, item in attributes.items()
+        # A package has all its loaded modules as attributes.
+        if not str(name).startswith("__") and f"{place}.{name}" not in sys.modules
+    ]
     return [*members, (qualified_class_name(cls), cls), (module_name, sys.modules.get(module_name))]
 
 

@@ -9,7 +9,7 @@ from domain.introspection.ignored_limits import IgnoredLimit, find_ignored_limit
 from domain.messages import Command
 from schemas.base import SchemaClass
 from schemas.fields.parts import derived_attributes
-from worker.definition.advice import Advice
+from worker.definition.advice import Advice, never_raising
 from worker.definition.component import ComponentDefinition
 from worker.definition.task_handler import derive_task_schemas, shared_client_warnings
 
@@ -24,6 +24,7 @@ def code_warnings(definition: ComponentDefinition) -> list[Advice]:
     return advices
 
 
+@never_raising
 def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
     """Return a warning for each field that has a limit of another library."""
     schemas = [schema for entry in definition.aggregates for schema in entry.schemas]

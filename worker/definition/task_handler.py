@@ -28,7 +28,7 @@ from persistence.engine.database import Database
 from persistence.waiting.task_rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
-from worker.definition.advice import Advice
+from worker.definition.advice import Advice, never_raising
 from worker.definition.async_clients import (
     describe_shared_clients,
     explaining_shared_clients,
@@ -290,6 +290,7 @@ def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callab
     return [method for handled, method in methods if issubclass(handled, task)]
 
 
+@never_raising
 def shared_client_warnings(handler: TaskHandlerClass) -> list[Advice]:
     """Return a warning for each async client that the threads of a class would share."""
     methods = methods_for_task(handler, Task)

@@ -36,8 +36,8 @@ from schemas.base import CommandSchema
 from schemas.defaults import constant_defaults, content_without_defaults
 from schemas.digests import command_digest
 from worker.amqp import wire
+from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
-from worker.processing.context import correlation_headers_as_stored
 from worker.processing.decoding import DecodedMessage, too_large_error
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
 from worker.processing.ownership import require_own_follow_up, require_own_result
@@ -283,7 +283,7 @@ class FollowUpEncoder:
         self, cause: wire.ReceivedMessage, type_: str, message_id: str
     ) -> dict[str, Any]:
         """Return the correlation headers and the trace context that a follow-up inherits."""
-        headers = correlation_headers_as_stored(self._settings, cause)
+        headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
         # `CORRELATION_HEADERS` may name these, but they apply to the cause alone.
         headers.pop(wire.EXPECTED_VERSION_HEADER, None)
         headers.pop(DELIVER_AT_HEADER, None)

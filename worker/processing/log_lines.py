@@ -1,6 +1,6 @@
 """Builds the log lines about a command or an outgoing message."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from logging import DEBUG, WARNING
 from typing import Any
 from uuid import UUID
@@ -17,7 +17,7 @@ from worker.processing.error_texts import (
     traceback_without_messages,
 )
 from worker.processing.headers import valid_trace_headers
-from worker.runtime.error_records import FailedAttempt, report_failed_attempt
+from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import IS_STARTED_BY_DEV, log
 
 LogLineFields = dict[str, Any]  # the fields of one structured log line
@@ -75,12 +75,16 @@ def _build_log_line_with_ids(
 
 
 class FailureLog:
-    """Collects the log lines and errors of a batch, which count only if it is committed."""
+    """Collects the log lines and errors of a batch, which count only if it is committed.
+
+    Attributes:
+        errors: The failed attempts, for `worker.errors`.
+    """
 
     def __init__(self, component: Component) -> None:
         self._component = component
         self._lines: list[tuple[int, LogLineFields]] = []  # with their levels
-        self._errors: list[FailedAttempt] = []
+        self.errors: list[FailedAttempt] = []
 
     def add(
         self, event: str, item: DecodedMessage, attempt: int, error: str, **more: object
@@ -103,22 +107,12 @@ class FailureLog:
     def add_error(
         self, item: DecodedMessage, error: BaseException, attempt: CommandAttempt, *, is_last: bool
     ) -> None:
-        """Buffer the record of `worker.errors` for a failed attempt."""
+        """Add a failed attempt to `errors`."""
         number = attempt.counted_attempts
-        self._errors.append(
+        self.errors.append(
             FailedAttempt(error, item.command_id, item.message.type, number, is_last)
         )
 
-    def write(self, report_alive: Callable[[], None]) -> None:
+    def write(self) -> None:
         for level, line in self._lines:
             log.log(level, **line)
-        # A traceback refers to this object, and the cycle would keep the batch in memory.
-        errors = iter(self._errors)
-        self._errors = []
-        try:
-            for error in errors:
-                report_failed_attempt(error)
-                report_alive()  # A tracker takes its time for each.
-        finally:  # The connection may be lost, but these attempts are committed.
-            for error in errors:
-                report_failed_attempt(error)

@@ -46,6 +46,7 @@ from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import SkippedCommands, WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
+from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import log
 
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
@@ -69,6 +70,7 @@ class BatchResult:
         next_due_at: The earliest time at which a waiting command is due because of this batch.
         met_long_lock: A command has been waiting for the same lock for long.
         left_to_other_shards: How many commands of each schedule were skipped for their owners.
+        errors: The failed attempts, to be reported after the acknowledgement.
     """
 
     settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
@@ -79,6 +81,7 @@ class BatchResult:
     next_due_at: datetime | None = None
     met_long_lock: bool = False
     left_to_other_shards: Counter[str] = field(default_factory=Counter)
+    errors: list[FailedAttempt] = field(default_factory=list)
 
     def __bool__(self) -> bool:
         return bool(self.settled)
@@ -285,6 +288,7 @@ class Processor:
             next_due_at=unit.waiting.next_due_at,
             met_long_lock=settlement.met_long_lock,
             left_to_other_shards=settlement.left_to_other_shards,
+            errors=settlement.failures.errors,
         )
 
     # Steps
@@ -415,9 +419,9 @@ class Processor:
         """Forget the crash counts of the deleted rows, and write the batch's log lines."""
         row_ids = {item.row.id for item, _ in settled if item.row}
         self._activity.crash_counts.forget(row_ids - settlement.kept_row_ids)
+        settlement.failures.write()
         for lost in unit.lost_parts():
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
-        settlement.failures.write(self._heartbeat)
 
     @contextmanager
     def _counting_crashes(self, batch: MessageBatch) -> Iterator[MessageBatch]:

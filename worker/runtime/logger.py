@@ -15,10 +15,19 @@ from structlog.typing import EventDict, Processor
 from persistence.config.masking import mask_secrets
 from worker.runtime import standard_logging
 from worker.runtime.showing import sanitize_log_event
+from worker.runtime.standard_logging import Streams
 
 log = structlog.get_logger()
 
 IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
+
+
+_own_streams: list[Streams] = []
+
+
+def remember_streams() -> None:
+    """Keep the present standard streams for the log, before a project can redirect them."""
+    _own_streams.append(Streams(sys.stdout, sys.stderr))
 
 
 def configure_logs(
@@ -34,11 +43,14 @@ def configure_logs(
         process: A name to add to each line, for processes that share one log.
         project_packages: The top-level packages whose loggers get that level too.
     """
+    streams = _own_streams[-1] if _own_streams else Streams(sys.stdout, sys.stderr)
     renderer: Processor = structlog.processors.JSONRenderer(default=str)
     if format == "console":
-        renderer = ConsoleRenderer(colors=sys.stderr.isatty(), exception_formatter=plain_traceback)
-    # A service keeps its stream, because one of its tasks may redirect `sys.stderr`.
-    stream = sys.stderr if process else None
+        renderer = ConsoleRenderer(
+            colors=streams.stderr.isatty(), exception_formatter=plain_traceback
+        )
+    # A service keeps its stream, because the project may redirect `sys.stderr`, even to `logging`.
+    stream = streams.stderr if process else None
     processors: list[Processor] = [
         structlog.contextvars.merge_contextvars,
         _add_running_command,
@@ -54,8 +66,9 @@ def configure_logs(
         cache_logger_on_first_use=True,
     )
     forwarder = standard_logging.Forwarder(partial(_process_at_any_level, processors))
-    stdout = sys.stdout if process else sys.stderr  # Other commands print their result there.
-    standard_logging.connect(forwarder, level, project_packages, stdout)
+    if not process:  # Standard output has the result of the command.
+        streams = streams._replace(stdout=streams.stderr)
+    standard_logging.connect(forwarder, level, project_packages, streams)
     _install_exception_hooks()
 
 

@@ -17,7 +17,7 @@ from select import select
 from time import monotonic, sleep
 from typing import Any, NoReturn, TextIO
 
-from worker.runtime.logger import log
+from worker.runtime.logger import log, remember_streams
 
 MAX_BUFFERED_OUTPUT_BYTES = 4 * 2**20  # for each stream
 OUTPUT_FLUSH_TIMEOUT_SECONDS = 1.0
@@ -105,6 +105,7 @@ def make_output_nonblocking(*, include_stdout: bool) -> None:
     sys.stderr = _open_nonblocking_text_stream(STDERR_FD, sys.stderr)
     if include_stdout:
         sys.stdout = _open_nonblocking_text_stream(STDOUT_FD, sys.stdout)
+    remember_streams()
     atexit.register(flush_output)
 
 

@@ -6,14 +6,13 @@ A project may configure `logging` too, at its import or in `ON_START`. Its level
 import json
 import logging
 import os
-import sys
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from contextvars import ContextVar
 from itertools import filterfalse
 from logging import CRITICAL, NOTSET, WARNING, Handler, Logger, LogRecord, StreamHandler
 from logging.handlers import QueueHandler
-from typing import Any, TextIO
+from typing import Any, NamedTuple, TextIO
 
 # The id and the type of the command or task whose code runs in this context.
 running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
@@ -25,6 +24,13 @@ _STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "
 _OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
 _STDOUT_FD = 1
 _STDERR_FD = 2
+
+
+class Streams(NamedTuple):
+    """The standard streams of the process. A project may put others into `sys`."""
+
+    stdout: TextIO
+    stderr: TextIO
 
 
 def running_command_fields() -> dict[str, Any]:
@@ -85,9 +91,9 @@ def _is_printed_by_others(record: LogRecord) -> bool:
     """Tell whether another handler prints a record, or has taken over the whole log."""
     logger = logging.getLogger(record.name)
     while logger.parent:
-        for handler in filter(_prints, logger.handlers):
-            if record.levelno >= handler.level and handler.filter(record):
-                return True
+        # Their filters are not asked: one may count, or drop a line that nobody is to see.
+        if any(record.levelno >= each.level and _prints(each) for each in logger.handlers):
+            return True
         logger = logger.parent
     return any(map(_prints, logger.handlers))
 
@@ -104,7 +110,7 @@ def _prints(handler: Any) -> bool:
 
 
 def connect(
-    forwarder: Forwarder, level_name: str, project_packages: Iterable[str], stdout: TextIO
+    forwarder: Forwarder, level_name: str, project_packages: Iterable[str], streams: Streams
 ) -> None:
     """Send all records to the forwarder, and set the levels that the project has left open.
 
@@ -114,14 +120,14 @@ def connect(
         forwarder: Replaces any earlier one.
         level_name: The setting `LOG_LEVEL`.
         project_packages: The top-level packages to which it applies. Others stay at `warning`.
-        stdout: The stream for the project's handlers that print to standard output.
+        streams: They replace the standard streams in the project's handlers.
     """
     root = logging.getLogger()
     root.handlers = [forwarder, *filterfalse(_gives_way, root.handlers)]
     _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
     logging.captureWarnings(True)
     # A handler may hold a stream from before it was replaced by one that never blocks.
-    stream_by_fd = {_STDOUT_FD: stdout, _STDERR_FD: sys.stderr}
+    stream_by_fd = {_STDOUT_FD: streams.stdout, _STDERR_FD: streams.stderr}
     for logger in _existing_loggers():
         if logger.name.partition(".")[0] in _OUR_PACKAGES:
             logger.disabled = False  # By default, `dictConfig` disables all that it does not name.
@@ -160,7 +166,7 @@ def _set_levels(level: int, project_packages: Iterable[str]) -> None:
     defaults = dict.fromkeys(project_packages, level if is_root_untouched else NOTSET)
     # pika logs a traceback for every lost connection. The worker reports that in one line.
     defaults["pika"] = CRITICAL
-    defaults["alembic"] = WARNING  # It logs at each check of the schema.
+    defaults["alembic"] = max(level, WARNING)  # It logs at each check of the schema.
     for name, default in defaults.items():
         logger = logging.getLogger(name)
         if logger.level == NOTSET or isinstance(logger.level, _DefaultLevel):

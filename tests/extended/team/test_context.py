@@ -46,7 +46,7 @@ def test_each_step_sees_its_own_sender_under_load_after_kills_and_after_replays(
     assert attempts[103, "command"][-1] == 1
 
 
-def test_a_header_of_bytes_is_the_same_text_at_each_attempt_and_step(jobs):
+def test_a_header_of_bytes_is_absent_at_each_attempt_and_step(jobs):
     properties = {"headers": {"user-id": b"ann"}}
     sent = [
         command("job.Start", properties, job_id=1),
@@ -55,7 +55,7 @@ def test_a_header_of_bytes_is_the_same_text_at_each_attempt_and_step(jobs):
     jobs.system.sender().send(sent)
     jobs.start("run")
     jobs.wait_for(finished=2)
-    assert {note["headers"].get("user-id") for note in jobs.notes("contexts")} == {"ann"}
+    assert {note["headers"].get("user-id") for note in jobs.notes("contexts")} == {None}
 
 
 def test_the_client_and_the_command_line_send_headers_and_the_history_shows_them(jobs, monkeypatch):

@@ -1,5 +1,7 @@
 """Failures reach `worker.errors` and the real Sentry, and their texts stay out of our log."""
 
+import signal
+
 import pytest
 
 from tests.sample.with_reports import SENDERS_TEXT
@@ -114,6 +116,17 @@ def test_a_dict_config_neither_disables_the_records_nor_prints_them(jobs, logger
     wait_for(lambda: len(jobs.notes("sentry")) == 2, "two events")
     assert consumer.stop() == 0
     assert SENDERS_TEXT not in consumer.log()
+
+
+def test_commands_are_acknowledged_while_a_slow_tracker_gets_their_failures(jobs):
+    jobs.send(*["command:raise"] * 8)
+    script = NOTE_RECORDS.replace("        fields =", "        time.sleep(0.6)\n        fields =")
+    consumer = jobs.start("consume", START_SCRIPT="import time" + script, MAX_ATTEMPTS="1")
+    wait_for(lambda: len(jobs.notes("records")) >= 4, "some records")
+    consumer.signal(signal.SIGKILL)
+    consumer.wait()
+    wait_for(lambda: not jobs.system.has_consumer(jobs.system.queue), "the end of the consumer")
+    assert (jobs.system.count("dead_letters"), jobs.system.waiting()) == (8, 0)
 
 
 def test_a_handler_of_the_records_that_raises_harms_no_command(jobs):

@@ -106,10 +106,9 @@ logging.getLogger("tests.own").warning("probe amqp://u:hunter2@h/", extra=secret
     [
         "logging.warning('creates a handler')",
         ADD_HANDLER + "handler.setLevel('ERROR')",
-        ADD_HANDLER + "handler.addFilter(lambda record: False)",
     ],
 )
-def test_a_handler_that_nobody_chose_or_that_refuses_a_line_leaves_it_to_ours(jobs, setup):
+def test_a_handler_that_nobody_chose_or_that_has_a_higher_level_leaves_it_to_ours(jobs, setup):
     relay = jobs.start("relay", IMPORT_SCRIPT=setup, START_SCRIPT=LOG_AND_FAIL)
     assert relay.wait() == 1
     (line,) = (json.loads(line) for line in relay.log().splitlines() if '"event": "probe' in line)
@@ -117,11 +116,33 @@ def test_a_handler_that_nobody_chose_or_that_refuses_a_line_leaves_it_to_ours(jo
     assert "hunter2" not in line["event"]
 
 
-def test_a_configuration_of_structlog_does_not_silence_our_log(jobs):
-    script = (
-        "import structlog; structlog.configure(processors=[structlog.processors.JSONRenderer()])"
-    )
-    jobs.start("relay", START_SCRIPT=script).wait_for_log("relaying")
+CONFIGURE_STRUCTLOG = """
+import atexit, structlog
+structlog.configure(processors=[structlog.processors.JSONRenderer()])
+own = structlog.get_logger()
+own.info("first")
+atexit.register(lambda: own.info("probe"))
+"""
+PRINT_TO_LOGGING = """
+import atexit, sys
+logging.basicConfig(stream=sys.stdout, format="%(message)s", force=True)
+class ToLogging:
+    write = staticmethod(logging.getLogger("tests.printed").warning)
+    flush = staticmethod(int)
+sys.stdout = sys.stderr = ToLogging
+atexit.register(sys.stderr.write, "probe")
+"""
+
+
+@pytest.mark.new_processes
+@pytest.mark.parametrize(
+    "script", [CONFIGURE_STRUCTLOG, PRINT_TO_LOGGING], ids=["structlog", "print"]
+)
+def test_a_project_that_redirects_output_loses_no_line_and_none_of_ours(jobs, script):
+    relay = jobs.start("relay", START_SCRIPT=script)
+    relay.wait_for_log('"event": "relaying"')
+    assert relay.stop() == 0
+    assert relay.log().count("probe") == 1
 
 
 def test_a_handler_on_standard_output_does_not_spoil_the_result_of_a_command(jobs):

@@ -166,6 +166,16 @@ def test_a_client_that_no_threads_share_is_not_reported(module):
     assert warnings_of(lambda self, task: None) == []
 
 
+def test_odd_objects_of_a_project_stop_no_start(module):
+    module.texts = type("Texts", (), {"__module__": "shop.payments"})()
+    vars(module.texts)[404] = "missing"
+    assert warnings_of() == []
+    module.odd = type("Odd", (), {"__module__": "shop.payments"})()
+    vars(module.odd)[type("Key", (), {"__str__": lambda self: 1 / 0})()] = 1
+    (warning,) = warnings_of()
+    assert "was skipped" in warning
+
+
 def test_the_loop_goes_on_between_tasks_after_a_leftover_has_exited():
     async def leave_behind(*works):
         return [asyncio.ensure_future(work) for work in works]

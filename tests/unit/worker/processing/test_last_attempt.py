@@ -99,8 +99,7 @@ def test_a_failed_command_is_not_tried_again(harness):
     assert harness.status(received) == "failed"
 
 
-def test_a_bug_whose_message_cannot_be_stored_still_makes_a_dead_letter(database, caplog):
-    caplog.set_level("CRITICAL", "worker.errors")  # pytest-xdist cannot pass that text on.
+def test_a_bug_whose_message_cannot_be_stored_still_makes_a_dead_letter(database):
     harness = BatchHarness(database)
 
     def sabotage(command: Command) -> None:
