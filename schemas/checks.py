@@ -1,5 +1,7 @@
 """Checks that a schema matches the class of its message, and that its fields lose no value."""
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 import dataclasses
 from collections.abc import Iterator
 from datetime import datetime

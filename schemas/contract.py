@@ -1,5 +1,7 @@
 """Describes the messages of a component as JSON Schemas with examples, for other teams."""
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 import re
 from typing import Any, NamedTuple
 from uuid import UUID, uuid5

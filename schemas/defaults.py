@@ -3,6 +3,8 @@
 A field is named by its path in the JSON body: `note`, `lines.[].gift` or `prices.*.net`.
 """
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import MISSING

@@ -1,7 +1,7 @@
 """The base class of all message schema fields, including a project's custom ones."""
 
 from abc import ABC, abstractmethod
-from typing import Any, TypeVar
+from typing import Any, Generic, TypeVar
 
 from marshmallow import ValidationError, fields, missing
 
@@ -31,7 +31,8 @@ def said(description: str, example: Any = None) -> dict[str, Any]:
     return metadata
 
 
-class Field(fields.Field[T], ABC):
+# marshmallow's own field has a type parameter only from version 4 on.
+class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]
     """The base class of fields, which convert between a Python value and its JSON form.
 
     For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must
@@ -68,7 +69,9 @@ class Field(fields.Field[T], ABC):
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
-        self._has_validators_or_hooks = bool(self.validators or self.pre_load or self.post_load)
+        # Fields have hooks from marshmallow 4.3 on.
+        hooks = getattr(self, "pre_load", None) or getattr(self, "post_load", None)
+        self._has_validators_or_hooks = bool(self.validators or hooks)
 
     @abstractmethod
     def to_wire(self, value: T) -> Any:

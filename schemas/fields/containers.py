@@ -1,5 +1,7 @@
 """Marshmallow field classes for lists, sets and mappings whose items all have one type."""
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 import dataclasses
 import enum
 from collections.abc import Iterable

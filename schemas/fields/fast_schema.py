@@ -1,5 +1,7 @@
 """A marshmallow schema with a fast path for simple fields, and the normalization of input."""
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 from datetime import UTC, datetime
 from typing import Any
 from uuid import UUID

@@ -1,5 +1,7 @@
 """Derives the fields of a schema from a dataclass, including nested dataclasses ("parts")."""
 
+from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
+
 import dataclasses
 import decimal
 import enum

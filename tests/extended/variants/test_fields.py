@@ -365,6 +365,7 @@ def test_a_validator_of_marshmallow_is_asked_too():
     assert refusal(field, 3) == ["Must be one of: 1, 2."]
 
 
+@pytest.mark.skipif(not hasattr(fields.Text(), "pre_load"), reason="needs marshmallow 4.3")
 def test_what_a_field_does_around_its_value_is_done():
     field = fields.Text(pre_load=str.strip, post_load=str.upper)
     assert schema_of(field).read({"field": " a "}) == {"field": "A"}
