@@ -6,9 +6,29 @@ import threading
 from collections.abc import Mapping, Sequence
 from unittest.mock import patch
 
-from click.testing import CliRunner, Result
+from click import testing
+from click.testing import Result
 
 from worker.cli import cli
+
+
+class _ResultWithBothStreams(Result):
+    @property
+    def output(self) -> str:
+        return self.stdout + self.stderr
+
+
+class _RunnerOfOldClick(testing.CliRunner):
+    """Keeps standard error apart, and adds it to `output`, as click does from 8.2 on."""
+
+    def __init__(self, **options) -> None:
+        super().__init__(mix_stderr=False, **options)
+
+    def invoke(self, *arguments, **options) -> Result:
+        return _ResultWithBothStreams(**vars(super().invoke(*arguments, **options)))
+
+
+CliRunner = _RunnerOfOldClick if hasattr(testing.CliRunner(), "mix_stderr") else testing.CliRunner
 
 
 def worker(*words: str, input: str | None = None) -> Result:

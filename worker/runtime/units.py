@@ -46,7 +46,7 @@ def format_duration(seconds: float) -> str:
     return f"{seconds:.0f} s"
 
 
-class _DurationParamType(click.ParamType[Any]):
+class _DurationParamType(click.ParamType):  # type: ignore[type-arg]  # generic from click 8.4 on
     """A Click parameter type for a duration, such as `30m`."""
 
     name = "AGO"

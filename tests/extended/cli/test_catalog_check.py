@@ -6,11 +6,12 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
-from click.testing import CliRunner, Result
+from click.testing import Result
 
 from domain.messages import Command
 from persistence.engine.database import Database
 from tests.sample.things import THING
+from tests.support.command_line import CliRunner
 from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli

@@ -15,7 +15,7 @@ from uuid import UUID, uuid4
 
 import pytest
 import structlog
-from click.testing import CliRunner, Result
+from click.testing import Result
 from rich.console import Console
 
 from domain.messages import Command
@@ -23,6 +23,7 @@ from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.operations.audit import AuditLogReader
 from persistence.tables import dead_letters, retries
+from tests.support.command_line import CliRunner
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.project import PYTHON, ROOT, environment

@@ -12,10 +12,13 @@ from worker.cli.commands.lazy import OrderedCliGroup
 from worker.runtime.release import release
 
 
-def _version_text(_context: click.Context) -> str:
-    """Return the versions of the project, if there is one, and of ddd-component."""
+def _show_version(context: click.Context, _option: click.Parameter, is_given: bool) -> None:
+    """Print the versions of the project, if there is one, and of ddd-component, and exit."""
+    if not is_given or context.resilient_parsing:
+        return
     names = [name for name in (project_package_name(), "ddd-component") if name]
-    return ", ".join(f"{name} {release(name)}" for name in names)
+    click.echo(", ".join(f"{name} {release(name)}" for name in names))
+    context.exit()
 
 
 cli = OrderedCliGroup(
@@ -61,4 +64,10 @@ cli = OrderedCliGroup(
         development.remove,
     ],
 )
-click.custom_version_option(_version_text, help="Show the version and exit.", is_eager=False)(cli)
+click.option(
+    "--version",
+    is_flag=True,
+    expose_value=False,
+    callback=_show_version,
+    help="Show the version and exit.",
+)(cli)

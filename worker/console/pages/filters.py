@@ -15,9 +15,9 @@ from worker.runtime.exceptions import InvalidInput
 from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 
 # `parse_field` of a request, which raises, or `parse_filter_field`, which notes errors for a form.
-FieldParser = Callable[[str, click.ParamType[Any]], Any]
+FieldParser = Callable[[str, "click.ParamType[Any]"], Any]
 
-FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
+FILTER_FIELD_TYPES: dict[str, "click.ParamType[Any]"] = {
     "kind": click.STRING,
     "type": click.STRING,
     "group": click.STRING,
@@ -29,7 +29,7 @@ FILTER_FIELD_TYPES: dict[str, click.ParamType[Any]] = {
 AGGREGATE_FIELDS = ("aggregate", "aggregate_type")
 
 
-class AggregateIdField(click.ParamType[list[AggregateReference]]):
+class AggregateIdField(click.ParamType):  # type: ignore[type-arg]  # generic from click 8.4 on
     """Converts the text of a field to the aggregates that can have this id, one for each type.
 
     Args:
@@ -52,7 +52,7 @@ class AggregateIdField(click.ParamType[list[AggregateReference]]):
             self.fail(str(error), param, ctx)
 
 
-class _TypeWithoutIdField(click.ParamType[str]):
+class _TypeWithoutIdField(click.ParamType):  # type: ignore[type-arg]  # generic from click 8.4 on
     """Refuses every value. A filter that ignored a type without an id would select too much."""
 
     name = "aggregate type"

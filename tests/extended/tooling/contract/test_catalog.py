@@ -10,13 +10,13 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from click.testing import CliRunner
 from jsonschema import Draft7Validator
 
 from persistence.dead_letters.store import DEAD_LETTER_KINDS
 from schemas.builtin import BUILTIN_SCHEMAS as OF_ALL
 from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
+from tests.support.command_line import CliRunner
 from tests.support.component import settings
 from tests.support.project import ROOT
 from worker.cli import cli
