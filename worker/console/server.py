@@ -29,6 +29,14 @@ MAX_HEADER_LINES = 100  # Including the request line.
 READ_BUFFER_BYTES = 2**10
 
 
+class _Server(uvicorn.Server):
+    async def serve(self, sockets: list[socket.socket] | None = None) -> None:
+        await super().serve(sockets)
+        # An older uvicorn does not shut down if the signal has come while it was starting.
+        if self.started and any(server.is_serving() for server in self.servers):
+            await self.shutdown(sockets)
+
+
 def serve_web_console(
     settings: Settings, console_settings: ConsoleSettings, on_listening: Callable[[], object]
 ) -> None:
@@ -40,7 +48,7 @@ def serve_web_console(
     family = socket.AF_INET6 if ":" in console_settings.host else socket.AF_INET
     address = (console_settings.host, console_settings.port)
     with socket.create_server(address, family=family) as listening_socket:
-        server = uvicorn.Server(build_uvicorn_config(ConsoleState(settings, console_settings)))
+        server = _Server(build_uvicorn_config(ConsoleState(settings, console_settings)))
         # uvicorn raises the signal again after its shutdown. These handlers make that harmless.
         for signal_number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(signal_number, server.handle_exit)
