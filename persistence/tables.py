@@ -152,12 +152,7 @@ outbox = _table_with_serial_id(
         "ix_outbox_replies", "component", "id", **_partial_index_options("reply_to IS NOT NULL")
     ),
     info=_BINARY_COPY_TABLE_MARKER,
-    # Rows live for milliseconds, so vacuum after a fixed number of deletes.
-    postgresql_with={
-        "autovacuum_vacuum_scale_factor": "0",
-        "autovacuum_vacuum_threshold": "5000",
-        "autovacuum_vacuum_cost_delay": "0",
-    },
+    # Rows live for milliseconds, so migration 0001 has them vacuumed after every 5,000 deletes.
 )
 
 # The types of events that have ever reached a queue, and those of their events that have not.
@@ -265,8 +260,7 @@ retries = _table_with_serial_id(
     sa.Index("ix_retries_sent", "component", **_partial_index_options("sends > 0")),
     info=_BINARY_COPY_TABLE_MARKER,
     # A batch raises the crash counts of all rows of a page. If their new versions fit into that
-    # page, PostgreSQL adds no index entries for them.
-    postgresql_with={"fillfactor": "50"},
+    # page, PostgreSQL adds no index entries for them. So migration c030 sets a fillfactor of 50.
 )
 sa.Index(
     "ix_retries_deadlines",

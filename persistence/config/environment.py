@@ -18,9 +18,10 @@ _QUOTED_VALUE_PATTERN = re.compile(f"[{_QUOTE_CHARACTERS}].*[{_QUOTE_CHARACTERS}
 _HASH_COMMENT_PATTERN = re.compile(r"(?:^|\s)#")
 _KUBERNETES_SERVICE_URL_PATTERN = re.compile(r"(?:tcp|udp|sctp)://")
 _INVALID_ENV_VAR_MESSAGE = 'Environment variable "{}" invalid: {}'
-_SUPPORTED_DATABASE_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql", "postgresql+psycopg"
+_SUPPORTED_DATABASE_DRIVERS = "sqlite", "sqlite+pysqlite", "postgresql+psycopg"
 # A URL may be shared with an application that has another driver.
 _OUR_DRIVER_BY_OTHER_DRIVER = {
+    "postgresql": "postgresql+psycopg",  # SQLAlchemy 2.0 would take psycopg2.
     "postgresql+asyncpg": "postgresql+psycopg",
     "postgresql+pg8000": "postgresql+psycopg",
     "postgresql+psycopg2": "postgresql+psycopg",

@@ -60,16 +60,18 @@ class ColumnInListCondition(FunctionElement[bool]):
     inherit_cache = True
 
     def __init__(self, column: sa.ColumnElement[Any], parameter: str = "ids") -> None:
-        super().__init__(column, sa.bindparam(parameter, type_=_IdArrayLiteral()))
+        # Each database uses one of them. Both are made here, so that `params` can find them.
+        as_array = sa.bindparam(parameter, type_=_IdArrayLiteral())
+        as_list: sa.BindParameter[Any] = sa.bindparam(parameter, expanding=True)
+        super().__init__(column, as_array, as_list)
 
 
 @compiles(ColumnInListCondition)
 def _compile_as_in_list(
     condition: ColumnInListCondition, compiler: SQLCompiler, **options: Any
 ) -> str:
-    column, parameter = condition.clauses
-    values: Any = sa.bindparam(parameter.key, expanding=True)
-    return compiler.process(column.in_(values), **options)
+    column, _, as_list = condition.clauses
+    return compiler.process(column.in_(as_list), **options)
 
 
 @compiles(ColumnInListCondition, "postgresql")
@@ -78,8 +80,8 @@ def _compile_as_any_array(
 ) -> str:
     # For many ids the planner may read the whole table. Hiding the ids from it in a subselect, or
     # forcing generic plans, was slower.
-    column, parameter = condition.clauses
-    array = sa.cast(parameter, sa.ARRAY(_widest_type_like(column.type)))
+    column, as_array, _ = condition.clauses
+    array = sa.cast(as_array, sa.ARRAY(_widest_type_like(column.type)))
     return compiler.process(column == sa.any_(array), **options)
 
 

@@ -184,6 +184,13 @@ def unwrap_type_decorators(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
     return column_type
 
 
+def is_float_type(column_type: TypeEngine[Any]) -> bool:
+    """Tell whether a type holds floats. In SQLAlchemy 2.0, that of psycopg is no `Float`."""
+    return (
+        isinstance(column_type, sa.Float) or getattr(column_type, "__visit_name__", "") == "float"
+    )
+
+
 @cache
 def can_send_rows_as_json(table: sa.Table) -> bool:
     """Tell whether every column of the table can be sent as JSON without loss."""
@@ -202,7 +209,7 @@ def can_send_rows_as_json(table: sa.Table) -> bool:
         if isinstance(column_type, FiniteFloat):
             continue  # Other floats may be infinite, which JSON cannot express.
         sql_type = unwrap_type_decorators(column_type)
-        if not isinstance(sql_type, exact_types) or isinstance(sql_type, sa.Float):
+        if not isinstance(sql_type, exact_types) or is_float_type(sql_type):
             return False
     return has_no_bind_expressions(table)
 

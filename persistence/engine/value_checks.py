@@ -19,7 +19,7 @@ from persistence.columns import FiniteFloat, Timestamp
 from persistence.columns.decimals import DecimalLimits
 from persistence.columns.scalars import to_finite_float
 from persistence.engine.errors import StatementRefused
-from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
 _COLUMN_INFO_KEY_FOR_DTO_FIELD = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
@@ -103,7 +103,7 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
         return None  # a project's own type decides which values it takes
     if isinstance(column_type, sa.Integer):
         return _check_integer
-    if isinstance(column_type, sa.Float):
+    if is_float_type(column_type):
         return to_finite_float
     if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
         if is_postgresql and column_type.length:

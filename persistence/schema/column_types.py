@@ -12,7 +12,7 @@ from domain.introspection.annotations import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ScaledIntegerDecimalType
-from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
 ColumnType = TypeEngine[Any]
 
@@ -52,7 +52,8 @@ def number_format(column_type: ColumnType) -> NumberFormat | None:
             return NumberFormat.of_integer(16)
         case sa.Integer():
             return NumberFormat.of_integer(32)
-        case sa.Numeric(precision=int(digits), scale=places):
+        # In SQLAlchemy 2.0, a `Float` is a `Numeric` too, but its precision counts bits.
+        case sa.Numeric(precision=int(digits), scale=places) as plain if not is_float_type(plain):
             return NumberFormat.of_decimal(digits, places or 0)
     return None
 

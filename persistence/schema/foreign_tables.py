@@ -9,7 +9,7 @@ from persistence.aggregates.mapping_checks import mapped_columns
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 from persistence.engine.value_checks import is_plain_numeric
 from persistence.mapping import Mapping, foreign_mappings
 from persistence.schema.column_types import ColumnType, number_format
@@ -20,7 +20,6 @@ _KINDS_OF_TYPES = (
     sa.Boolean,
     sa.Date,
     sa.DateTime,
-    sa.Float,
     sa.Integer,
     sa.JSON,
     sa.LargeBinary,
@@ -140,4 +139,6 @@ def _may_change_values(stored: ColumnType, wanted: ColumnType) -> bool:
 
 
 def _kind_of(column_type: ColumnType) -> type[Any] | None:
+    if is_float_type(column_type):
+        return sa.Float
     return next((kind for kind in _KINDS_OF_TYPES if isinstance(column_type, kind)), None)

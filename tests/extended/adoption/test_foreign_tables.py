@@ -226,7 +226,7 @@ def test_a_field_without_a_column_is_refused_and_the_table_is_not_extended():
     [
         (sa.Column("more", sa.Numeric(14, 2)), "would round"),
         (sa.Column("more", sa.ARRAY(sa.Text)), "ARRAY"),
-        (sa.Column("more", sa.DateTime, server_default=sa.text("now()")), "now"),
+        (sa.Column("more", sa.DateTime, server_default=sa.text("(now())")), "now"),
     ],
 )
 def test_tests_skip_sqlite_where_it_cannot_hold_a_table(column, reason):

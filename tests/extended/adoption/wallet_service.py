@@ -38,7 +38,7 @@ from sqlalchemy import Column, Integer, Table, create_engine
 
 from wallet.models import Base
 
-engine = create_engine(os.environ["DATABASE_URL"].replace("+asyncpg", ""))
+engine = create_engine(os.environ["DATABASE_URL"].replace("+asyncpg", "+psycopg"))
 for name in ("audit", "inbox"):
     Table(name, Base.metadata, Column("id", Integer, primary_key=True))
 """
