@@ -151,12 +151,14 @@ def _format_short_utc_timestamp(time: datetime) -> str:
 @contextmanager
 def progress_bar(target: Console) -> Iterator[ProgressBarUpdateCallback]:
     """Show a progress bar if the console is a terminal, and yield a function that updates it."""
+    if not target.is_terminal:  # An older rich would print an empty line, even for a disabled bar.
+        yield lambda *_: None
+        return
     with Progress(
         BarColumn(),
         TextColumn("{task.description}", markup=False),
         TimeElapsedColumn(),
         console=target,
-        disable=not target.is_terminal,
         transient=True,
         redirect_stdout=False,  # standard output may be a file while the bar is on a terminal
         redirect_stderr=False,
