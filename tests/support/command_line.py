@@ -4,6 +4,7 @@ import os
 import sys
 import threading
 from collections.abc import Mapping, Sequence
+from contextlib import contextmanager
 from unittest.mock import patch
 
 from click import testing
@@ -24,11 +25,18 @@ class _RunnerOfOldClick(testing.CliRunner):
     def __init__(self, **options) -> None:
         super().__init__(mix_stderr=False, **options)
 
+    @contextmanager
+    def isolation(self, *arguments, **options):
+        with super().isolation(*arguments, **options) as streams:
+            sys.stderr.reconfigure(write_through=True)
+            yield streams
+
     def invoke(self, *arguments, **options) -> Result:
         return _ResultWithBothStreams(**vars(super().invoke(*arguments, **options)))
 
 
-CliRunner = _RunnerOfOldClick if hasattr(testing.CliRunner(), "mix_stderr") else testing.CliRunner
+IS_OLD_CLICK = hasattr(testing.CliRunner(), "mix_stderr")
+CliRunner = _RunnerOfOldClick if IS_OLD_CLICK else testing.CliRunner
 
 
 def worker(*words: str, input: str | None = None) -> Result:

@@ -259,9 +259,7 @@ def test_waiting_commands_are_put_off_by_a_length_of_time(client, database):
     asked = {"id": str(moved), "to": "2h"}
     assert client.post("/waiting/move", data=asked).json() == {"moved": 1}
     now = {row["command_id"]: row["due_at"] for row in rows(database, retries)}
-    assert now[moved] - database.now() == pytest.approx(
-        timedelta(hours=2), abs=timedelta(minutes=1)
-    )
+    assert abs(now[moved] - database.now() - timedelta(hours=2)) < timedelta(minutes=1)
     assert now[stays] == due[stays]
 
 

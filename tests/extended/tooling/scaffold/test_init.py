@@ -155,6 +155,7 @@ def test_a_person_is_asked_for_an_unknown_repository(folder, monkeypatch, answer
     assert dependencies_of(folder / "shop")[0] == expected
 
 
+@pytest.mark.skipif(command_line.IS_OLD_CLICK, reason="its runner takes no input for an empty line")
 def test_an_aborted_question_writes_nothing(folder, monkeypatch):
     install_from(monkeypatch, {})
     monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
