@@ -9,6 +9,7 @@ PARALLEL = -m pytest --numprocesses $(PROCESSES) --dist worksteal
 ARGS ?=
 # The folders that `test` leaves to `test-extended`.
 EXTENDED = tests/chaos tests/extended tests/upgrades
+CORE = -m "not long" $(addprefix --ignore=,$(EXTENDED))
 # What another version of Python can change: annotations, coroutines and the checks of certificates.
 BY_PYTHON = tests/features tests/unit/domain tests/unit/schemas tests/unit/test_derived.py \
 	tests/unit/worker/definition tests/unit/worker/tasks tests/unit/worker/amqp/test_authorities.py \
@@ -23,7 +24,7 @@ TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL)
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo example example-test run test test-extended test-all test-python long check lint docs bench chaos compat libraries containers lock
+.PHONY: help setup demo example example-test run test test-extended test-all test-python test-lowest long check lint docs bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -58,7 +59,7 @@ run: .venv/runnable ## keep the component running, always with what was saved la
 	@$(PYTHON) -m tools.run
 
 test: setup ## unit tests, scenarios and every promise (or ARGS="-k some"), PROCESSES (4) at a time
-	@$(TEST) $(or $(ARGS),-m "not long" $(addprefix --ignore=,$(EXTENDED)))
+	@$(TEST) $(or $(ARGS),$(CORE))
 
 test-extended: setup ## the tests of further features, tools and upgrades, which `test` leaves out
 	@$(TEST) -m "not long" --durations=20 $(EXTENDED) $(ARGS)
@@ -73,6 +74,15 @@ test-python: .venv/python-$(VERSION)/installed ## the tests whose result can dif
 
 .venv/python-%/installed: .venv/installed
 	@python="$$(sh tools/python.sh $*)" && PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
+	@touch $@
+
+test-lowest: PYTHON := .venv/lowest/bin/python
+test-lowest: .venv/lowest/installed ## the tests of `test`, with the lowest versions that pyproject.toml allows
+	@$(TEST) $(or $(ARGS),$(CORE))
+
+# Some of these versions have no wheels for a newer Python.
+.venv/lowest/installed: requirements-lowest.lock .venv/installed
+	@python="$$(sh tools/python.sh 3.11)" && PYTHON3="$$python" sh tools/setup.sh $< $(@D)
 	@touch $@
 
 long: setup ## the long tests, too, and which lines no test goes through: over an hour

@@ -18,5 +18,11 @@ compile pyproject.toml --extra console --constraint requirements-dev.lock --outp
 # What a new project begins with.
 compile pyproject.toml --extra project --constraint requirements-dev.lock \
     --output-file worker/tooling/scaffold/project/requirements-dev.lock
+# The lower bound of each library that users install, and the newest of all else that fits them.
+compile pyproject.toml --extra catalog --extra project --extra tracing --resolution lowest-direct \
+    --no-deps --output-file "$folder/lowest.txt"
+echo 'anyio<4.15' >>"$folder/lowest.txt" # Later ones warn of the lowest starlette's test client.
+compile pyproject.toml --all-extras --constraint "$folder/lowest.txt" --no-annotate \
+    --output-file requirements-lowest.lock
 # An older pip wants `name[extra]` in the list, where that is what another package asks for.
 compile tools/libraries/requirements.in --no-strip-extras --output-file tools/libraries/requirements.lock

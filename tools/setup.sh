@@ -69,6 +69,6 @@ install() {
     "$venv/bin/python" -m pip --disable-pip-version-check --no-input install --progress-bar off "$@"
 }
 step "Installing the $(grep -c '^[^ #].*==' "$1") packages of $1" install --require-hashes --requirement "$1"
-if [ "$1" = requirements-dev.lock ]; then # what builds the project is in that one only
+if [ "$1" != requirements.lock ]; then # what builds the project is not in that one
     step "Installing the project" install --no-deps --no-build-isolation --editable .
 fi
