@@ -117,6 +117,8 @@ class Environment:
             script = self.folder / "bin" / name
             script.write_text(f'#!/bin/sh\nexec "{self.python}" -P -m {name} "$@"\n')
             script.chmod(0o755)
+        # An older ruff looks for its program only in the environment that runs it.
+        (self.folder / "bin" / "ruff").symlink_to(Path(sys.executable).with_name("ruff"))
         about = packages / "ddd_component.dist-info"  # as if it came from a repository
         about.mkdir()
         (about / "METADATA").write_text("Name: ddd-component\nVersion: 0.1.0\n")
