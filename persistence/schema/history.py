@@ -28,7 +28,10 @@ from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.own_schema import schema_of
 from persistence.schema.inspection import is_file_or_schema_missing, missing_tables_and_columns
+from persistence.schema.storage_options import support_storage_options
 from persistence.tables import WORKER_TABLES, inbox, senders
+
+support_storage_options()  # before any migration runs
 
 MIGRATIONS_FOLDER = Path(__file__).parents[1] / "migrations"
 MAX_REVISION_ID_CHARACTERS = 32  # the size of the column in Alembic's version table

@@ -40,12 +40,12 @@ def upgrade() -> None:
         sa.Column("headers", sa.JSON(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_outbox")),
         sqlite_autoincrement=True,
+        postgresql_with={
+            "autovacuum_vacuum_scale_factor": "0",
+            "autovacuum_vacuum_threshold": "5000",
+            "autovacuum_vacuum_cost_delay": "0",
+        },
     )
-    if op.get_context().dialect.name == "postgresql":
-        op.execute(
-            "ALTER TABLE outbox SET (autovacuum_vacuum_scale_factor = 0,"
-            " autovacuum_vacuum_threshold = 5000, autovacuum_vacuum_cost_delay = 0)"
-        )
     op.create_index(op.f("ix_outbox_component_id"), "outbox", ["component", "id"])
     op.create_table(
         "retries",
