@@ -97,7 +97,13 @@ _SQLITE_STEPS_BETWEEN_SIGNAL_CHECKS = 100_000
 _USABLE_TRANSACTION_STATUSES = {pq.TransactionStatus.IDLE, pq.TransactionStatus.INTRANS}
 # psycopg can limit a wait by itself from 3.3.6 on.
 _HAS_WAIT_TIMEOUT = hasattr(errors, "_WaitTimeout")
-_WaitTimeout = errors._WaitTimeout if _HAS_WAIT_TIMEOUT else TimeoutError
+
+
+class _OwnWaitTimeout(Exception):
+    """Stands for psycopg's exception in its older versions."""
+
+
+_WaitTimeout = errors._WaitTimeout if _HAS_WAIT_TIMEOUT else _OwnWaitTimeout
 
 
 def timeout_startup_options(deadline: float | None) -> str:

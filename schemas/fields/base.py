@@ -31,8 +31,7 @@ def said(description: str, example: Any = None) -> dict[str, Any]:
     return metadata
 
 
-# marshmallow's own field has a type parameter only from version 4 on.
-class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]
+class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic from version 4 on
     """The base class of fields, which convert between a Python value and its JSON form.
 
     For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must
@@ -69,6 +68,9 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
+        # marshmallow 3 would keep a misspelt limit as metadata, and ignore it.
+        if unknown := sorted(self.metadata.keys() - (options.get("metadata") or {}).keys()):
+            raise TypeError(f"{type(self).__name__} has no option {unknown[0]!r}.")
         # Fields have hooks from marshmallow 4.3 on.
         hooks = getattr(self, "pre_load", None) or getattr(self, "post_load", None)
         self._has_validators_or_hooks = bool(self.validators or hooks)

@@ -6,6 +6,7 @@ message forever.
 """
 
 import struct
+from datetime import UTC, datetime
 from math import isfinite
 from typing import Any
 
@@ -23,6 +24,11 @@ _original_decode_properties: Any = BasicProperties.decode
 
 # Floats are decoded here, because pika 1.4 truncates them to integers.
 _FLOAT_FORMAT_BY_TYPE_CODE = {ord("f"): struct.Struct(">f"), ord("d"): struct.Struct(">d")}
+# So are these integers: pika 1.3 gets their signs wrong, and all versions use a subclass of `int`.
+_INTEGER_FORMAT_BY_TYPE_CODE = {
+    ord(code): struct.Struct(format)
+    for code, format in {"b": ">b", "B": ">B", "l": ">q", "L": ">q"}.items()
+}
 _AMQP_TIMESTAMP_TYPE_CODE = b"T"
 _ARRAY_AND_TABLE_TYPE_CODES = (b"A", b"F")
 
@@ -72,10 +78,22 @@ def _tolerant_decode_amqp_value(encoded: bytes, offset: int, *depth: int) -> tup
         if number.is_integer():
             return int(number), value_end
         return number, value_end
+    integer_format = _INTEGER_FORMAT_BY_TYPE_CODE.get(encoded[offset])
+    if integer_format:
+        (integer,) = integer_format.unpack_from(encoded, value_start)
+        return integer, value_start + integer_format.size
     try:
-        return _original_pika_decode_value(encoded, offset, *depth)  # type: ignore[no-any-return]
+        value, value_end = _original_pika_decode_value(encoded, offset, *depth)
     except Exception:  # `struct.error`, `RecursionError` or one of pika's exceptions
-        type_code = encoded[offset:value_start]
+        return _skip_undecodable_value(encoded, offset)
+    if type(value) is datetime:  # pika 1.3 gives it no time zone.
+        value = value.replace(tzinfo=UTC)
+    return value, value_end
+
+
+def _skip_undecodable_value(encoded: bytes, offset: int) -> tuple[Any, int]:
+    value_start = offset + 1
+    type_code = encoded[offset:value_start]
     if type_code == _AMQP_TIMESTAMP_TYPE_CODE:
         # Some senders write milliseconds, which are out of range for a date. Keep the number.
         (timestamp,) = struct.unpack_from(">q", encoded, value_start)

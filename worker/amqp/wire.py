@@ -185,7 +185,8 @@ def message_from_pika(
     raw = vars(properties)
     headers = properties.headers or {}
     for name in priority_headers:
-        if name in headers and not isinstance(headers[name], str | int):
+        is_odd = name in headers and not isinstance(headers[name], str | int)
+        if is_odd and name not in _ALWAYS_KEPT_HEADERS:
             del headers[name]
     texts = _read_text_properties(raw, headers)
     properties_bytes = raw.get("wire_bytes", 0)  # Set only if they came from the broker.

@@ -36,7 +36,7 @@ from worker.processing.recovery import ActiveConsumerLocks, LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler, SchedulerObserver
 from worker.processing.translation import EventTranslator
-from worker.runtime.error_records import FailedAttempt, report_failed_attempt
+from worker.runtime.error_records import report_failed_attempt
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.logger import log
@@ -212,32 +212,34 @@ class Consumer:
         self._lock.ensure_held()
         started_at = monotonic()
         cpu_seconds_before = thread_time()
-        try:
-            result = source.step()
-        except PersistenceError as error:
-            self._back_off(source, error)
-            return False
-        if result:
-            self._count_batch(result, monotonic() - started_at, thread_time() - cpu_seconds_before)
+        with self._reporting_errors():
+            try:
+                result = source.step()
+            except PersistenceError as error:
+                self._back_off(source, error)
+                return False
+            if result:
+                cpu_seconds = thread_time() - cpu_seconds_before
+                self._count_batch(result, monotonic() - started_at, cpu_seconds)
         if outage.seconds and (result or not source.unsettled):
             outage.note_success(source)
         if not outage.seconds:
             self._senders.write_if_due()  # also when idle, to store the last counts
-        if result.errors:
-            self._report_errors(result.errors)
         return bool(result)
 
-    def _report_errors(self, errors: list[FailedAttempt]) -> None:
-        """Report committed failures. A tracker takes its time, so the connection is kept alive."""
-        remaining = iter(errors)
+    @contextmanager
+    def _reporting_errors(self) -> Iterator[None]:
+        """Report the failures that the block commits, also if it cannot acknowledge them."""
+        errors = self._processor.unreported_errors
         try:
-            for error in remaining:
-                report_failed_attempt(error)
-                self._pause.keep_alive_if_due()
-        finally:  # The connection may be lost meanwhile.
-            for error in remaining:
-                report_failed_attempt(error)
-            errors.clear()  # Their tracebacks would keep the batch in memory.
+            yield
+            while errors:
+                # This sends the acknowledgements, and keeps the connection: a tracker is slow.
+                self._pause.wait_for_data(0)
+                report_failed_attempt(errors.popleft())
+        finally:
+            while errors:
+                report_failed_attempt(errors.popleft())
 
     def _back_off(self, source: BatchSource, error: PersistenceError) -> None:
         outage = self._database_outage

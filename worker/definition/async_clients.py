@@ -40,16 +40,18 @@ def describe_shared_clients(handler: type[Any], base: type[Any]) -> list[Advice]
     """Return a warning for each async client in a class's attributes or modules."""
     seen = {id(other) for other in base.__subclasses__() if other not in handler.__mro__}
     own_classes = [cls for cls in handler.__mro__ if cls not in base.__mro__]
-    return [
-        Advice(
-            f"The threads of {qualified_class_name(handler)} share an async object. {place} belongs"
-            " to one event loop, but each thread has its own. Calls with it can fail after they"
-            " have taken effect.",
-            _LIMITER_ADVICE if _is_limiter(client_class) else _remedy(client_class.__name__),
-        )
-        for cls in own_classes
-        for place, client_class in _find_clients(cls, seen)
-    ]
+    clients = [client for cls in own_classes for client in _find_clients(cls, seen)]
+    return [_advise(handler, place, client_class) for place, client_class in clients]
+
+
+def _advise(handler: type[Any], place: str, client_class: type[Any]) -> Advice:
+    problem = (
+        f"The threads of {qualified_class_name(handler)} share an async object. {place} belongs to"
+        " one event loop, but each thread has its own. Calls with it can fail after they have taken"
+        " effect."
+    )
+    remedy = _LIMITER_ADVICE if _is_limiter(client_class) else _remedy(client_class.__name__)
+    return Advice(problem, remedy)
 
 
 def _remedy(class_name: str) -> str:

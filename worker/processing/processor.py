@@ -4,7 +4,7 @@ Begin with `Processor._run_transaction`, which has the five steps of that transa
 """
 
 import gc
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
@@ -70,7 +70,6 @@ class BatchResult:
         next_due_at: The earliest time at which a waiting command is due because of this batch.
         met_long_lock: A command has been waiting for the same lock for long.
         left_to_other_shards: How many commands of each schedule were skipped for their owners.
-        errors: The failed attempts, to be reported after the acknowledgement.
     """
 
     settled: Sequence[tuple[DecodedMessage, CommandResult]] = ()
@@ -81,7 +80,6 @@ class BatchResult:
     next_due_at: datetime | None = None
     met_long_lock: bool = False
     left_to_other_shards: Counter[str] = field(default_factory=Counter)
-    errors: list[FailedAttempt] = field(default_factory=list)
 
     def __bool__(self) -> bool:
         return bool(self.settled)
@@ -103,6 +101,10 @@ class Processor:
         component: The component whose commands these are.
         activity: Where other threads see what the process is doing.
         heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
+
+    Attributes:
+        unreported_errors: The committed failed attempts. The caller takes them out, and reports
+            them after its acknowledgement.
     """
 
     def __init__(
@@ -119,6 +121,7 @@ class Processor:
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
         self._skipped_commands = SkippedCommands()
+        self.unreported_errors = deque[FailedAttempt]()
 
     # Operations
 
@@ -288,7 +291,6 @@ class Processor:
             next_due_at=unit.waiting.next_due_at,
             met_long_lock=settlement.met_long_lock,
             left_to_other_shards=settlement.left_to_other_shards,
-            errors=settlement.failures.errors,
         )
 
     # Steps
@@ -420,6 +422,8 @@ class Processor:
         row_ids = {item.row.id for item, _ in settled if item.row}
         self._activity.crash_counts.forget(row_ids - settlement.kept_row_ids)
         settlement.failures.write()
+        self.unreported_errors += settlement.failures.errors
+        settlement.failures.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in unit.lost_parts():
             log.warning("a changed value lost parts that its class does not know", **lost._asdict())
 

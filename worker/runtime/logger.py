@@ -25,9 +25,9 @@ IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, 
 _own_streams: list[Streams] = []
 
 
-def remember_streams() -> None:
-    """Keep the present standard streams for the log, before a project can redirect them."""
-    _own_streams.append(Streams(sys.stdout, sys.stderr))
+def use_streams(stdout: TextIO, stderr: TextIO) -> None:
+    """Give the log streams of its own, since a project may redirect or detach those of `sys`."""
+    _own_streams.append(Streams(stdout, stderr))
 
 
 def configure_logs(

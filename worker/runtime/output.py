@@ -17,7 +17,7 @@ from select import select
 from time import monotonic, sleep
 from typing import Any, NoReturn, TextIO
 
-from worker.runtime.logger import log, remember_streams
+from worker.runtime.logger import log, use_streams
 
 MAX_BUFFERED_OUTPUT_BYTES = 4 * 2**20  # for each stream
 OUTPUT_FLUSH_TIMEOUT_SECONDS = 1.0
@@ -102,10 +102,11 @@ def make_output_nonblocking(*, include_stdout: bool) -> None:
     be dropped.
     """
     _open_devnull_on_closed_stdio()
-    sys.stderr = _open_nonblocking_text_stream(STDERR_FD, sys.stderr)
+    sys.stderr, own_stderr = _open_nonblocking_text_streams(STDERR_FD, sys.stderr)
+    own_stdout = own_stderr
     if include_stdout:
-        sys.stdout = _open_nonblocking_text_stream(STDOUT_FD, sys.stdout)
-    remember_streams()
+        sys.stdout, own_stdout = _open_nonblocking_text_streams(STDOUT_FD, sys.stdout)
+    use_streams(own_stdout, own_stderr)
     atexit.register(flush_output)
 
 
@@ -118,12 +119,15 @@ def _open_devnull_on_closed_stdio() -> None:
             os.open(os.devnull, os.O_RDONLY)  # Read-only: writes fail, and count as dropped.
 
 
-def _open_nonblocking_text_stream(fd: int, original: TextIO | None) -> io.TextIOWrapper:
-    """Return a non-blocking text stream on the descriptor, with the original stream's encoding."""
+def _open_nonblocking_text_streams(fd: int, original: TextIO | None) -> list[TextIO]:
+    """Return two text streams with one non-blocking writer, and the original stream's encoding."""
     writer = NonBlockingOutputWriter(fd)
     _background_writers.append(writer)
     encoding = getattr(original, "encoding", None) or "utf-8"
-    return io.TextIOWrapper(writer, encoding, errors="backslashreplace", write_through=True)
+    return [
+        io.TextIOWrapper(writer, encoding, errors="backslashreplace", write_through=True)
+        for _ in range(2)
+    ]
 
 
 def flush_output() -> None:

@@ -5,7 +5,9 @@ import signal
 import pytest
 
 from tests.sample.with_reports import SENDERS_TEXT
-from tests.support.waiting import wait_for
+from tests.support.journeys import journeys_of
+from tests.support.project import ROOT
+from tests.support.waiting import hold, wait_for
 
 NOTE_RECORDS = """
 from tests.sample.with_reports import append
@@ -122,11 +124,47 @@ def test_commands_are_acknowledged_while_a_slow_tracker_gets_their_failures(jobs
     jobs.send(*["command:raise"] * 8)
     script = NOTE_RECORDS.replace("        fields =", "        time.sleep(0.6)\n        fields =")
     consumer = jobs.start("consume", START_SCRIPT="import time" + script, MAX_ATTEMPTS="1")
-    wait_for(lambda: len(jobs.notes("records")) >= 4, "some records")
+    wait_for(lambda: len(jobs.notes("records")) >= 1, "a record")
     consumer.signal(signal.SIGKILL)
     consumer.wait()
     wait_for(lambda: not jobs.system.has_consumer(jobs.system.queue), "the end of the consumer")
     assert (jobs.system.count("dead_letters"), jobs.system.waiting()) == (8, 0)
+
+
+JOURNEYS_THAT_FAIL_OR_WAIT = """
+import logging, pathlib
+from tests.sample.with_events_and_commands import *
+from tests.sample.with_events_and_commands import Journey
+from tests.sample.with_reports import append
+from tests.support.waiting import wait_for
+
+def visit(self, *, place, original=Journey.Visited.__init__):
+    if place == "slow":
+        append("slow", 1)
+        wait_for(pathlib.Path(__file__).with_name("go on").exists, "the test")
+    if place == "bad":
+        raise LookupError
+    original(self, place=place)
+
+Journey.Visited.__init__ = visit
+"""
+
+
+def test_a_failure_is_reported_although_its_event_cannot_be_acknowledged(jobs):
+    (jobs.folder / "journeys.py").write_text(JOURNEYS_THAT_FAIL_OR_WAIT + NOTE_RECORDS)
+    settings = {"AGGREGATES": "journeys", "PYTHONPATH": f"{jobs.folder}:{ROOT}"}
+    with journeys_of(jobs.system) as journeys:
+        journeys.declare_and_bind_queue()
+        for journey_id, place in enumerate(["bad", "slow", "good"], 1):
+            journeys.arrive(place, journey_id)
+        consumer = jobs.start("consume", MAX_ATTEMPTS="1", **settings)
+        wait_for(lambda: jobs.notes("slow"), "the batch")
+        journeys.channel.queue_delete(journeys.queue)
+        hold(1.2)  # After a second, the batch polls the broker.
+        (jobs.folder / "go on").touch()
+        consumer.wait_for_log("cannot read the queue of subscriptions")
+        wait_for(lambda: jobs.notes("records"), "the record")
+    assert jobs.notes("records") == [["ERROR", "LookupError", "journey.Visit", 1, True]]
 
 
 def test_a_handler_of_the_records_that_raises_harms_no_command(jobs):

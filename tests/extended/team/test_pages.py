@@ -5,7 +5,6 @@ import json
 import os
 import sys
 from datetime import timedelta
-from textwrap import indent
 
 import pytest
 
@@ -48,8 +47,7 @@ def test_a_timeout_ends_a_program():
     programs = []
     listing = pages.example("reference/tasks.md", "kill a program")
     names = {"asyncio": asyncio, "programs": programs}
-    body = listing.replace("try:", "programs.append(program.pid)\ntry:")
-    exec(f"async def run(*arguments):\n{indent(body, '    ')}", names)
+    exec(listing.replace("try:", "programs.append(program.pid)\n    try:"), names)
 
     class Converter(TaskHandler):
         timeout = timedelta(seconds=0.5)

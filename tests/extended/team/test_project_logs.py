@@ -145,6 +145,11 @@ def test_a_project_that_redirects_output_loses_no_line_and_none_of_ours(jobs, sc
     assert relay.log().count("probe") == 1
 
 
+def test_a_project_may_wrap_the_standard_streams_anew(jobs):
+    setup = "import io, sys; sys.stderr = io.TextIOWrapper(sys.stderr.detach(), 'utf-8')"
+    jobs.start("relay", IMPORT_SCRIPT=setup, LOG_FORMAT="console").wait_for_log("relaying")
+
+
 def test_a_handler_on_standard_output_does_not_spoil_the_result_of_a_command(jobs):
     setup = "import sys; logging.basicConfig(stream=sys.stdout, level='DEBUG')"
     setup += "; import atexit; atexit.register(logging.warning, 'late')"

@@ -12,6 +12,7 @@ from schemas import CommandSchema, fields
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
+from schemas.fields import Integer
 from schemas.json_body import parse_json_body
 
 
@@ -69,3 +70,9 @@ def test_it_is_the_same_as_decoding(field, command):
 
     decoded = result_of(lambda: (content, codec.decode(message_type, content, version)))
     assert result_of(lambda: codec.read_back(command, command_id, text.encode())) == decoded
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")  # of marshmallow 3
+def test_a_misspelt_limit_is_refused():
+    with pytest.raises(TypeError, match="minimum"):
+        Integer(minimum=0)

@@ -1,6 +1,7 @@
 """Headers that pika cannot decode, as they come from other programs."""
 
 import struct
+from datetime import UTC, datetime
 
 import pytest
 from hypothesis import HealthCheck, given, settings
@@ -141,3 +142,26 @@ def test_such_a_command_is_identified_by_its_body():
     content = create()
     received = read(CREATE, content, headers={UNREADABLE_HEADER_MARKER: True})
     assert str(received.command_id) == content["command_id"]
+
+
+@pytest.mark.usefixtures("_tolerant")
+@pytest.mark.parametrize(
+    ("encoded", "value"),
+    [
+        (b"l" + struct.pack(">q", -(10**12)), -(10**12)),
+        (b"L" + struct.pack(">q", 7), 7),
+        (b"b\xff", -1),
+        (b"B\xff", 255),
+        (b"T" + struct.pack(">Q", 0), datetime(1970, 1, 1, tzinfo=UTC)),
+    ],
+)
+def test_each_version_of_pika_gives_the_same_plain_value(encoded, value):
+    (header,) = decoded(encoded).headers.values()
+    assert (header, type(header)) == (value, type(value))
+
+
+def test_a_date_is_kept_although_it_is_a_correlation_header():
+    date = datetime(2030, 1, 1, tzinfo=UTC)
+    properties = BasicProperties(headers={"deliver-at": date, "user-id": date})
+    message = message_from_pika(properties, b"", ["deliver-at", "user-id"])
+    assert message.headers == {"deliver-at": date}
