@@ -69,7 +69,8 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
         # marshmallow 3 would keep a misspelt limit as metadata, and ignore it.
-        if unknown := sorted(self.metadata.keys() - (options.get("metadata") or {}).keys()):
+        options_in_metadata = self.metadata.keys() & options.keys()
+        if unknown := sorted(options_in_metadata - (options.get("metadata") or {}).keys()):
             raise TypeError(f"{type(self).__name__} has no option {unknown[0]!r}.")
         # Fields have hooks from marshmallow 4.3 on.
         hooks = getattr(self, "pre_load", None) or getattr(self, "post_load", None)

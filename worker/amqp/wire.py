@@ -180,7 +180,8 @@ def message_from_pika(
     """Build a `ReceivedMessage` from pika's properties and a body, trimming oversized headers.
 
     `priority_headers` are the correlation headers. If there are too many headers, they are kept
-    first. One that is neither text nor an integer is dropped, or a retry would get it as text.
+    first. One that is neither text nor an integer is dropped, unless the worker itself uses it: a
+    retry would get it as text.
     """
     raw = vars(properties)
     headers = properties.headers or {}

@@ -233,10 +233,11 @@ class Consumer:
         errors = self._processor.unreported_errors
         try:
             yield
+            if errors:
+                self._pause.wait_for_data(0)  # This sends the acknowledgements.
             while errors:
-                # This sends the acknowledgements, and keeps the connection: a tracker is slow.
-                self._pause.wait_for_data(0)
                 report_failed_attempt(errors.popleft())
+                self._pause.keep_alive_if_due()  # A tracker takes its time.
         finally:
             while errors:
                 report_failed_attempt(errors.popleft())

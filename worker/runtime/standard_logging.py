@@ -134,7 +134,13 @@ def connect(
         for handler in logger.handlers:
             handler.addFilter(_add_running_command)
             if type(handler) is StreamHandler and (fd := _descriptor_of(handler)) in stream_by_fd:
-                handler.setStream(stream_by_fd[fd])
+                _set_stream(handler, stream_by_fd[fd])
+
+
+def _set_stream(handler: Any, stream: TextIO) -> None:
+    # A stream on the same writer stays, because the project may have chosen its encoding.
+    if getattr(handler.stream, "buffer", None) is not getattr(stream, "buffer", stream):
+        handler.setStream(stream)
 
 
 def _gives_way(handler: Handler) -> bool:
