@@ -29,6 +29,7 @@ def main() -> None:
     try:
         cli(prog_name=cli_program_name(), obj=set_up_process)
     except Exception as error:
+        # Imported here, because they would slow down `--help`.
         from worker.cli.errors import exit_with_error, message_for_user_fixable_error  # noqa: PLC0415
         from worker.runtime.error_records import report_fatal_error  # noqa: PLC0415
 
