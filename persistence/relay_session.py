@@ -9,7 +9,7 @@ import sqlalchemy as sa
 
 from persistence.engine.database import Database
 from persistence.engine.locks import LockSession
-from persistence.engine.marks import LowWaterMark, ScanStart
+from persistence.engine.marks import SELECT_OPEN_WRITERS, LowWaterMark, ScanStart
 from persistence.engine.own_schema import qualify
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
@@ -26,7 +26,6 @@ from persistence.outbox.store import (
     MESSAGE_KIND_EVENT,
     SELECT_LOWEST_OUTBOX_ID,
     SELECT_OLDEST_OUTBOX_ROWS_BY_KIND,
-    SELECT_OPEN_OUTBOX_TRANSACTIONS,
     OutboxRow,
     check_all_deleted,
     relay_lock_and_channel_name,
@@ -77,9 +76,8 @@ class RelaySession(LockSession):
         """Return the ids of the open transactions that have written to the outbox."""
         if not self._database.is_postgresql:
             return set()  # SQLite has one writer at a time, so ids are committed in order.
-        # A writer locks the table before it draws an id, and holds the lock until it ends.
         outbox = qualify("outbox", self._connection.dialect)
-        return {writer for (writer,) in self._query(SELECT_OPEN_OUTBOX_TRANSACTIONS, outbox=outbox)}
+        return {writer for (writer,) in self._query(SELECT_OPEN_WRITERS, table=outbox)}
 
     def lowest_outbox_id(self) -> int | None:
         """Return the lowest id of the component's outbox rows, or None if there are none."""

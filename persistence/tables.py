@@ -173,6 +173,25 @@ outbox_exchanges = _table_with_component_primary_key(
     "outbox_exchanges", sa.Column("missing_at", Timestamp, nullable=False)
 )
 
+# Commands that applications have sent in their own transactions, until a consumer has settled them.
+# Other programs write `component`, `type`, `body` and `headers`. All four are text, so that any
+# driver can fill them, and the consumer refuses what is wrong as it does for a message.
+incoming_commands = sa.Table(
+    "incoming_commands",
+    metadata,
+    # Unlike a serial column, this needs no privilege on a sequence.
+    sa.Column("id", SerialKey, sa.Identity(), primary_key=True),
+    sa.Column("component", sa.Text, nullable=False),
+    sa.Column("type", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("headers", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
+    sa.Column("sent_at", Timestamp, nullable=False, server_default=sa.func.now()),
+    # How often consumers have taken the row. One that keeps coming back may be crashing them.
+    sa.Column("deliveries", sa.Integer, nullable=False, server_default="0"),
+    sa.Index(None, "component", "id"),
+    sqlite_autoincrement=True,
+)
+
 # Waiting commands: stored and acknowledged, to be applied later.
 retries = _table_with_serial_id(
     "retries",

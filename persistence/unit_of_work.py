@@ -42,6 +42,7 @@ from persistence.engine.bulk import (
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.inbox.store import Inbox
+from persistence.incoming.taking import IncomingStore
 from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.task_claims import TaskRows
@@ -77,6 +78,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         uses_savepoints: Whether each command runs in a savepoint.
         inbox: The record of the commands that were processed.
         outbox: The messages to publish after the commit.
+        incoming: The rows of the commands that applications have sent in their transactions.
         waiting: The commands that wait to be applied later.
         tasks: The rows of tasks, for recording their attempts.
         dead_letters: The messages that could not be processed.
@@ -115,6 +117,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.follow_ups: list[FollowUp] = []
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
+        self.incoming = IncomingStore(self._transaction)
         self.waiting = WaitingCommandStore(self._transaction, component)
         self.tasks = TaskRows(self._transaction, component)
         self.dead_letters = DeadLetterStore(self._transaction, component)

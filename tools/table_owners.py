@@ -26,6 +26,7 @@ OWNER_BY_TABLE = {
     "outbox": "persistence/outbox",
     "outbox_routes": "persistence/outbox",
     "outbox_exchanges": "persistence/outbox",
+    "incoming_commands": "persistence/incoming",
     "retries": "persistence/waiting",
     "task_pauses": "persistence/waiting",
     "task_rates": "persistence/waiting",

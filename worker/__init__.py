@@ -17,6 +17,7 @@ __all__ = [
     "Outcome",
     "QueueMissing",
     "Rate",
+    "RemoteCommand",
     "Result",
     "RetryLater",
     "Schedule",
@@ -42,6 +43,7 @@ _MODULE_BY_LAZY_EXPORT = {
     "Outcome": "worker.client.outcome",
     "QueueMissing": "worker.runtime.exceptions",
     "Rate": "worker.definition.rate",
+    "RemoteCommand": "worker.client.remote",
     "Result": "worker.client.outcome",
     "RetryLater": "worker.definition.retry_later",
     "Schedule": "worker.definition.schedule",
@@ -61,6 +63,7 @@ if TYPE_CHECKING:
     from worker.__main__ import main
     from worker.client.client import Client
     from worker.client.outcome import Outcome, Result
+    from worker.client.remote import RemoteCommand
     from worker.client.requests import ClientClosed
     from worker.component import Component
     from worker.composition import compose

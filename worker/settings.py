@@ -230,15 +230,10 @@ def read_settings() -> Settings:
             "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
         ),
         database_schema=environment.read_database_schema(),
-        amqp_url=environment.read_url_from_env_or_file(
-            "AMQP_URL",
-            "amqp://guest:guest@127.0.0.1:5672/%2F",
-            _check_urls_and_register_passwords,
-            _warn_of_unreadable_url_file,
-        ),
+        amqp_url=read_amqp_url(),
         component_name=name,
         command_queue=env.read_parsed(
-            "COMMAND_QUEUE", f"{name}.commands", _parse_queue_or_exchange_name
+            "COMMAND_QUEUE", f"{name}.commands", parse_queue_or_exchange_name
         ),
         command_exchange=command_exchange,
         shard_keys=env.optional("SHARD_KEYS", parse_shard_keys) or frozenset(),
@@ -268,6 +263,17 @@ def read_settings() -> Settings:
         correlation_headers=correlation_headers,
         allowed_senders=env.optional("ALLOWED_SENDERS", permissions.parse_allowed_senders) or {},
         team=read_project_settings(env),
+    )
+
+
+@worker.runtime.environment.raise_as_settings_error()
+def read_amqp_url() -> str:
+    """Read `AMQP_URL` alone, without importing the project. Raises `SettingsError`."""
+    return environment.read_url_from_env_or_file(
+        "AMQP_URL",
+        "amqp://guest:guest@127.0.0.1:5672/%2F",
+        _check_urls_and_register_passwords,
+        _warn_of_unreadable_url_file,
     )
 
 
@@ -340,7 +346,7 @@ def _parse_amqp_name(name: str) -> str:
     return name
 
 
-def _parse_queue_or_exchange_name(name: str) -> str:
+def parse_queue_or_exchange_name(name: str) -> str:
     """Return the name of a queue or exchange, or raise `ValueError` if it cannot be declared."""
     if name.startswith("amq."):
         raise ValueError("Must not begin with amq.: RabbitMQ reserves such names.")

@@ -59,6 +59,7 @@ class DeadLetter:
     traceback: str | None = None
     attempts: list[str] = field(default_factory=list)
     is_too_large: bool = False  # so that only the beginning of its body is kept
+    body_bytes: int | None = None  # the size of the whole body, if `command` may lack its end
 
 
 @dataclass(frozen=True)
@@ -117,7 +118,7 @@ class DeadLetterStore(InsertBuffer):
             "type": letter.type,
             "attempts": letter.attempts,
             "body": letter.command.body[:kept],
-            "body_bytes": len(letter.command.body),
+            "body_bytes": letter.body_bytes or len(letter.command.body),
             "properties": letter.command.properties,
             "died_at": self._transaction.database.now(),
         }

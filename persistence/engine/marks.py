@@ -9,12 +9,22 @@ from datetime import UTC, datetime
 from time import monotonic
 from typing import Any, Generic, TypeVar
 
+import sqlalchemy as sa
+
 # A full scan ignores the mark. The pause between two of them is at least this long, and at least
 # this multiple of the time that the last one took.
 FULL_SCAN_INTERVAL_SECONDS = 5.0
 FULL_SCAN_PAUSE_TO_DURATION_RATIO = 20
 MIN_IDS_TO_ADVANCE_LOW_WATER_MARK = 2000  # A mark of ids is only raised by this many ids or more.
 EARLIEST_TIME = datetime(1, 1, 1, tzinfo=UTC)  # the initial value of a mark of times
+
+# The open transactions that have written to `table`, on PostgreSQL. A writer locks the table before
+# it draws an id, and holds the lock until it ends.
+SELECT_OPEN_WRITERS = sa.text(
+    "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST(:table AS regclass)"
+    " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
+    " AND mode = 'RowExclusiveLock'"
+)
 
 Value = TypeVar("Value")
 Result = TypeVar("Result")

@@ -98,11 +98,6 @@ SELECT_OLDEST_OUTBOX_ROWS_BY_KIND = {
 }
 SELECT_LOWEST_OUTBOX_ID = select_filtered_by_component(outbox, sa.func.min(outbox.c.id))
 DELETE_OUTBOX_ROWS_BY_ID = outbox.delete().where(ColumnInListCondition(outbox.c.id))
-SELECT_OPEN_OUTBOX_TRANSACTIONS = sa.text(
-    "SELECT virtualtransaction FROM pg_locks WHERE relation = CAST(:outbox AS regclass)"
-    " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
-    " AND mode = 'RowExclusiveLock'"
-)
 
 
 def check_outbox_deletable(database: Database, component_name: str) -> None:

@@ -1,7 +1,8 @@
 """The thread that owns a client's connection: it connects, keeps it alive, and reconnects."""
 
-import logging
+import asyncio
 import socket
+from collections.abc import Callable
 from contextlib import suppress
 from threading import Event, RLock, Thread, current_thread
 
@@ -9,10 +10,9 @@ from worker.amqp.broker import Broker
 from worker.amqp.command_channel import Destination, explain_missing_exchange, is_user_id_refusal
 from worker.amqp.pika_logs import drop_pika_records_of
 from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
-from worker.client.requests import OpenRequests, Request
+from worker.client.requests import OpenRequests, Request, log
 from worker.client.session import Session
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing, StopRequested
-from worker.settings import Settings
 
 FIRST_RECONNECT_DELAY_SECONDS = 0.05
 MAX_RECONNECT_DELAY_SECONDS = 1.0
@@ -20,8 +20,8 @@ CLOSE_WAIT_SECONDS = 2.0  # A silent broker must not delay the caller. The threa
 THREAD_NAME = "worker.Client"
 _WAKE_UP_READ_BYTES = 4096
 
-# The client runs in a project's own program, which does not configure the worker's logger.
-_log = logging.getLogger("worker.client")
+# Takes the argument `while_waiting` of `Broker`.
+OpenBroker = Callable[..., Broker]
 
 
 class ConnectionThread:
@@ -31,11 +31,13 @@ class ConnectionThread:
     keeps the connection until it is lost.
 
     Args:
-        settings: The settings that name the broker and the command queue.
+        open_broker: Opens a connection.
+        destination: Where commands are published.
     """
 
-    def __init__(self, settings: Settings) -> None:
-        self._settings = settings
+    def __init__(self, open_broker: OpenBroker, destination: Destination) -> None:
+        self._open_broker = open_broker
+        self._destination = destination
         self._sends_user_id = True
         self._requests = OpenRequests()
         self._lock = RLock()  # guards `_thread` and `_wake_up_socket`
@@ -47,28 +49,44 @@ class ConnectionThread:
         self._connection_problem: str | None = "it has not answered yet"
         self._reconnect_delay = FIRST_RECONNECT_DELAY_SECONDS
 
-    def perform(self, request: Request, timeout: float | None) -> None:
+    def perform(self, request: Request) -> None:
         """Hand a request to the thread, and wait for its end.
 
         Raises:
             TimeoutError: It has not ended in time.
             Exception: The error with which it has failed.
         """
+        ended = Event()
         try:
-            self._requests.add(request)
-            self._start_once()
-            self._wake_up()
-            request.ended.wait(timeout)
+            self._submit(request, ended.set)
+            ended.wait(request.timeout)
         finally:
             self._requests.withdraw(request)
-        if request.error:
-            raise request.error
-        if not request.ended.is_set():
-            raise TimeoutError(
-                f"{request.message.type} {request.message.command_id} timed out after {timeout:g}"
-                f" s: {self._explain_delay(request)}. It may still take effect. Send the same"
-                " command object again: it is applied only once."
-            )
+        self._raise_unless_succeeded(request)
+
+    async def perform_async(self, request: Request) -> None:
+        """Do as `perform` does, in an event loop. If it is cancelled, the command is still sent."""
+        loop = asyncio.get_running_loop()
+        ended = asyncio.Event()
+
+        def wake_caller() -> None:
+            with suppress(RuntimeError):  # The loop is closed, so nobody waits.
+                loop.call_soon_threadsafe(ended.set)
+
+        self._submit(request, wake_caller)
+        # Unlike `wait_for`, a timer needs no task, and cannot be mistaken for a cancellation.
+        timer = None if request.timeout is None else loop.call_later(request.timeout, ended.set)
+        try:
+            await ended.wait()
+        except BaseException:  # The caller was cancelled, or its coroutine was closed.
+            self._requests.abandon(request)
+            self._wake_up()
+            raise
+        finally:
+            if timer:
+                timer.cancel()
+        self._requests.withdraw(request)
+        self._raise_unless_succeeded(request)
 
     def close(self) -> None:
         """Fail the open requests, close the connection, and end the thread."""
@@ -79,6 +97,21 @@ class ConnectionThread:
             thread = self._thread
         if thread and thread is not current_thread():
             thread.join(CLOSE_WAIT_SECONDS)
+
+    def _submit(self, request: Request, wake_caller: Callable[[], None]) -> None:
+        self._requests.add(request, wake_caller)
+        self._start_once()
+        self._wake_up()
+
+    def _raise_unless_succeeded(self, request: Request) -> None:
+        if request.error:
+            raise request.error
+        if not request.has_ended:
+            raise TimeoutError(
+                f"{request.message.type} {request.message.command_id} timed out after"
+                f" {request.timeout:g} s: {self._explain_delay(request)}. It may still take effect."
+                " Send the same command object again: it is applied only once."
+            )
 
     def _explain_delay(self, request: Request) -> str:
         problem = self._connection_problem
@@ -107,6 +140,7 @@ class ConnectionThread:
             self._has_news.clear()
             if self._stopping.is_set():
                 return
+            self._requests.end_overdue()
             if not self._requests.snapshot():
                 self._has_news.wait()
                 continue
@@ -117,7 +151,7 @@ class ConnectionThread:
             except BrokerUnavailable as error:
                 self._handle_broker_error(error)
             except Exception as error:  # The thread must survive, or every later call would hang.
-                _log.exception("The client's connection failed unexpectedly.")
+                log.exception("The client's connection failed unexpectedly.")
                 self._fail_open_requests(RuntimeError, f"The client failed: {error!r}", error)
             self._stopping.wait(self._reconnect_delay)
             self._reconnect_delay = min(2 * self._reconnect_delay, MAX_RECONNECT_DELAY_SECONDS)
@@ -125,7 +159,7 @@ class ConnectionThread:
     def _connect_and_serve(self) -> None:
         """Open a connection, and serve requests until it is lost or no longer of use."""
         self._is_connecting = True
-        broker = self._settings.open_broker("client", while_waiting=self._abort_connect_if_stopping)
+        broker = self._open_broker(while_waiting=self._abort_connect_if_stopping)
         self._is_connecting = False
         with broker:
             try:
@@ -139,8 +173,7 @@ class ConnectionThread:
 
     def _serve(self, broker: Broker) -> None:
         user_id = broker.user if self._sends_user_id else None
-        destination = Destination(self._settings.command_queue, self._settings.command_exchange)
-        session = Session(broker, destination, user_id, self._requests)
+        session = Session(broker, self._destination, user_id, self._requests)
         self._connection_problem = None
         reader, writer = socket.socketpair()
         with reader, writer:
@@ -149,6 +182,7 @@ class ConnectionThread:
             self._set_wake_up_socket(writer)
             try:
                 while not (self._stopping.is_set() or session.needs_new_reply_address):
+                    self._requests.end_overdue()
                     session.step()
                     if not self._requests.snapshot():  # The connection works.
                         self._reconnect_delay = FIRST_RECONNECT_DELAY_SECONDS
@@ -180,7 +214,7 @@ class ConnectionThread:
         elif error.code == AMQP_PRECONDITION_FAILED and "message size" in reason:
             self._fail_oversized_requests(reason)
         elif reason != self._connection_problem:
-            _log.warning("The client has no connection to the broker: %s", reason)
+            log.warning("The client has no connection to the broker: %s", reason)
         self._connection_problem = reason
 
     def _fail_open_requests(

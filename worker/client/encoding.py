@@ -16,6 +16,7 @@ from worker.amqp.wire import (
     MAX_AMQP_PROPERTY_BYTES,
     checked_sender_headers,
 )
+from worker.client.remote import RemoteCommand
 from worker.definition.component import ComponentDefinition
 from worker.processing.headers import DELIVER_AT_HEADER
 from worker.processing.ownership import routing_key_of
@@ -45,37 +46,22 @@ class CommandEncoder:
         self._module_name = aggregates_module_name()
         self._wrong_component_hint = wrong_component_hint()
 
-    def encode(
-        self,
-        command: Command,
-        expected_version: int | None,
-        deliver_at: datetime | None,
-        correlation_id: str | None,
-        own_headers: Mapping[str, str | int] | None,
-    ) -> CommandMessage:
-        """Build the message of a command, with the trace context of the calling thread.
+    def encode(self, command: object) -> CommandMessage:
+        """Build the message of a command.
 
         Raises:
-            TypeError: Senders cannot send this object, or an option has the wrong type.
-            ValueError: A field or an option has a value that the message cannot carry.
+            TypeError: Senders cannot send this object.
+            ValueError: A field has a value that the message cannot carry.
         """
-        self._check_class(command)
-        _check_command_id(command)
-        headers = checked_sender_headers(own_headers)
-        if expected_version is not None:
-            _check_expected_version(expected_version)
-            headers[EXPECTED_VERSION_HEADER] = int(expected_version)
-        if deliver_at is not None:
-            headers[DELIVER_AT_HEADER] = _format_deliver_at(deliver_at)
-        if correlation_id is not None:
-            _check_correlation_id(correlation_id)
-        _W3C_PROPAGATOR.inject(headers)
-        message = self._encode_exactly(command)
-        return message._replace(headers=headers, correlation_id=correlation_id)
+        checked = self._checked_class(command)
+        _check_command_id(checked)
+        return self._encode_exactly(checked)
 
-    def _check_class(self, command: object) -> None:
+    def _checked_class(self, command: object) -> Command:
         if isinstance(command, type):
             raise TypeError(f"Expected a command object, but got the class {command.__name__}.")
+        if isinstance(command, RemoteCommand):
+            raise TypeError("A RemoteCommand is for another component: use `Client(queue=…)`.")
         name = type(command).__qualname__
         if not isinstance(command, Command):
             raise TypeError(f"Expected a command, but got an object of the class {name}.")
@@ -91,6 +77,7 @@ class CommandEncoder:
                 f"{type(command).__module__}.{name} is not a command of the component in"
                 f" {self._module_name}.{self._wrong_component_hint}"
             ) from None
+        return command
 
     def _encode_exactly(self, command: Command) -> CommandMessage:
         """Encode a command, and check that the worker will read the same values from the body."""
@@ -114,6 +101,31 @@ class CommandEncoder:
             )
         key = routing_key_of(read_back, self._aggregate_by_command)
         return CommandMessage(message_type, version, str(command.command_id), body, routing_key=key)
+
+
+def with_options(
+    message: CommandMessage,
+    expected_version: int | None,
+    deliver_at: datetime | None,
+    correlation_id: str | None,
+    own_headers: Mapping[str, str | int] | None,
+) -> CommandMessage:
+    """Add the options of a call to a message, and the trace context of the caller.
+
+    Raises:
+        TypeError: An option has the wrong type.
+        ValueError: An option has a value that the message cannot carry.
+    """
+    headers = checked_sender_headers(own_headers)
+    if expected_version is not None:
+        _check_expected_version(expected_version)
+        headers[EXPECTED_VERSION_HEADER] = int(expected_version)
+    if deliver_at is not None:
+        headers[DELIVER_AT_HEADER] = _format_deliver_at(deliver_at)
+    if correlation_id is not None:
+        _check_correlation_id(correlation_id)
+    _W3C_PROPAGATOR.inject(headers)
+    return message._replace(headers=headers, correlation_id=correlation_id)
 
 
 def _check_command_id(command: Command) -> None:

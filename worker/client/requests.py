@@ -1,11 +1,20 @@
 """The requests that callers wait for, which they share with the thread of the connection."""
 
+import logging
+from collections.abc import Callable
 from functools import cached_property
-from threading import Event, RLock
+from math import inf
+from threading import RLock
+from time import monotonic
 
 from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage
+
+# The client runs in a project's own program, which does not configure the worker's logger.
+log = logging.getLogger("worker.client")
+
+NOT_SENT_MESSAGE = "The client is closed. The command was not sent."
 
 
 class ClientClosed(RuntimeError):
@@ -21,19 +30,25 @@ class Request:
     Attributes:
         message: The command to publish.
         wants_outcome: Whether the request ends with the outcome, or already with the confirm.
+        timeout: The seconds that the caller waits, or None.
+        give_up_at: The end of that time, by `monotonic`.
         delay_reason: Why the request has not ended yet, for the message of a timeout.
         reply: The outcome, once it has arrived.
         error: The exception to raise in the caller's thread, if the request has failed.
-        ended: Set when the request has succeeded or failed.
+        has_ended: Whether the request has succeeded or failed.
     """
 
-    def __init__(self, message: CommandMessage, *, wants_outcome: bool) -> None:
+    def __init__(
+        self, message: CommandMessage, timeout: float | None, *, wants_outcome: bool
+    ) -> None:
         self.message = message
         self.wants_outcome = wants_outcome
+        self.timeout = timeout
+        self.give_up_at = inf if timeout is None else monotonic() + timeout
         self.delay_reason: str | None = None
         self.reply: ReceivedMessage | None = None
         self.error: Exception | None = None
-        self.ended = Event()
+        self.has_ended = False
 
     @cached_property
     def content_hash(self) -> int:
@@ -54,19 +69,34 @@ class OpenRequests:
         self.is_closed = False
         # Reentrant, because the garbage collector may close the client in a thread that holds it.
         self._lock = RLock()
-        self._requests: dict[Request, None] = {}
+        self._requests: dict[Request, Callable[[], None]] = {}  # with what wakes each caller
+        self._abandoned: set[Request] = set()
 
-    def add(self, request: Request) -> None:
-        """Add a request, or raise `ClientClosed`."""
+    def add(self, request: Request, wake_caller: Callable[[], None]) -> None:
+        """Add a request, or raise `ClientClosed`. Any thread may call `wake_caller` at its end."""
         with self._lock:
             if self.is_closed:
-                raise ClientClosed("The client is closed. The command was not sent.")
-            self._requests[request] = None
+                raise ClientClosed(NOT_SENT_MESSAGE)
+            self._requests[request] = wake_caller
 
     def snapshot(self) -> list[Request]:
         """Return the requests that are open now."""
         with self._lock:
             return list(self._requests)
+
+    def abandon(self, request: Request) -> None:
+        """Keep a cancelled caller's request, until the broker has it or its time is over."""
+        with self._lock:
+            if request in self._requests:
+                request.wants_outcome = False
+                self._abandoned.add(request)
+
+    def end_overdue(self) -> None:
+        """Fail the abandoned requests whose time is over. Callers withdraw the others."""
+        with self._lock:
+            now = monotonic()
+            for request in [each for each in self._abandoned if each.give_up_at <= now]:
+                self.fail(request, TimeoutError("Its timeout is over."))
 
     def withdraw(self, request: Request) -> None:
         """Remove a request whose caller no longer waits, so that it is not published again."""
@@ -96,8 +126,21 @@ class OpenRequests:
         self, request: Request, reply: ReceivedMessage | None, error: Exception | None
     ) -> None:
         with self._lock:
-            if request in self._requests:
-                del self._requests[request]
-                request.reply = reply
-                request.error = error
-                request.ended.set()
+            wake_caller = self._requests.pop(request, None)
+            was_abandoned = request in self._abandoned
+            self._abandoned.discard(request)
+            if wake_caller is None:
+                return
+            request.reply = reply
+            request.error = error
+            request.has_ended = True
+        if not was_abandoned:
+            wake_caller()
+        elif error:
+            message = request.message
+            log.warning(
+                "The broker has not confirmed %s %s, whose caller was cancelled. %s",
+                message.type,
+                message.command_id,
+                error,
+            )

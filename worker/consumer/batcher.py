@@ -88,7 +88,11 @@ class Batcher:
         policy = self._locks.policy()
         if self._from_waiting or self._queue_has_work(policy):
             return 0.0
-        waits = [self._scheduler.seconds_until_work, self._blocked_duplicates.seconds_until_retry]
+        waits = [
+            self._scheduler.seconds_until_work,
+            self._deliveries.seconds_until_poll,
+            self._blocked_duplicates.seconds_until_retry,
+        ]
         if self._from_queue:
             waits.append(self._locks.seconds_until_table_retry())
         return min(waits)
@@ -103,8 +107,9 @@ class Batcher:
         return bool(self._from_queue or self._from_waiting)
 
     def stop(self) -> None:
-        """Stop scheduling stored waiting commands, for a shutdown. They stay in their table."""
+        """Stop taking waiting and incoming commands, for a shutdown. They stay in their tables."""
         self._scheduler.stop()
+        self._deliveries.stop()
         self._from_waiting.clear()
 
     def step(self) -> BatchResult:
@@ -119,6 +124,7 @@ class Batcher:
             check_database_writable(self._component.database)
             self._tried = recovery.after_test_write(self._tried)
         self._scheduler.begin()
+        self._deliveries.poll_if_due()
         self._from_queue.extend(self._blocked_duplicates.take_due())
         policy = self._locks.policy()
         pending = self._choose_pending(policy)
@@ -164,9 +170,10 @@ class Batcher:
     def _is_command_table_locked(self, item: DecodedMessage, policy: LockPolicy) -> bool:
         """Tell whether the table of a new command's own aggregate is locked.
 
-        Such a command stays unacknowledged, so that the backlog stays in the queue.
+        Such a command stays unacknowledged, so that the backlog stays in the queue. An incoming
+        command becomes a waiting one instead, because all later rows would wait for it.
         """
-        if not policy.locked_kinds:
+        if not policy.locked_kinds or item.incoming:
             return False
         # By the type: a message of which its class made no command must keep its place, too.
         version = read_schema_version(item.message.headers) or 1

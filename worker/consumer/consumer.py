@@ -18,6 +18,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.intake import MAX_BATCH_BYTES, Intake
 from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
+from worker.consumer.arrivals import Arrivals
 from worker.consumer.batcher import Batcher
 from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
@@ -391,10 +392,17 @@ class Consumer:
         return Scheduler(database, name, is_in_charge, planner.store_next_runs)
 
     def _new_batcher(self, intake: Intake, scheduler: Scheduler) -> Batcher:
-        deliveries = self._new_deliveries(intake)
-        return Batcher(
-            self._component, self._processor, deliveries, scheduler, self._sizer, self._known_locks
+        heartbeat = self._pause.keep_alive_if_due
+        arrivals = Arrivals(
+            self._component, intake, self._health.activity, heartbeat, self._takes_incoming_commands
         )
+        return Batcher(
+            self._component, self._processor, arrivals, scheduler, self._sizer, self._known_locks
+        )
+
+    def _takes_incoming_commands(self) -> bool:
+        """Tell whether this is the active consumer, or the parallel one with waiting commands."""
+        return self._settings.keeps_order or self._lock.acquire_waiting_commands()
 
     def _new_event_batcher(self, scheduler: Scheduler, intake: Intake) -> Batcher:
         heartbeat = self._pause.keep_alive_if_due

@@ -182,17 +182,35 @@ class Deliveries:
         self._activity = activity
         self._heartbeat = heartbeat
 
-    def __len__(self) -> int:
-        """Return the number of messages that have arrived and are not taken yet."""
-        return len(self._intake)
+    def __bool__(self) -> bool:
+        """Tell whether commands have arrived that are not taken yet."""
+        return bool(self._intake)
+
+    @property
+    def seconds_until_poll(self) -> float:
+        """The seconds until `poll_if_due` has work. The messages of a queue come by themselves."""
+        return inf
+
+    def poll_if_due(self) -> None:
+        """Look for commands that do not come by themselves."""
+
+    def stop(self) -> None:
+        """End the polls, for a shutdown."""
 
     def take(self, limit: int) -> list[DecodedMessage]:
-        """Take and decode the next messages, in their order.
+        """Take and decode the next messages, in their order."""
+        return self._decode(self._intake.take(limit))
 
-        A message that has returned to the queue twice is first decoded in a child process, because
-        decoding it may be what ends its consumers.
+    def acknowledge(self, items: MessageBatch) -> None:
+        """Acknowledge messages whose transaction has been committed."""
+        if items:
+            self._intake.acknowledge([item.delivery_tag for item in items])
+
+    def _decode(self, deliveries: list[Delivery]) -> list[DecodedMessage]:
+        """Decode messages. One that has come back twice is first decoded in a child process.
+
+        Decoding it may be what ends its consumers.
         """
-        deliveries = self._intake.take(limit)
         suspects = [delivery for delivery in deliveries if delivery.is_suspected_poison]
         crashing_tags = self._find_crashing_tags(suspects) if suspects else set()
         items = [
@@ -204,11 +222,6 @@ class Deliveries:
         if self._activity.previously_hung_commands:
             items = [self._mark_suspect_if_hung_before(item) for item in items]
         return items
-
-    def acknowledge(self, items: MessageBatch) -> None:
-        """Acknowledge messages whose transaction has been committed."""
-        if items:
-            self._intake.acknowledge([item.delivery_tag for item in items])
 
     def _find_crashing_tags(self, suspects: list[Delivery]) -> set[int]:
         messages = [delivery.message for delivery in suspects]

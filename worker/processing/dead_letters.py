@@ -45,6 +45,7 @@ def build_dead_letter(
         traceback=None if error is None else masked_traceback(error),
         is_too_large=isinstance(item.error, Undecodable)
         and item.error.kind == FAILURE_KIND_TOO_LARGE,
+        body_bytes=item.incoming.body_bytes if item.incoming else None,
     )
 
 

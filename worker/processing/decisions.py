@@ -122,7 +122,7 @@ class FailAttempt:
 
 @dataclass(frozen=True, slots=True)
 class Ignore:
-    """The decision to drop an event that a command's `reply_to` has sent to the command queue."""
+    """The decision to drop a stray event, or an incoming command whose row is gone."""
 
 
 Decision = Run | Wait | Duplicate | Reject | Fail | FailAttempt | Ignore

@@ -8,6 +8,7 @@ from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
 
 from domain.messages import Command, CommandID
+from persistence.incoming.taking import IncomingRow
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import WaitingCommand
 from schemas.codec import MessageCodec, uuid_or_none
@@ -27,7 +28,7 @@ from worker.runtime.logger import log
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.
-_OVERSIZED_BODY_PARSE_LIMIT_FACTOR = 4
+OVERSIZED_BODY_PARSE_LIMIT_FACTOR = 4
 FAILURE_KIND_TOO_LARGE = "too-large"
 FAILURE_KIND_UNKNOWN_TYPE = "unknown-type"
 # The code and the kind of dead letter of a command that ends its processes.
@@ -53,6 +54,7 @@ class DecodedMessage(NamedTuple):
         delivery_tag: The delivery tag, if it came from a queue.
         is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
         row: Its row, if it came from the table of waiting commands.
+        incoming: Its row, if an application has sent it in a transaction.
     """
 
     message: ReceivedMessage
@@ -63,6 +65,7 @@ class DecodedMessage(NamedTuple):
     delivery_tag: int = 0
     is_suspected_poison: bool = False
     row: WaitingCommand | None = None
+    incoming: IncomingRow | None = None
 
     @property
     def is_event(self) -> bool:
@@ -156,7 +159,7 @@ class CommandDecoder:
         )._replace(delivery_tag=delivery_tag)
 
     def _parse_body(self, message: ReceivedMessage) -> dict[str, Any]:
-        if len(message.body) > _OVERSIZED_BODY_PARSE_LIMIT_FACTOR * self._max_bytes:
+        if len(message.body) > OVERSIZED_BODY_PARSE_LIMIT_FACTOR * self._max_bytes:
             raise too_large_error(len(message.body), self._max_bytes)
         try:
             return parse_json_body(message.body)

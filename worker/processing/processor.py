@@ -10,6 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property, partial
+from itertools import filterfalse
 from logging import DEBUG
 from time import monotonic
 from uuid import UUID
@@ -238,12 +239,13 @@ class Processor:
         """
         dispatcher = self._component.handlers(unit, self._heartbeat)  # new for each transaction
 
-        # 1. Lock and load the aggregates, then lock the rows of the waiting commands.
+        # 1. Lock and load the aggregates, then lock the rows of waiting and incoming commands.
         locked_by_others: Set[AggregateKindAndId] = frozenset()
         if lock_policy is not None:
             locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
         started_at = monotonic()
         batch, skipped_rows = self._lock_waiting_rows(unit, batch)
+        batch = self._lock_incoming_rows(unit, batch)
 
         # 2. Read the inbox and the wait lists, which now show what the locks' holders committed.
         now = unit.fix_batch_time()
@@ -272,6 +274,7 @@ class Processor:
                     self._log_settled(item, result)
 
         # 4. Write the aggregates, the inbox, the outbox, waiting commands and dead letters.
+        unit.incoming.delete(item.incoming.id for item, _ in settled if item.incoming)
         with settlement.checking_follow_up_ids():
             unit.write()
         if settlement.met_lock:
@@ -333,6 +336,22 @@ class Processor:
         skipped = [item for item in batch if item.row and item.row.id in locks.held_by_others]
         return to_settle, skipped
 
+    def _lock_incoming_rows(self, unit: UnitOfWork, batch: MessageBatch) -> MessageBatch:
+        """Lock the rows of incoming commands, and have those ignored whose rows are gone.
+
+        Such a command was erased, or was settled by a transaction whose commit seemed to fail.
+        """
+        row_ids = [item.incoming.id for item in batch if item.incoming]
+        if not row_ids:
+            return batch
+        gone_ids = set(row_ids) - unit.incoming.lock(row_ids)
+        return [
+            item._replace(command=None, error=None)
+            if item.incoming and item.incoming.id in gone_ids
+            else item
+            for item in batch
+        ]
+
     def _lock_rows_of_duplicates(
         self, unit: UnitOfWork, batch: MessageBatch
     ) -> tuple[MessageBatch, MessageBatch]:
@@ -346,8 +365,11 @@ class Processor:
         held_ids = unit.waiting.lock_commands(command_ids) if command_ids else None
         if not held_ids:
             return batch, ()
-        to_settle = [item for item in batch if item.command_id not in held_ids]
-        return to_settle, [item for item in batch if item.command_id in held_ids]
+
+        def is_blocked(item: DecodedMessage) -> bool:
+            return item.command_id in held_ids and item.incoming is None
+
+        return list(filterfalse(is_blocked, batch)), list(filter(is_blocked, batch))
 
     def _read_inbox_and_wait_lists(
         self,

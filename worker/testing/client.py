@@ -1,13 +1,16 @@
 """The `Client` of a scenario, which needs no broker."""
 
+from dataclasses import replace
 from uuid import uuid4
 
 from persistence.outbox.reader import read_whole_outbox
 from persistence.stored_messages import StoredCommand
+from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage, message_from_pika, message_from_stored_command
-from worker.client.client import Client
+from worker.client.client import Client, OwnComponent
 from worker.client.encoding import CommandEncoder
-from worker.client.requests import ClientClosed, Request
+from worker.client.remote import RemoteCommand, encode_remote
+from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
 from worker.testing.timeline import ApplyCommand, Timeline
 
 # A program catches these as errors of the client, and so would hide those of a handler.
@@ -19,9 +22,10 @@ class ScenarioClient(Client):
 
     def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
         component = timeline.component
-        self._encoder = CommandEncoder(
-            component.definition, component.codec, component.settings.max_message_bytes
-        )
+        # Its rows are those of the program's real client, which knows no name for tests.
+        settings = replace(component.settings, component_name=timeline.project_name)
+        encoder = CommandEncoder(component.definition, component.codec, settings.max_message_bytes)
+        self._own = OwnComponent(settings, encoder)
         self._timeline = timeline
         self._apply = apply
         self._is_closed = False
@@ -29,14 +33,25 @@ class ScenarioClient(Client):
     def close(self) -> None:
         self._is_closed = True
 
-    def _perform(self, request: Request, timeout: float | None) -> None:
+    def _encode(self, command: object) -> CommandMessage:
+        # It also stands for the `Client(queue=…)` of a program that asks this component.
+        if isinstance(command, RemoteCommand):
+            return encode_remote(command)
+        return super()._encode(command)
+
+    async def _perform_async(self, request: Request) -> None:
+        self._perform(request)
+
+    def _perform(self, request: Request) -> None:
         if self._is_closed:
-            raise ClientClosed("The client is closed. The command was not sent.")
+            raise ClientClosed(NOT_SENT_MESSAGE)
         command = request.message
         reply_to = f"replies.{uuid4()}" if request.wants_outcome else None
         message = message_from_pika(command.properties(reply_to), command.body)
         try:
             with self._timeline.running():
+                if request.wants_outcome:
+                    self._timeline.apply_incoming(self._apply)
                 self._apply(self._timeline.decoder.decode(message))
         except _ERRORS_OF_CLIENT as error:
             raise AssertionError(f"Applying {command.type} has raised {error!r}.") from error

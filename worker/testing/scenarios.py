@@ -151,7 +151,9 @@ class World:
         """A `Client` without a broker, for a program that sends commands, such as a web API.
 
         It applies each command at once, like `handle`. One with a future `deliver_at` waits for
-        `advance`, so `call` raises `TimeoutError`.
+        `advance`, so `call` raises `TimeoutError`. With a `connection`, it inserts the same row as
+        in production, which the next `advance` or `call` applies if it was committed. It also
+        takes a `RemoteCommand` for this component.
         """
         return ScenarioClient(self._timeline, self._apply_new)
 
@@ -236,6 +238,7 @@ class World:
     def advance(self, by: timedelta = timedelta(0)) -> None:
         """Move the clock, and handle each follow-up that is due by then, at its due time.
 
+        Commands that were sent with a connection, and committed, come first.
         Follow-ups of follow-ups are included. As with `handle`, outcomes go to `outcomes` and a
         refusal to `error`. Any other exception propagates, and that follow-up keeps waiting.
         A task is never run: it appears in `tasks` when it is due. A schedule runs only after

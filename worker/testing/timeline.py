@@ -20,7 +20,9 @@ from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT
+from worker.processing.incoming import message_from_row, open_reader, with_row
 from worker.processing.scheduler import Scheduler
+from worker.settings import read_settings
 from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
 from worker.tasks.giving_up import give_up_task_id
 from worker.team import TeamSettings
@@ -73,6 +75,11 @@ class Timeline:
     def event_source(self) -> ForeignEventSource:
         return ForeignEventSource(self.component)
 
+    @cached_property
+    def project_name(self) -> str:
+        """The name that the component has outside of tests."""
+        return read_settings().component_name
+
     @property
     def waiting(self) -> list[WaitingFollowUp]:
         """The follow-ups by due time. Commands come before the tasks with the same time."""
@@ -109,7 +116,8 @@ class Timeline:
     def advance(self, by: timedelta, apply_command: ApplyCommand, apply_run: ApplyRun) -> None:
         """Move the clock, and stop at each due command and each run of a started schedule.
 
-        A command comes before a run with the same time. Tasks keep waiting.
+        Incoming commands come first, and a command before a run with the same time. Tasks keep
+        waiting.
         """
         end = time_after_advance(self.now, by)
         database = self.component.database
@@ -118,6 +126,7 @@ class Timeline:
         due_commands = DueCommands(database, name)
         guard = EndlessFollowUpGuard()
         with self.running():
+            self.apply_incoming(apply_command)
             while True:
                 due_at = due_commands.next_due_at(EARLIEST_TIME, end)
                 run = self._schedule_runs.next_due_run(end)
@@ -132,6 +141,18 @@ class Timeline:
                 else:
                     break
             self.now = end
+
+    def apply_incoming(self, apply_command: ApplyCommand) -> None:
+        """Apply the commands that were sent with a connection, and committed."""
+        settings = self.component.settings
+        max_bytes = settings.max_message_bytes
+        for name in dict.fromkeys([self.project_name, settings.component_name]):
+            reader = open_reader(self.component.database, name, max_bytes)
+            last_id = reader.last_id()
+            while last_id is not None and (rows := reader.take(1, last_id)):
+                (row,) = rows
+                item = self.decoder.decode(message_from_row(row, settings.correlation_headers))
+                apply_command(with_row(item, row, max_bytes))
 
     def complete_task(self, task: Task, result: TaskResult) -> None:
         """Replace a due task by a given result. It keeps waiting if that is invalid."""

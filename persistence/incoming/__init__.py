@@ -1,0 +1,1 @@
+"""Incoming commands: rows that applications insert in their own transactions."""

@@ -1,0 +1,151 @@
+"""Inserts an incoming command on an application's own connection, in its open transaction.
+
+No library is imported for the sake of its connections: whoever has one has imported it already.
+"""
+
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any, NamedTuple
+
+import psycopg
+import sqlalchemy as sa
+from sqlalchemy.orm import Session, scoped_session
+
+from persistence.config.project import cli_program_name
+from persistence.engine.errors import UnsuitableDatabase
+from persistence.tables import incoming_commands
+
+_UNDEFINED_TABLE_SQLSTATE = "42P01"
+
+
+class NewRow(NamedTuple):
+    """The public columns of an incoming command. `body` and `headers` are JSON."""
+
+    component: str
+    type: str
+    body: str
+    headers: str
+
+
+def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
+    """Insert a row with a connection of SQLAlchemy, Django or psycopg. Nothing is committed.
+
+    Raises:
+        TypeError: It is no such connection.
+        UnsuitableDatabase: Its database is not the component's.
+    """
+    if isinstance(connection, Session | scoped_session | sa.Connection):
+        _insert_with_sqlalchemy(connection, schema, row)
+    elif isinstance(connection, psycopg.Connection):
+        # Not `connection.cursor()`, whose class may expect other placeholders.
+        with psycopg.Cursor(connection) as cursor:
+            _insert_with_cursor(cursor, "postgresql", schema, row)
+    elif _is_django_connection(connection):
+        with connection.cursor() as cursor:
+            _insert_with_cursor(cursor, connection.vendor, schema, row)
+    elif _is_async_connection(connection):
+        raise TypeError(
+            f"The connection is an {type(connection).__name__}: use `await client.send_async(…)`."
+        )
+    else:
+        raise TypeError(
+            "connection must be a Session or Connection of SQLAlchemy, Django's `connection`, or a"
+            f" Connection of psycopg, not {_class_name(connection)}."
+        )
+
+
+async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> None:
+    """Do as `insert_row` does, with one of SQLAlchemy's async connections."""
+    if not _is_async_connection(connection):
+        raise TypeError(
+            "connection must be an AsyncSession or AsyncConnection of SQLAlchemy, not"
+            f" {_class_name(connection)}. For a connection that blocks, use `send`."
+        )
+    if callable(connection):  # An `async_scoped_session` returns the session of this task.
+        connection = connection()
+    await connection.run_sync(_insert_with_sqlalchemy, schema, row)
+
+
+def _insert_with_sqlalchemy(
+    connection: "Session | scoped_session[Any] | sa.Connection", schema: str | None, row: NewRow
+) -> None:
+    if isinstance(connection, sa.Connection):
+        dialect = connection.dialect
+    else:
+        dialect = connection.get_bind(clause=_build_insert(schema, row)).dialect
+    schema = _schema_on(dialect.name, schema)
+    with _explaining_missing_table(schema):
+        connection.execute(_build_insert(schema, row))
+
+
+def _build_insert(schema: str | None, row: NewRow) -> sa.Insert:
+    # Our `Table` would return the id, which needs a further privilege. And the application's
+    # `schema_translate_map` would move it.
+    columns = (sa.column(name, sa.Text) for name in NewRow._fields)
+    table = sa.table(incoming_commands.name, *columns, schema=schema)
+    return table.insert().values(row._asdict())
+
+
+def _insert_with_cursor(cursor: Any, dialect_name: str, schema: str | None, row: NewRow) -> None:
+    schema = _schema_on(dialect_name, schema)
+    columns = ", ".join(NewRow._fields)
+    statement = f"INSERT INTO {_table_name(schema)} ({columns}) VALUES (%s, %s, %s, %s)"  # noqa: S608 - the settings allow no quote in the name of a schema
+    with _explaining_missing_table(schema):
+        cursor.execute(statement, row)
+
+
+def _schema_on(dialect_name: str, schema: str | None) -> str | None:
+    """Return the schema that the table has in this kind of database."""
+    if dialect_name not in ("postgresql", "sqlite"):
+        raise UnsuitableDatabase(
+            f"The connection does not lead to the component's database, but to {dialect_name}.",
+            "Pass a connection to the component's PostgreSQL or SQLite database.",
+        )
+    return schema if dialect_name == "postgresql" else None
+
+
+def _table_name(schema: str | None) -> str:
+    return f'"{schema}".{incoming_commands.name}' if schema else incoming_commands.name
+
+
+@contextmanager
+def _explaining_missing_table(schema: str | None) -> Iterator[None]:
+    try:
+        yield
+    except Exception as error:  # Each driver has its own classes.
+        if not _is_table_missing(error):
+            raise
+        raise UnsuitableDatabase(
+            "The connection does not lead to the component's database: it finds no table"
+            f" {_table_name(schema)}.",
+            "Pass a connection to the database that the worker uses, and give both the same"
+            f" DATABASE_SCHEMA. If that is so already, run `{cli_program_name()} migrate`.",
+        ) from error
+
+
+def _is_table_missing(error: Exception) -> bool:
+    # SQLAlchemy and Django raise their own exceptions from the driver's.
+    cause = error.__cause__ or error
+    text = str(cause)
+    sqlstate = getattr(cause, "sqlstate", None) or getattr(cause, "pgcode", None)
+    is_missing = sqlstate == _UNDEFINED_TABLE_SQLSTATE or text.startswith("no such table")
+    # A session first flushes the application's objects, whose table may be the missing one.
+    return is_missing and incoming_commands.name in text
+
+
+def _is_django_connection(connection: object) -> bool:
+    # `django.db.connection` is a proxy, so its class tells nothing.
+    return hasattr(connection, "in_atomic_block") and hasattr(connection, "vendor")
+
+
+def _is_async_connection(connection: object) -> bool:
+    module = sys.modules.get("sqlalchemy.ext.asyncio")
+    if module is None:
+        return False
+    classes = (module.AsyncSession, module.async_scoped_session, module.AsyncConnection)
+    return isinstance(connection, classes)
+
+
+def _class_name(value: object) -> str:
+    return f"{type(value).__module__}.{type(value).__qualname__}"

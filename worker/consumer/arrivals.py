@@ -1,0 +1,132 @@
+"""The new commands of a component: the messages of its queue, and the rows of `incoming_commands`.
+
+The table is a second queue. A row is decoded and decided like a message, and counts its deliveries
+like one. The transaction that settles the command deletes the row, which is its acknowledgement.
+
+While both have commands, they take turns. But a message with a `reply_to` waits for all rows that
+were committed before it arrived, because its sender may have written them.
+"""
+
+from collections.abc import Callable
+from math import inf
+from time import monotonic
+
+from worker.amqp.intake import REDELIVERIES_UNTIL_SUSPECTED_POISON, Delivery, Intake
+from worker.component import Component
+from worker.consumer.pending import Deliveries
+from worker.dispatch import Heartbeat
+from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch
+from worker.processing.incoming import message_from_row, open_reader, with_row
+from worker.runtime.activity import Activity
+
+# The table is polled, because a NOTIFY would make the application's commits wait for each other.
+POLL_INTERVAL_SECONDS = 0.2
+
+
+class Arrivals(Deliveries):
+    """Takes the commands of the queue and of the table. May also raise `PersistenceError`.
+
+    Args:
+        component: The component whose commands these are.
+        intake: The subscription to its queue.
+        activity: Tells which commands have made earlier consumers hang.
+        heartbeat: Called during slow steps.
+        is_in_charge: Tells whether this consumer takes the rows.
+    """
+
+    def __init__(
+        self,
+        component: Component,
+        intake: Intake,
+        activity: Activity,
+        heartbeat: Heartbeat,
+        is_in_charge: Callable[[], bool],
+    ) -> None:
+        settings = component.settings
+        max_bytes = settings.max_message_bytes
+        super().__init__(intake, CommandDecoder(component.codec, max_bytes), activity, heartbeat)
+        self._settings = settings
+        self._reader = open_reader(component.database, settings.component_name, max_bytes)
+        self._is_in_charge = is_in_charge
+        # Not at once: messages that a crash has returned to the queue must be stored first.
+        self._poll_at = monotonic() + POLL_INTERVAL_SECONDS
+        self._last_id: int | None = None  # The table has rows up to this one.
+        self._unsettled_row_count = 0
+        self._is_turn_of_table = False
+        self._messages_behind_rows: list[DecodedMessage] = []
+        self._must_look = False  # for rows that those messages have to wait for
+
+    def __bool__(self) -> bool:
+        return bool(self._intake or self._messages_behind_rows) or self._last_id is not None
+
+    @property
+    def seconds_until_poll(self) -> float:
+        return max(0.0, self._poll_at - monotonic())
+
+    def poll_if_due(self) -> None:
+        started_at = monotonic()
+        if started_at < self._poll_at:
+            return
+        # A later end would keep messages waiting for rows that have come after them.
+        if self._last_id is None and not self._messages_behind_rows:
+            self._look()
+        self._poll_at = started_at + POLL_INTERVAL_SECONDS
+
+    def stop(self) -> None:
+        """Take only the rows that a delivered message has to wait for."""
+        self._poll_at = inf
+        if not self._messages_behind_rows:
+            self._last_id = None
+
+    def take(self, limit: int) -> list[DecodedMessage]:
+        """Take and decode the next messages, or the next rows."""
+        if not self._messages_behind_rows:
+            if self._last_id is not None and (self._is_turn_of_table or not self._intake):
+                return self._take_rows(limit, self._last_id)
+            messages = super().take(limit)
+            self._is_turn_of_table = True
+            if not any(item.message.reply_to for item in messages):
+                return messages
+            self._messages_behind_rows = messages
+            self._must_look = True
+        if self._must_look:
+            self._look()
+            self._must_look = False
+        if self._last_id is not None:
+            return self._take_rows(limit, self._last_id)
+        messages = self._messages_behind_rows
+        self._messages_behind_rows = []
+        return messages
+
+    def acknowledge(self, items: MessageBatch) -> None:
+        if not self._unsettled_row_count:
+            super().acknowledge(items)
+            return
+        messages = [item for item in items if item.incoming is None]
+        self._unsettled_row_count -= len(items) - len(messages)
+        super().acknowledge(messages)
+
+    def _look(self) -> None:
+        self._last_id = self._reader.last_id() if self._is_in_charge() else None
+
+    def _take_rows(self, limit: int, last_id: int) -> list[DecodedMessage]:
+        self._is_turn_of_table = False
+        if self._unsettled_row_count:  # They would be read again.
+            return []
+        rows = self._reader.take(limit, last_id)
+        if not rows or rows[-1].id == last_id:
+            self._last_id = None
+        # No handler may run before such messages are stored, or they could reach their limit.
+        is_before_suspects = any(item.is_suspected_poison for item in self._messages_behind_rows)
+        deliveries = [
+            Delivery(
+                row.id,
+                is_before_suspects or row.deliveries > REDELIVERIES_UNTIL_SUSPECTED_POISON,
+                message_from_row(row, self._settings.correlation_headers),
+            )
+            for row in rows
+        ]
+        items = self._decode(deliveries)
+        self._unsettled_row_count = len(rows)
+        max_bytes = self._settings.max_message_bytes
+        return [with_row(item, row, max_bytes) for item, row in zip(items, rows, strict=True)]
