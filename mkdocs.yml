@@ -72,7 +72,9 @@ nav:
           - Run a nightly job: how-to/nightly-job.md
           - React to a foreign event: how-to/foreign-event.md
           - Try a subscription: how-to/try-a-subscription.md
+          - Ask another component: how-to/ask-another-component.md
           - Write a web API: how-to/web-api.md
+          - Use it with Django: how-to/django.md
           - Send commands from another system: how-to/send-from-other-libraries.md
           - Test a subscriber: how-to/test-a-client.md
           - Adopt it in an existing service: how-to/adopt.md
@@ -115,6 +117,7 @@ nav:
           - Schedules: reference/schedules.md
           - Subscriptions: reference/subscriptions.md
           - Client: reference/client.md
+          - Sending in a transaction: reference/incoming-commands.md
           - Testing: reference/testing.md
           - Mistakes reported at the start: reference/mistakes.md
       - Messages:
