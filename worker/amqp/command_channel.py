@@ -52,10 +52,14 @@ class CommandMessage(NamedTuple):
 
 
 class Destination(NamedTuple):
-    """Where commands are published: to the exchange of shards if there is one, else to a queue."""
+    """Where commands are published: to the exchange of shards if there is one, else to a queue.
+
+    `is_remote` is true for the queue of another component.
+    """
 
     queue: str
     exchange: str | None = None
+    is_remote: bool = False
 
     def exchange_and_key(self, routing_key: str | None) -> tuple[str, str]:
         """Return how a command is published. One without a routing key goes to the queue."""
@@ -65,6 +69,11 @@ class Destination(NamedTuple):
 
     def explain_return(self, routing_key: str | None) -> QueueMissing:
         """Build the error for a command that the broker has returned."""
+        if self.is_remote:
+            return QueueMissing(
+                f"There is no queue {self.queue} in the virtual host of AMQP_URL. Check the argument"
+                " `queue`, and that the other component has been started there."
+            )
         declare = f"`{cli_program_name()} declare`"
         if self.exchange and routing_key:
             return QueueMissing(

@@ -73,7 +73,7 @@ class Client:
             )
             destination = Destination(settings.command_queue, settings.command_exchange)
         else:
-            destination = Destination(_checked_queue(queue))
+            destination = Destination(_checked_queue(queue), is_remote=True)
         self._threads = _ThreadPerProcess(_broker_opener(settings), destination)
         # Also runs when the program exits.
         weakref.finalize(self, self._threads.close)

@@ -116,7 +116,7 @@ class ConnectionThread:
     def _explain_delay(self, request: Request) -> str:
         problem = self._connection_problem
         if problem:
-            return f"there is no connection to the broker ({problem})"
+            return f"there is no connection to the broker ({problem}); check AMQP_URL"
         return request.delay_reason or "it has not been published yet"
 
     def _start_once(self) -> None:

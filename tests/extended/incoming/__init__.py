@@ -1,0 +1,1 @@
+"""Commands that applications send in their transactions."""
