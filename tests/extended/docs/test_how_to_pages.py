@@ -21,6 +21,7 @@ from tests.support.new_project import NewProject
 from tests.support.project import PACKAGES, environment
 
 JOINED_PAGES = (
+    "ask-another-component",
     "child-rows",
     "deadline",
     "foreign-event",
