@@ -120,8 +120,10 @@ services:
     <<: *process
     profiles: [tasks]
     command: [tasks]
-    environment: # It needs no broker. Add the addresses and secrets of the systems that tasks call.
+    environment: # Add the addresses and secrets of the systems that tasks call.
       <<: *settings
+      # If tasks ask another component, add their user to broker-users below, and remove the next #.
+      # AMQP_URL: amqp://component_tasks:${BROKER_TASKS_PASSWORD}@broker:5672/%2F
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD:?run sh deploy/passwords.sh}@database:5432/component
       HTTP_HOST: 0.0.0.0
       HTTP_PORT: "8080"
@@ -178,6 +180,10 @@ services:
 configs:
   broker:
     content: load_definitions = /etc/rabbitmq/users.json
+  # For tasks that ask another component: put BROKER_TASKS_PASSWORD into .env, add these lines at the
+  # top of "users" and of "permissions", and run `docker compose up --detach --force-recreate broker`.
+  #   {"name": "component_tasks", "password": "${BROKER_TASKS_PASSWORD}", "tags": ""},
+  #   {"user": "component_tasks", "vhost": "/", "configure": "^$$", "write": "^amq\\.default$$", "read": "^$$"},
   broker-users: # `operator` is a person: worker send, worker watch, and the management pages, to look
     content: |
       {"vhosts": [{"name": "/"}],

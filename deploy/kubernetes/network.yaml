@@ -19,7 +19,7 @@ spec:
     - ports: # names
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
-    - ports: # the broker; its management API is for `worker doctor`
+    - ports: # the broker, also for tasks that ask another component; its management API is for `worker doctor`
         - {protocol: TCP, port: 5672}
         - {protocol: TCP, port: 5671}
         - {protocol: TCP, port: 15672}

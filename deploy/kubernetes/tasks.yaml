@@ -36,8 +36,9 @@ spec:
           args: [tasks]
           envFrom:
             - configMapRef: {name: component}
+            # If tasks ask another component, put AMQP_URL into this secret (docs/reference/security.md#tasks).
             - secretRef: {name: component-tasks, optional: true} # the secrets of the systems that tasks call
-          env: # An empty value unsets a shared setting: tasks use neither the broker nor a replica.
+          env: # An empty value unsets a shared setting: tasks use neither the worker's user of the broker nor a replica.
             - {name: AMQP_URL_FILE, value: ""}
             - {name: READ_DATABASE_URL_FILE, value: ""}
           ports:
@@ -70,7 +71,7 @@ spec:
           secret:
             secretName: component-urls
             defaultMode: 0440
-            items: # Add the certificate files that this URL names.
+            items: # Add the certificate files that this URL names, and those of AMQP_URL if it is set.
               - {key: database-url, path: database-url}
 ---
 apiVersion: policy/v1

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 import shutil
 import subprocess
 import tomllib
@@ -17,7 +18,7 @@ from tests.support.project import ROOT
 from tests.support.tls_servers import rights
 from tools import packages
 from worker.amqp.url import DEFAULT_HEARTBEAT_SECONDS
-from worker.settings import read_settings
+from worker.settings import read_amqp_url, read_settings
 from worker.tooling.dev.servers import generate_compose_passwords
 
 KUBERNETES = ROOT / "deploy" / "kubernetes"
@@ -231,7 +232,38 @@ def test_compose_starts_a_task_process_on_request_and_without_the_broker(folder:
 def test_a_task_process_has_no_secret_of_the_broker() -> None:
     (volume,) = pod("Deployment", "component-tasks")["volumes"]
     assert volume["secret"]["items"] == [{"key": "database-url", "path": "database-url"}]
-    assert "amqp" not in (SYSTEMD / "component-tasks@.service").read_text().lower()
+    unit = (SYSTEMD / "component-tasks@.service").read_text()
+    assert "amqp" not in re.sub(r"(?m)^#.*", "", unit).lower()
+
+
+@pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
+def test_the_comments_of_compose_give_tasks_the_user_of_the_docs(folder: str) -> None:
+    text = (ROOT / folder / "docker-compose.yml").read_text()
+    user, permissions = re.findall(r"^  #   (\{.*)$", text, re.MULTILINE)
+    text = text.replace("# AMQP_URL:", "AMQP_URL:")
+    text = text.replace('"users": [', f'"users": [{user}')
+    text = text.replace('"permissions": [', f'"permissions": [{permissions}')
+
+    file = yaml.safe_load(text)
+    made = json.loads(file["configs"]["broker-users"]["content"].replace("$$", "$"))
+    login, granted = made["users"][0], made["permissions"][0]
+    url = file["services"]["tasks"]["environment"]["AMQP_URL"]
+    assert url == f"amqp://{login['name']}:{login['password']}@broker:5672/%2F"
+    documented = shlex.split(pages.example("reference/security.md", "task-permissions"))[2:]
+    assert [granted[key] for key in ("user", "configure", "write", "read")] == documented
+    assert granted["user"] == login["name"]
+
+
+def test_the_url_of_the_broker_can_come_from_the_secret_of_the_task_pods(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    (container,) = pod("Deployment", "component-tasks")["containers"]
+    secret = {"AMQP_URL": "amqp://component_tasks:s3cret@broker/%2F"}
+    overrides = {variable["name"]: variable["value"] for variable in container["env"]}
+    for name, value in (resource("ConfigMap", "component")["data"] | secret | overrides).items():
+        monkeypatch.setenv(name, value)
+
+    assert read_amqp_url() == secret["AMQP_URL"]
 
 
 @pytest.mark.parametrize(("kind", "role"), [("Deployment", "tasks"), ("Job", "migrate")])

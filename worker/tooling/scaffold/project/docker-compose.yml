@@ -75,7 +75,7 @@ services:
       broker: { condition: service_healthy }
       migrate: { condition: service_completed_successfully }
 
-  tasks: # further task processes, which need no broker: docker compose --profile tasks up --scale tasks=2
+  tasks: # further task processes: docker compose --profile tasks up --scale tasks=2
     <<: *component
     profiles: [tasks]
     command: [tasks]
@@ -83,6 +83,8 @@ services:
     stop_grace_period: 60s
     environment:
       <<: *settings
+      # If tasks ask another component, add their user to broker-users below, and remove the next #.
+      # AMQP_URL: amqp://component_tasks:${BROKER_TASKS_PASSWORD}@broker:5672/%2F
       DATABASE_URL: postgresql+psycopg://component_worker:${DATABASE_PASSWORD}@database:5432/component
     depends_on:
       migrate: { condition: service_completed_successfully }
@@ -90,6 +92,10 @@ services:
 configs:
   broker:
     content: load_definitions = /etc/rabbitmq/users.json
+  # For tasks that ask another component: put BROKER_TASKS_PASSWORD into .env, add these lines at the
+  # top of "users" and of "permissions", and run `docker compose up --detach --force-recreate broker`.
+  #   {"name": "component_tasks", "password": "${BROKER_TASKS_PASSWORD}", "tags": ""},
+  #   {"user": "component_tasks", "vhost": "/", "configure": "^$$", "write": "^amq\\.default$$", "read": "^$$"},
   broker-users: # `operator` is the login for people who run `shop send` or `shop watch`
     content: |
       {"vhosts": [{"name": "/"}],
