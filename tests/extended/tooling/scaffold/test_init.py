@@ -242,7 +242,7 @@ def test_a_project_has_passwords_of_its_own_that_others_cannot_read(folder):
 def test_its_processes_have_the_rights_of_our_own_and_no_more(folder):
     worker("init", "store")
     text = (folder / "store" / "docker-compose.yml").read_text()
-    asked = {*re.findall(r"\$\{(\w+_PASSWORD)\b", text)}
+    asked = {*re.findall(r"\$\{(\w+_PASSWORD)\b", str(yaml.safe_load(text)))}
     assert asked == {*re.findall(r"^(\w+)=", (folder / "store" / ".env").read_text(), re.MULTILINE)}
     services, configs = map(yaml.safe_load(text).get, ("services", "configs"))
     assert [name for name, s in services.items() if "OWNER" in str(s)] == ["database", "migrate"]
