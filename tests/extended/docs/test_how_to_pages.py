@@ -189,9 +189,11 @@ def test_every_listing_is_marked(page: str) -> None:
     assert {block.marker for block in blocks if block.language == "sh"} == {"run"}
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", [*PAGES, "django"])
 def test_a_page_imports_only_public_names(page: str) -> None:
-    source = "\n".join(listings_by_path(page).values())
+    source = "\n".join(
+        text for path, text in listings_by_path(page).items() if path.endswith(".py")
+    )
     for node in ast.walk(ast.parse(source)):
         if isinstance(node, ast.ImportFrom) and str(node.module).split(".")[0] in PACKAGES:
             assert node.module in PUBLIC_MODULES

@@ -1,0 +1,145 @@
+"""docs/how-to/django.md works as printed, in a Django project that has only the page's model."""
+
+import shlex
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from sqlalchemy import make_url, text
+
+from tests.support import pages
+from tests.support.page_reader import Reader, lend_environment, names_of_its_own, open_reader
+from tests.support.postgresql import connect
+from tests.support.project import ROOT
+from tests.support.waiting import wait_for
+
+PAGE = "how-to/django.md"
+SETTINGS = """
+INSTALLED_APPS += ["cards"]
+ALLOWED_HOSTS = ["testserver"]
+DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+DATABASES["default"] = {{
+    "ENGINE": "django.db.backends.postgresql",
+    "NAME": {url.database!r},
+    "USER": {url.username!r},
+    "PASSWORD": {url.password!r} or "",
+    "HOST": {url.host!r},
+    "PORT": "{url.port}",
+    "CONN_MAX_AGE": None,
+    "OPTIONS": {{"application_name": "django"}},
+}}
+FILES = "django.core.mail.backends.filebased.EmailBackend"
+if "MAILERS" in globals():  # since Django 6.1
+    MAILERS = {{"default": {{"BACKEND": FILES, "OPTIONS": {{"file_path": BASE_DIR / "mails"}}}}}}
+else:
+    EMAIL_BACKEND, EMAIL_FILE_PATH = FILES, BASE_DIR / "mails"
+"""
+URLS = """
+from cards import views
+
+urlpatterns += [path("cards/", views.sell_card)]
+"""
+REQUESTS = """
+from django.db import transaction
+from django.test import Client
+
+def sell(email, cents):
+    response = Client(raise_request_exception=False).post("/cards/", dict(email=email, cents=cents))
+    return response.status_code
+
+assert sell("invalid@example.com", -1) == 500
+with transaction.atomic():
+    assert sell("undone@example.com", 300) == 202
+    transaction.set_rollback(True)
+assert sell("ann@example.com", 500) == 202
+"""
+RENAME = """
+from cards.models import GiftCard
+
+card = GiftCard.objects.get()
+card.email = "bob@example.com"
+card.save(update_fields=["email"])
+"""
+TEST_OF_A_CALL = """
+from cards import views
+from cards.models import GiftCard
+from shop.domain.card import TopUp
+
+def test_call(monkeypatch, world):
+    monkeypatch.setattr("cards.views.client", world.client)
+    command = TopUp(card_id=GiftCard.objects.create().id, cents=5)
+    views.client.send(command, connection=views.connection)
+    assert views.client.call(command, timeout=5).body["balance"] == 5
+"""
+
+
+@pytest.fixture
+def reader(tmp_path: Path, postgresql_database: str) -> Iterator[Reader]:
+    """A shell in the Django project, as it is before the page."""
+    venv = tmp_path / ".venv"
+    with open_reader(tmp_path, venv, **lend_environment(venv)) as shell:
+        shell.export(PYTHONPATH=str(ROOT))
+        shell.run("python -m django startproject mysite; cd mysite; mkdir cards")
+        append(shell, "cards/__init__.py", "")
+        append(shell, "cards/models.py", pages.example(PAGE, "finished cards/models.py"))
+        append(shell, "mysite/settings.py", SETTINGS.format(url=make_url(postgresql_database)))
+        shell.run("python manage.py makemigrations cards")
+        yield shell
+
+
+def append(reader: Reader, path: str, lines: str) -> None:
+    with (reader.folder / path).open("a") as file:
+        file.write(lines)
+
+
+def run_in_django(reader: Reader, script: str) -> None:
+    reader.run(f"python manage.py shell -c {shlex.quote(script)}")
+
+
+def follow_page(reader: Reader, **servers: str) -> None:
+    """Follow all blocks. The servers are named only where the page does so, after its test."""
+    for block in pages.blocks(PAGE):
+        reader.follow([block])
+        if block.argument == "cards/views.py":
+            append(reader, "mysite/urls.py", URLS)
+        elif block.text.startswith("pytest "):
+            assert "1 passed in" in reader.output
+        elif block.text.startswith("export "):
+            reader.export(**servers)
+
+
+def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
+    reader: Reader, amqp_url: str, postgresql_database: str
+) -> None:
+    def rows(query: str) -> list:
+        with connect(postgresql_database) as connection:
+            return list(map(tuple, connection.execute(text(query))))
+
+    def mails() -> str:
+        return "".join(path.read_text() for path in reader.folder.glob("mails/*"))
+
+    database_url = postgresql_database.replace("+psycopg", "")
+    cards = "SELECT email, balance, version FROM cards_giftcard"
+    sessions_of_django = """
+        SELECT pid FROM pg_stat_activity
+        WHERE datname = current_database() AND application_name = 'django'
+    """
+    with names_of_its_own(amqp_url) as name:
+        reader.export(COMPONENT_NAME=name)
+        follow_page(reader, DATABASE_URL=database_url, AMQP_URL=amqp_url)
+        run_in_django(reader, REQUESTS)
+
+        wait_for(lambda: "It has 500 cents." in mails(), "the mail")
+        wait_for(lambda: not rows(sessions_of_django), "the end of the task's connection")
+        assert rows(cards) == [("ann@example.com", 500, 2)]
+        wait_for(lambda: not rows("SELECT 1 FROM shop.retries"), "the end of the task")
+        assert rows("SELECT count(*) FROM shop.inbox") == [(2,)]  # the command and its task
+        assert rows("SELECT 1 FROM shop.incoming_commands") == []
+
+        run_in_django(reader, RENAME)
+        assert rows(cards) == [("bob@example.com", 500, 3)]
+        reader.stop()
+
+    append(reader, "cards/test_call.py", TEST_OF_A_CALL)
+    assert "2 passed in" in reader.run("pytest")
+    reader.run("python manage.py migrate cards 0001")
