@@ -71,8 +71,8 @@ class Destination(NamedTuple):
         """Build the error for a command that the broker has returned."""
         if self.is_remote:
             return QueueMissing(
-                f"There is no queue {self.queue} in the virtual host of AMQP_URL. Check the argument"
-                " `queue`, and that the other component has been started there."
+                f"There is no queue {self.queue} in the virtual host of AMQP_URL. Check the"
+                " argument `queue`, and that the other component has been started there."
             )
         declare = f"`{cli_program_name()} declare`"
         if self.exchange and routing_key:
