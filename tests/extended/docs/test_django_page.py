@@ -60,16 +60,33 @@ card = GiftCard.objects.get()
 card.email = "bob@example.com"
 card.save(update_fields=["email"])
 """
-TEST_OF_A_CALL = """
+TESTS_OF_A_CALL = """
+from unittest.mock import Mock
+
+import pytest
+from django.db import transaction
+
 from cards import views
 from cards.models import GiftCard
-from shop.domain.card import TopUp
 
-def test_call(monkeypatch, world):
+@pytest.fixture
+def sell(monkeypatch, rf, world):
     monkeypatch.setattr("cards.views.client", world.client)
-    command = TopUp(card_id=GiftCard.objects.create().id, cents=5)
-    views.client.send(command, connection=views.connection)
-    assert views.client.call(command, timeout=5).body["balance"] == 5
+    return lambda: views.sell_card_and_wait(rf.post("/", {"email": "a@example.com", "cents": 5}))
+
+def test_outcome(sell):
+    assert sell().status_code == 201
+    assert GiftCard.objects.get().balance == 5
+
+def test_timeout(sell, monkeypatch, world):
+    monkeypatch.setattr(world.client, "call", Mock(side_effect=TimeoutError))
+    assert sell().status_code == 202
+    world.advance()
+    assert GiftCard.objects.get().balance == 5
+
+def test_outer_transaction(sell):
+    with pytest.raises(RuntimeError, match="durable"), transaction.atomic():
+        sell()
 """
 
 
@@ -99,6 +116,10 @@ def run_in_django(reader: Reader, script: str) -> None:
 def follow_page(reader: Reader, **servers: str) -> None:
     """Follow all blocks. The servers are named only where the page does so, after its test."""
     for block in pages.blocks(PAGE):
+        if block.argument == "waiting-view":
+            append(reader, "cards/views.py", "from worker import QueueMissing, Result\n")
+            append(reader, "cards/views.py", block.text)
+            continue
         reader.follow([block])
         if block.argument == "cards/views.py":
             append(reader, "mysite/urls.py", URLS)
@@ -140,6 +161,6 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         assert rows(cards) == [("bob@example.com", 500, 3)]
         reader.stop()
 
-    append(reader, "cards/test_call.py", TEST_OF_A_CALL)
-    assert "2 passed in" in reader.run("pytest")
+    append(reader, "cards/test_call.py", TESTS_OF_A_CALL)
+    assert "4 passed in" in reader.run("pytest")
     reader.run("python manage.py migrate cards 0001")
