@@ -4,8 +4,9 @@ No library is imported for the sake of its connections: whoever has one has impo
 """
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import Any, NamedTuple
 
 import psycopg
@@ -13,7 +14,6 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Session, scoped_session
 
 from persistence.config.project import cli_program_name
-from persistence.engine.errors import UnsuitableDatabase
 from persistence.tables import incoming_commands
 
 _UNDEFINED_TABLE_SQLSTATE = "42P01"
@@ -33,17 +33,20 @@ def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
 
     Raises:
         TypeError: It is no such connection.
-        UnsuitableDatabase: Its database is not the component's.
+        RuntimeError: Its database is not the component's.
     """
-    if isinstance(connection, Session | scoped_session | sa.Connection):
+    if isinstance(connection, scoped_session):
+        _insert_with_sqlalchemy(connection(), schema, row)
+    elif isinstance(connection, Session | sa.Connection):
         _insert_with_sqlalchemy(connection, schema, row)
     elif isinstance(connection, psycopg.Connection):
         # Not `connection.cursor()`, whose class may expect other placeholders.
         with psycopg.Cursor(connection) as cursor:
-            _insert_with_cursor(cursor, "postgresql", schema, row)
+            # A prepared statement would stay behind in a pooler.
+            _insert_with_driver(partial(cursor.execute, prepare=False), "postgresql", schema, row)
     elif _is_django_connection(connection):
         with connection.cursor() as cursor:
-            _insert_with_cursor(cursor, connection.vendor, schema, row)
+            _insert_with_driver(cursor.execute, connection.vendor, schema, row)
     elif _is_async_connection(connection):
         raise TypeError(
             f"The connection is an {type(connection).__name__}: use `await client.send_async(…)`."
@@ -51,7 +54,7 @@ def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
     else:
         raise TypeError(
             "connection must be a Session or Connection of SQLAlchemy, Django's `connection`, or a"
-            f" Connection of psycopg, not {_class_name(connection)}."
+            f" Connection of psycopg 3, not {_class_name(connection)}."
         )
 
 
@@ -60,7 +63,8 @@ async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> 
     if not _is_async_connection(connection):
         raise TypeError(
             "connection must be an AsyncSession or AsyncConnection of SQLAlchemy, not"
-            f" {_class_name(connection)}. For a connection that blocks, use `send`."
+            f" {_class_name(connection)}. For a connection that blocks, use `send`; in an async"
+            " view of Django, inside `sync_to_async`."
         )
     if callable(connection):  # An `async_scoped_session` returns the session of this task.
         connection = connection()
@@ -68,15 +72,24 @@ async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> 
 
 
 def _insert_with_sqlalchemy(
-    connection: "Session | scoped_session[Any] | sa.Connection", schema: str | None, row: NewRow
+    connection: Session | sa.Connection, schema: str | None, row: NewRow
 ) -> None:
-    if isinstance(connection, sa.Connection):
-        dialect = connection.dialect
-    else:
-        dialect = connection.get_bind(clause=_build_insert(schema, row)).dialect
-    schema = _schema_on(dialect.name, schema)
+    bind = _bind_of(connection, _build_insert(schema, row))
+    schema = _schema_on(bind.dialect.name, schema)
     with _explaining_missing_table(schema):
         connection.execute(_build_insert(schema, row))
+
+
+def _bind_of(connection: Session | sa.Connection, insert: sa.Insert) -> sa.Engine | sa.Connection:
+    if isinstance(connection, sa.Connection):
+        return connection
+    try:
+        return connection.get_bind(clause=insert)
+    except sa.exc.UnboundExecutionError:
+        raise TypeError(
+            "The session has no default database. Pass the connection that it uses for a model in"
+            ' the component\'s database: `session.connection(bind_arguments={"mapper": Model})`.'
+        ) from None
 
 
 def _build_insert(schema: str | None, row: NewRow) -> sa.Insert:
@@ -87,20 +100,22 @@ def _build_insert(schema: str | None, row: NewRow) -> sa.Insert:
     return table.insert().values(row._asdict())
 
 
-def _insert_with_cursor(cursor: Any, dialect_name: str, schema: str | None, row: NewRow) -> None:
+def _insert_with_driver(
+    execute: Callable[..., object], dialect_name: str, schema: str | None, row: NewRow
+) -> None:
     schema = _schema_on(dialect_name, schema)
     columns = ", ".join(NewRow._fields)
     statement = f"INSERT INTO {_table_name(schema)} ({columns}) VALUES (%s, %s, %s, %s)"  # noqa: S608 - the settings allow no quote in the name of a schema
     with _explaining_missing_table(schema):
-        cursor.execute(statement, row)
+        execute(statement, row)
 
 
 def _schema_on(dialect_name: str, schema: str | None) -> str | None:
     """Return the schema that the table has in this kind of database."""
     if dialect_name not in ("postgresql", "sqlite"):
-        raise UnsuitableDatabase(
-            f"The connection does not lead to the component's database, but to {dialect_name}.",
-            "Pass a connection to the component's PostgreSQL or SQLite database.",
+        raise RuntimeError(
+            f"The connection does not lead to the component's database, but to {dialect_name}."
+            " Pass a connection to the component's PostgreSQL or SQLite database."
         )
     return schema if dialect_name == "postgresql" else None
 
@@ -116,11 +131,11 @@ def _explaining_missing_table(schema: str | None) -> Iterator[None]:
     except Exception as error:  # Each driver has its own classes.
         if not _is_table_missing(error):
             raise
-        raise UnsuitableDatabase(
+        raise RuntimeError(
             "The connection does not lead to the component's database: it finds no table"
-            f" {_table_name(schema)}.",
-            "Pass a connection to the database that the worker uses, and give both the same"
-            f" DATABASE_SCHEMA. If that is so already, run `{cli_program_name()} migrate`.",
+            f" {_table_name(schema)}. Pass a connection to the database that the worker uses, and"
+            " give both the same DATABASE_SCHEMA. If that is so already, run"
+            f" `{cli_program_name()} migrate`."
         ) from error
 
 

@@ -64,3 +64,5 @@ def test_coroutines_and_remote_commands_are_applied_at_once(world):
     assert asyncio.run(ask()) is Result.APPLIED
     assert world.view().value == "blue"
     assert world.client.call(RemoteCommand("thing.Create", {"x": 1})).body["code"] == "invalid"
+    with pytest.raises(ValueError, match="cannot be sent with a connection"):
+        world.client.send(RemoteCommand("thing.Create", {}), connection=object())

@@ -62,6 +62,8 @@ class Client:
     """
 
     def __init__(self, settings: Settings | None = None, *, queue: str | None = None) -> None:
+        if isinstance(settings, str):
+            raise TypeError("Expected settings, not a str. For another component, use `queue=`.")
         self._own: OwnComponent | None = None
         self._is_closed = False
         if queue is None:
@@ -109,7 +111,7 @@ class Client:
             headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
                 `CORRELATION_HEADERS` names.
             connection: A connection to the component's database: a `Session` or `Connection` of
-                SQLAlchemy, Django's `connection`, or a `Connection` of psycopg. The client does
+                SQLAlchemy, Django's `connection`, or a `Connection` of psycopg 3. The client does
                 not commit it, and leaves the timeouts and errors of the insert to it.
 
         Raises:
@@ -119,7 +121,7 @@ class Client:
                 is of another kind.
             ValueError: A field or an option is invalid, or cannot be encoded exactly. Or
                 `connection` is given to a client with `queue` or `COMMAND_EXCHANGE`.
-            UnsuitableDatabase: The database of `connection` does not have the table.
+            RuntimeError: The database of `connection` does not have the table.
             QueueMissing: The command queue does not exist, or no shard takes the command.
             PermissionError: The broker refuses the login, the virtual host, or the publication.
             ClientClosed: The client is closed, or was closed during the wait.
@@ -130,7 +132,7 @@ class Client:
         if connection is None:
             self._perform(Request(message, timeout, wants_outcome=False))
         else:
-            insert_row(connection, *self._schema_and_row(message))
+            insert_row(connection, *self._schema_and_row(command, message))
 
     async def send_async(
         self,
@@ -145,7 +147,8 @@ class Client:
     ) -> None:
         """Do as `send` does, without blocking the event loop or holding a thread.
 
-        If the caller is cancelled, the client goes on publishing the command until `timeout`.
+        If the wait for the broker is cancelled, the client goes on publishing the command, until
+        `timeout` or `close`.
 
         Args:
             command: As for `send`.
@@ -162,7 +165,7 @@ class Client:
         if connection is None:
             await self._perform_async(Request(message, timeout, wants_outcome=False))
         else:
-            await insert_row_async(connection, *self._schema_and_row(message))
+            await insert_row_async(connection, *self._schema_and_row(command, message))
 
     def call(
         self,
@@ -224,7 +227,8 @@ class Client:
     ) -> Outcome:
         """Do as `call` does, without blocking the event loop or holding a thread.
 
-        If the caller is cancelled, the client goes on publishing the command until `timeout`.
+        If the wait for the broker is cancelled, the client goes on publishing the command, until
+        `timeout` or `close`.
 
         Args:
             command: As for `call`.
@@ -260,11 +264,13 @@ class Client:
             )
         return encode_remote(command)
 
-    def _schema_and_row(self, message: CommandMessage) -> tuple[str | None, NewRow]:
-        if self._own is None:
+    def _schema_and_row(
+        self, command: object, message: CommandMessage
+    ) -> tuple[str | None, NewRow]:
+        if self._own is None or isinstance(command, RemoteCommand):
             raise ValueError(
-                "A client with `queue` takes no connection. Send a command of your own component"
-                " in the transaction, and let its task ask the other one."
+                "A RemoteCommand cannot be sent with a connection. Send a command of your own"
+                " component in the transaction, and let its task ask the other one."
             )
         settings = self._own.settings
         if settings.command_exchange:

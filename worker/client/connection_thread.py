@@ -79,7 +79,7 @@ class ConnectionThread:
         try:
             await ended.wait()
         except BaseException:  # The caller was cancelled, or its coroutine was closed.
-            self._requests.abandon(request)
+            request.is_abandoned = True
             self._wake_up()
             raise
         finally:
@@ -140,7 +140,7 @@ class ConnectionThread:
             self._has_news.clear()
             if self._stopping.is_set():
                 return
-            self._requests.end_overdue()
+            self._requests.drop_overdue()
             if not self._requests.snapshot():
                 self._has_news.wait()
                 continue
@@ -182,7 +182,7 @@ class ConnectionThread:
             self._set_wake_up_socket(writer)
             try:
                 while not (self._stopping.is_set() or session.needs_new_reply_address):
-                    self._requests.end_overdue()
+                    self._requests.drop_overdue()
                     session.step()
                     if not self._requests.snapshot():  # The connection works.
                         self._reconnect_delay = FIRST_RECONNECT_DELAY_SECONDS

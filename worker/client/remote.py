@@ -11,6 +11,8 @@ from uuid import UUID, uuid4, uuid5
 
 from domain.ids import is_derived_command_id
 from domain.messages import Command
+from schemas.errors import Undecodable
+from schemas.json_body import parse_json_body
 from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import MAX_AMQP_PROPERTY_BYTES
 from worker.runtime.showing import to_json_value
@@ -25,11 +27,13 @@ class RemoteCommand:
     """A command for another component, which `Client(queue=…)` sends.
 
     Only that component checks the fields. If they do not fit, the outcome has `Result.FAILED`.
+    Its schema must not rename `command_id`.
 
     Args:
         type: The public name of the command, such as `ticket.Create`.
         body: Its fields, as a mapping or a dataclass. Besides the values of JSON, they may hold
-            UUIDs, decimals, dates, times, enumerations, sets and dataclasses.
+            UUIDs, decimals, dates, times, enumerations, sets and dataclasses. A dataclass gives the
+            Python names of its fields, whatever its `Meta` says.
         version: The version of its schema.
         command_id: By default the `command_id` in the body, or else a new one. The id of a task or
             a follow-up has a form that senders may not use. It is turned into an ordinary id,
@@ -66,6 +70,9 @@ class RemoteCommand:
             type=type, body=fields, version=version, command_id=_choose_id(command_id, id_in_body)
         )
 
+    def __hash__(self) -> int:
+        return hash(self.command_id)
+
 
 def encode_remote(command: RemoteCommand) -> CommandMessage:
     """Build the message of a remote command. Raises `ValueError` if JSON cannot carry a value."""
@@ -75,7 +82,8 @@ def encode_remote(command: RemoteCommand) -> CommandMessage:
             content, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_to_json
         )
         body = text.encode()
-    except (TypeError, ValueError, RecursionError) as error:
+        parse_json_body(body)  # The keys 1 and "1" have become the same.
+    except (TypeError, ValueError, RecursionError, Undecodable) as error:
         raise ValueError(f"{command.type} cannot be sent: {error}") from error
     return CommandMessage(command.type, int(command.version), str(command.command_id), body)
 

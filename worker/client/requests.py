@@ -36,6 +36,7 @@ class Request:
         reply: The outcome, once it has arrived.
         error: The exception to raise in the caller's thread, if the request has failed.
         has_ended: Whether the request has succeeded or failed.
+        is_abandoned: Its caller was cancelled, so it ends with the confirm in any case.
     """
 
     def __init__(
@@ -49,6 +50,7 @@ class Request:
         self.reply: ReceivedMessage | None = None
         self.error: Exception | None = None
         self.has_ended = False
+        self.is_abandoned = False
 
     @cached_property
     def content_hash(self) -> int:
@@ -70,7 +72,7 @@ class OpenRequests:
         # Reentrant, because the garbage collector may close the client in a thread that holds it.
         self._lock = RLock()
         self._requests: dict[Request, Callable[[], None]] = {}  # with what wakes each caller
-        self._abandoned: set[Request] = set()
+        self._next_give_up_at = inf
 
     def add(self, request: Request, wake_caller: Callable[[], None]) -> None:
         """Add a request, or raise `ClientClosed`. Any thread may call `wake_caller` at its end."""
@@ -78,25 +80,26 @@ class OpenRequests:
             if self.is_closed:
                 raise ClientClosed(NOT_SENT_MESSAGE)
             self._requests[request] = wake_caller
+            self._next_give_up_at = min(self._next_give_up_at, request.give_up_at)
 
     def snapshot(self) -> list[Request]:
         """Return the requests that are open now."""
         with self._lock:
             return list(self._requests)
 
-    def abandon(self, request: Request) -> None:
-        """Keep a cancelled caller's request, until the broker has it or its time is over."""
-        with self._lock:
-            if request in self._requests:
-                request.wants_outcome = False
-                self._abandoned.add(request)
-
-    def end_overdue(self) -> None:
-        """Fail the abandoned requests whose time is over. Callers withdraw the others."""
+    def drop_overdue(self) -> None:
+        """Remove the requests whose time is over. A caller whose loop stands still cannot do so."""
         with self._lock:
             now = monotonic()
-            for request in [each for each in self._abandoned if each.give_up_at <= now]:
-                self.fail(request, TimeoutError("Its timeout is over."))
+            if now < self._next_give_up_at:
+                return
+            overdue = [request for request in self.snapshot() if request.give_up_at <= now]
+            for request in overdue:
+                self.withdraw(request)
+            times = [request.give_up_at for request in self.snapshot()]
+            self._next_give_up_at = min(times, default=inf)
+        for request in overdue:
+            _warn_if_abandoned(request, "Its timeout is over.")
 
     def withdraw(self, request: Request) -> None:
         """Remove a request whose caller no longer waits, so that it is not published again."""
@@ -127,20 +130,21 @@ class OpenRequests:
     ) -> None:
         with self._lock:
             wake_caller = self._requests.pop(request, None)
-            was_abandoned = request in self._abandoned
-            self._abandoned.discard(request)
             if wake_caller is None:
                 return
             request.reply = reply
             request.error = error
             request.has_ended = True
-        if not was_abandoned:
-            wake_caller()
-        elif error:
-            message = request.message
-            log.warning(
-                "The broker has not confirmed %s %s, whose caller was cancelled. %s",
-                message.type,
-                message.command_id,
-                error,
-            )
+        wake_caller()
+        if error:
+            _warn_if_abandoned(request, error)
+
+
+def _warn_if_abandoned(request: Request, reason: object) -> None:
+    if request.is_abandoned:
+        log.warning(
+            "The broker has not confirmed %s %s, whose caller was cancelled. %s",
+            request.message.type,
+            request.message.command_id,
+            reason,
+        )

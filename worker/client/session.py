@@ -47,6 +47,7 @@ class Session:
         self._user_id = user_id
         self._requests = requests
         self._publications: dict[Request, PublishStatus] = {}
+        self._published_calls: dict[str, list[Request]] = {}  # by `command_id`
         self._retry_times: dict[Request, float] = {}
         # An outcome names only the `command_id`, and each repeat of a command gets one, perhaps
         # after its caller has left. So on one reply address, an id must stand for one content.
@@ -98,7 +99,7 @@ class Session:
                 request.delay_reason = _BLOCKED_REASON
             elif request.wants_outcome and self._is_id_used_by_other_content(request):
                 request.delay_reason = _ID_IN_USE_REASON
-                if not self._published_calls(request.message.command_id):
+                if request.message.command_id not in self._published_calls:
                     self.needs_new_reply_address = True
             else:
                 self._publish(request)
@@ -118,6 +119,7 @@ class Session:
         if request.delay_reason != QUEUE_FULL_MESSAGE:  # That stays the likely cause of a timeout.
             request.delay_reason = _UNCONFIRMED_REASON
         if request.wants_outcome:
+            self._published_calls.setdefault(message.command_id, []).append(request)
             hashes = self._content_hash_by_id
             hashes[message.command_id] = request.content_hash
             if len(hashes) > MAX_REMEMBERED_CALLS:
@@ -127,16 +129,16 @@ class Session:
         open_requests = set(self._requests.snapshot())
         for request, publication in list(self._publications.items()):
             if request not in open_requests:
-                del self._publications[request]
+                self._forget(request)
             elif publication.returned:
-                del self._publications[request]
+                self._forget(request)
                 error = self._destination.explain_return(request.message.routing_key)
                 self._requests.fail(request, error)
             elif publication.nacked:
-                del self._publications[request]
+                self._forget(request)
                 self._retry_times[request] = monotonic() + REFUSED_COMMAND_RETRY_SECONDS
                 request.delay_reason = QUEUE_FULL_MESSAGE
-            elif publication.confirmed and request.wants_outcome:
+            elif publication.confirmed and request.wants_outcome and not request.is_abandoned:
                 request.delay_reason = _NO_OUTCOME_REASON
             elif publication.confirmed:
                 self._requests.succeed(request)
@@ -144,13 +146,13 @@ class Session:
                 request.delay_reason = _BLOCKED_REASON
 
     def _receive_outcome(self, command_id: str, outcome: ReceivedMessage) -> None:
-        for request in self._published_calls(command_id):
+        for request in self._published_calls.get(command_id, ()):
             self._requests.succeed(request, outcome)
 
-    def _published_calls(self, command_id: str) -> list[Request]:
-        """Return the published requests that wait for the outcome of a command."""
-        return [
-            request
-            for request in self._publications
-            if request.wants_outcome and request.message.command_id == command_id
-        ]
+    def _forget(self, request: Request) -> None:
+        del self._publications[request]
+        if request.wants_outcome:
+            command_id = request.message.command_id
+            self._published_calls[command_id].remove(request)
+            if not self._published_calls[command_id]:
+                del self._published_calls[command_id]

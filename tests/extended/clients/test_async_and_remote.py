@@ -8,6 +8,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from uuid import uuid4
 
+import pika
 import pytest
 
 from tests.extended.clients.test_client import make_client, proxy_to
@@ -81,6 +82,37 @@ def test_a_cancelled_wait_cancels_no_command_but_its_timeout_does(system, make_c
         hold(0.5, lambda: system.count("inbox") == 2)
     ids = {thing_id for (thing_id,) in system.query("SELECT id FROM sample_things")}
     assert ids == {sent.thing_id, called.thing_id}
+
+
+def test_a_cancelled_call_still_asks_for_a_reply_and_so_overtakes_no_row(system, make_client):
+    with proxy_to(system.amqp_url) as (proxy, url):
+        proxy.down()
+        client = make_client(system, url)
+        with pytest.raises(TimeoutError):
+            asyncio.run(asyncio.wait_for(client.call_async(Create()), 0.1))
+        proxy.up()
+        wait_for(system.waiting, "the command")
+    with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
+        _, properties, _ = connection.channel().basic_get(system.queue)
+    assert properties.reply_to
+
+
+def test_a_loop_that_stands_still_does_not_prolong_a_timeout(system, make_client):
+    with proxy_to(system.amqp_url) as (proxy, url):
+        proxy.down()
+        client = make_client(system, url)
+
+        async def block_the_loop() -> None:
+            late = asyncio.create_task(client.send_async(Create(), timeout=0.2))
+            await asyncio.sleep(0)
+            hold(0.3)
+            proxy.up()
+            client.send(Create())
+            with pytest.raises(TimeoutError):
+                await late
+
+        asyncio.run(block_the_loop())
+    assert system.waiting() == 1
 
 
 def test_a_coroutine_gets_the_errors_of_a_thread(system, make_client):

@@ -18,7 +18,6 @@ from sqlalchemy.ext.asyncio import (
 )
 from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
-from persistence.engine.errors import UnsuitableDatabase
 from tests.sample.thing import Create, UpdateValue
 from tests.support import transactions
 from tests.support.system import DEFAULT_AGGREGATES
@@ -77,6 +76,14 @@ def test_a_savepoint_that_rolls_back_takes_its_command_back(postgresql):
     assert str(kept.command_id) in body
 
 
+def test_nothing_is_prepared_that_could_stay_in_a_pooler(postgresql):
+    address = postgresql.configured_url.replace("+psycopg", "")
+    with Client() as client, psycopg.connect(address, cursor_factory=psycopg.ClientCursor) as raw:
+        for _ in range(10):
+            client.send(Create(), connection=raw)
+        assert raw.execute("SELECT * FROM pg_prepared_statements").fetchall() == []
+
+
 def test_the_applications_own_options_do_not_matter(postgresql):
     address = postgresql.configured_url.replace("+psycopg", "")
     tenant = engine_of(postgresql.url, execution_options={"schema_translate_map": {None: "tenant"}})
@@ -127,7 +134,7 @@ def test_another_sqlite_file_is_explained_and_a_schema_is_ignored_there(
             client.send(Create(), connection=connection)
         with (
             Session(engine_of(f"sqlite:///{tmp_path}/other.db")) as session,
-            pytest.raises(UnsuitableDatabase, match=WRONG_DATABASE),
+            pytest.raises(RuntimeError, match=WRONG_DATABASE),
         ):
             client.send(Create(), connection=session)
     assert sqlite.read(COUNT_ROWS) == [(1,)]
@@ -152,8 +159,10 @@ def test_bad_input_is_refused_before_the_transaction_is_touched(monkeypatch):
         client.send(Create(), connection=AsyncSession())
     with pytest.raises(TypeError, match="use `send`"):
         asyncio.run(client.send_async(Create(), connection=session))
-    with pytest.raises(ValueError, match="`queue` takes no connection"):
+    with pytest.raises(ValueError, match="RemoteCommand cannot be sent with a connection"):
         Client(queue="kitchen.commands").send(RemoteCommand("a.B", {}), connection=session)
+    with pytest.raises(TypeError, match="no default database"):
+        client.send(Create(), connection=Session())
     client.close()
     with pytest.raises(ClientClosed):
         client.send(Create(), connection=session)

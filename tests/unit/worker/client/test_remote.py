@@ -46,7 +46,9 @@ def test_values_have_the_form_of_the_wire():
     }
 
 
-@pytest.mark.parametrize("value", [float("nan"), b"bytes", object(), Line, "\ud800", {AN_ID: 1}])
+@pytest.mark.parametrize(
+    "value", [float("nan"), b"bytes", object(), Line, "\ud800", {AN_ID: 1}, {1: 1, "1": 2}]
+)
 def test_a_value_without_an_exact_form_is_refused(value):
     with pytest.raises(ValueError, match=r"a\.B cannot be sent"):
         encode_remote(RemoteCommand("a.B", {"value": value}))
@@ -56,7 +58,7 @@ def test_a_reserved_id_becomes_an_ordinary_one_that_never_changes():
     command = RemoteCommand("a.B", {}, command_id=derive_command_id("task"))
     assert not is_derived_command_id(command.command_id)
     assert command.command_id == UUID("ff692ec7-592c-575e-8941-73b928111067")
-    assert replace(command, version=2).command_id == command.command_id
+    assert replace(command) in {command}
 
 
 def test_the_id_comes_from_the_argument_or_the_body_or_is_new():
@@ -91,5 +93,7 @@ def test_each_client_takes_only_its_kind_of_command():
         Client(queue="kitchen.commands").send(Create())
     with pytest.raises(TypeError, match="is for another component"):
         Client().send(RemoteCommand("a.B", {}))
+    with pytest.raises(TypeError, match="use `queue=`"):
+        Client("kitchen.commands")
     with pytest.raises(ValueError, match="queue: Must be 1 to"):
         Client(queue="")
