@@ -73,8 +73,12 @@ class IncomingReader:
         rows = self._read(_SELECT_LAST_ID)
         return rows[0].id if rows else None
 
-    def take(self, limit: int, last_id: int) -> list[IncomingRow]:
-        """Read the first rows up to `last_id`, as many as a batch holds, and count a delivery."""
+    def take(self, limit: int, last_id: int) -> list[IncomingRow] | None:
+        """Read the first rows up to `last_id`, as many as a batch holds, and count a delivery.
+
+        Returns:
+            None if no such row is left. An empty list if the first ones have just been deleted.
+        """
         ids = []
         total_bytes = 0
         for row_id, row_bytes in self._read_first(limit):
@@ -83,12 +87,19 @@ class IncomingReader:
             ids.append(row_id)
             total_bytes += row_bytes
         if not ids:
-            return []
+            return None
         statement = _build_delivery(self._database.is_postgresql)
         parameters = {"ids": ids, "max_body_bytes": self._max_body_bytes}
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
             results = connection.execute(statement, parameters).all()
         return sorted(map(IncomingRow._make, results))
+
+    def check_first_rows(self, limit: int) -> None:
+        """Raise the error that `take` would meet, such as that of a lock. Nothing is changed."""
+        ids = [row.id for row in self._read_first(limit)]
+        if ids:
+            with translate_driver_errors(), Transaction(self._database) as transaction:
+                IncomingStore(transaction).lock(ids)
 
     def _read_first(self, limit: int) -> Sequence[Any]:
         query = _select_first_rows(self._database.is_postgresql)

@@ -21,6 +21,9 @@ from worker.runtime.activity import Activity
 
 # The table is polled, because a NOTIFY would make the application's commits wait for each other.
 POLL_INTERVAL_SECONDS = 0.2
+# A poll passes rows that it cannot see, such as those of an open import. A slow one is rarer.
+MIN_INTERVAL_TO_DURATION_RATIO = 5
+MAX_POLL_INTERVAL_SECONDS = 5.0
 
 
 class Arrivals(Deliveries):
@@ -63,6 +66,10 @@ class Arrivals(Deliveries):
     def seconds_until_poll(self) -> float:
         return max(0.0, self._poll_at - monotonic())
 
+    @property
+    def holds_suspects(self) -> bool:
+        return any(item.is_suspected_poison for item in self._messages_behind_rows)
+
     def poll_if_due(self) -> None:
         started_at = monotonic()
         if started_at < self._poll_at:
@@ -70,7 +77,9 @@ class Arrivals(Deliveries):
         # A later end would keep messages waiting for rows that have come after them.
         if self._last_id is None and not self._messages_behind_rows:
             self._look()
-        self._poll_at = started_at + POLL_INTERVAL_SECONDS
+        interval = MIN_INTERVAL_TO_DURATION_RATIO * (monotonic() - started_at)
+        interval = min(max(interval, POLL_INTERVAL_SECONDS), MAX_POLL_INTERVAL_SECONDS)
+        self._poll_at = started_at + interval
 
     def stop(self) -> None:
         """Take only the rows that a delivered message has to wait for."""
@@ -110,14 +119,18 @@ class Arrivals(Deliveries):
         self._last_id = self._reader.last_id() if self._is_in_charge() else None
 
     def _take_rows(self, limit: int, last_id: int) -> list[DecodedMessage]:
-        self._is_turn_of_table = False
         if self._unsettled_row_count:  # They would be read again.
+            self._is_turn_of_table = False
             return []
         rows = self._reader.take(limit, last_id)
-        if not rows or rows[-1].id == last_id:
+        # After an error the table keeps its turn, or a batch of messages would end the outage.
+        self._is_turn_of_table = False
+        if rows is None or (rows and rows[-1].id == last_id):
             self._last_id = None
-        # No handler may run before such messages are stored, or they could reach their limit.
-        is_before_suspects = any(item.is_suspected_poison for item in self._messages_behind_rows)
+        if not rows:
+            return []
+        # These rows are only stored, so that the suspects get there without another crash.
+        is_before_suspects = self.holds_suspects
         deliveries = [
             Delivery(
                 row.id,

@@ -31,6 +31,7 @@ from worker.consumer.subscription_monitor import SubscriptionMonitor, UnmatchedE
 from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
+from worker.processing.incoming import open_reader
 from worker.processing.ownership import remember_keys
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import ActiveConsumerLocks, LongLocks
@@ -143,12 +144,25 @@ class Consumer:
         """Wait for the active consumer's lock, then until the last one's messages are requeued."""
         self._health.set_standby(connected=True)
         with self._pause.polling_connection(broker.step, holds_messages=False):
-            self._database_outage.wait_until_active(partial(self._takeover.take_lock, broker))
+            self._database_outage.wait_until_active(partial(self._take_lock, broker))
             self._takeover.wait_for_queue(broker, after_outage=self._is_after_broker_outage)
             self._mark_previous_consumer_inactive()
             # Messages that came without the lock would go back, nearer to their delivery limit.
             self._lock.request_check()
             self._lock.ensure_held()
+
+    def _take_lock(self, broker: Broker) -> bool:
+        """Try to take the active consumer's lock, and then check that incoming rows can be taken.
+
+        Otherwise the messages behind a locked row would come and go, up to their delivery limit.
+        """
+        if not self._takeover.take_lock(broker):
+            return False
+        settings = self._settings
+        database = self._component.database
+        reader = open_reader(database, settings.component_name, settings.max_message_bytes)
+        reader.check_first_rows(settings.batch_size)
+        return True
 
     def _mark_previous_consumer_inactive(self) -> None:
         """Mark the previous consumer as inactive, and read which commands made consumers hang."""

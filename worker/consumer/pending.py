@@ -191,6 +191,11 @@ class Deliveries:
         """The seconds until `poll_if_due` has work. The messages of a queue come by themselves."""
         return inf
 
+    @property
+    def holds_suspects(self) -> bool:
+        """Whether messages that have come back twice wait for other commands to be stored."""
+        return False
+
     def poll_if_due(self) -> None:
         """Look for commands that do not come by themselves."""
 

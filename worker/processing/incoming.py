@@ -30,7 +30,6 @@ _KNOWN_HEADERS = (
     DELIVER_AT_HEADER,
     "traceparent",
     "tracestate",
-    wire.UNREADABLE_HEADER_MARKER,
 )
 
 
@@ -58,9 +57,14 @@ def open_reader(database: Database, component_name: str, max_message_bytes: int)
 
 def message_from_row(row: IncomingRow, correlation_headers: Sequence[str]) -> ReceivedMessage:
     """Return a row as a sender's message, in which nothing is trusted."""
-    given = _parse_headers(row.headers)
-    headers = wire.select_correlation_headers(given, correlation_headers)
-    headers |= {name: given[name] for name in _KNOWN_HEADERS if given.get(name) is not None}
+    try:
+        given = _parse_headers(row.headers)
+    except Undecodable:
+        given = {}
+        headers: dict[str, Any] = {wire.UNREADABLE_HEADER_MARKER: True}  # The decoder refuses it.
+    else:
+        headers = wire.select_correlation_headers(given, correlation_headers)
+        headers |= {name: given[name] for name in _KNOWN_HEADERS if name in given}
     return ReceivedMessage(
         body=row.body,
         type=_property_text(row.type),
@@ -86,10 +90,7 @@ def with_row(item: DecodedMessage, row: IncomingRow, max_message_bytes: int) -> 
 def _parse_headers(text: bytes | None) -> dict[str, Any]:
     if not text or text == b"null":
         return {}
-    try:
-        return parse_json_body(text)
-    except Undecodable:  # The decoder then refuses the message.
-        return {wire.UNREADABLE_HEADER_MARKER: True}
+    return parse_json_body(text)
 
 
 def _property_text(value: object) -> str | None:

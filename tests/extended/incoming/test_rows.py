@@ -91,6 +91,7 @@ def odd_commands(thing: str) -> list[tuple[str, str, dict[str, object]]]:
         odd("unknown", type_="thing.Unknown"),
         odd("no type", type_=""),
         odd("no such version", {"schema-version": 7}),
+        odd("null as version", {"schema-version": None}),
         odd("stale", {"expected-version": 1}),
         odd("no version", {"expected-version": "one"}),
         odd("no date", {"deliver-at": "soon"}),
@@ -138,7 +139,7 @@ def test_odd_rows_end_as_the_same_messages_do(request, make_system, database):
 
     expected = endings(by_queue, subscribers[0])
     assert endings(by_table, subscribers[1]) == expected
-    assert len(expected["letters"]) == 16
+    assert len(expected["letters"]) == 17
     assert by_table.query("SELECT version FROM sample_things") == [(5,), (5,)]
 
 
@@ -204,6 +205,52 @@ def test_a_row_that_ends_the_process_becomes_a_dead_letter_alone(system, value):
     assert system.count("sample_things", "value = 'fine'") == 19
     wait_for(lambda: replies.heard, "the reply")
     assert replies.heard[0].headers["new-version"] == 3
+
+
+def test_a_call_behind_poison_and_a_backlog_is_stored_after_two_crashes(system):
+    things, replies = [str(uuid4()) for _ in range(12)], system.replies()
+    poison = [update(thing, "exit") for thing in things]
+    insert(system, [*map(create, things), *poison, *(create() for _ in range(3000))])
+    call = create(reply_to=replies.queue)
+    system.sender().send([call])
+    for _ in range(3):
+        assert not system.count("inbox", f"command_id = '{call.command_id}'")
+        assert system.start("consume", AGGREGATES=FATAL).wait(120) == 1
+    assert system.count("inbox", f"command_id = '{call.command_id}'") == 1
+
+
+def test_a_locked_row_is_an_outage_in_which_messages_stay_in_the_queue(system):
+    replies = system.replies()
+    system.start("relay")
+    settings = {"AMQP_URL": f"{system.amqp_url}?heartbeat=3"}  # which shortens the wait for a lock
+    consumer = system.start("consume", module="tests.support.short_timeouts", **settings)
+    consumer.wait_for_log("consuming")
+    with create_engine(system.database_url, poolclass=NullPool).begin() as operator:
+        with system.locked("inbox"):  # Meanwhile the consumer cannot settle the row.
+            insert(system, [create()])
+            operator.execute(text("SELECT FROM incoming_commands FOR UPDATE"))
+        system.sender().send([create(reply_to=replies.queue)])
+        consumer.wait_for_log("gave back", 60)
+        wait_for(system.waiting, "the message in the queue")
+        hold(4, lambda: system.waiting() == 1)
+    wait_for(lambda: replies.heard, "the reply", 60)
+    assert (system.count("sample_things"), system.count("dead_letters")) == (2, 0)
+
+
+def test_a_call_waits_for_the_rows_behind_one_that_is_deleted_as_it_is_taken(system):
+    replies, thing = system.replies(), str(uuid4())
+    insert_rows(system, [row_of(system, create(), body="x" * 9 * 2**20)])  # a batch by itself
+    insert(system, [create(thing)])
+    system.execute(
+        "CREATE FUNCTION vanish() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+        " DELETE FROM incoming_commands WHERE id = OLD.id; RETURN NULL; END $$;"
+        " CREATE TRIGGER vanish BEFORE UPDATE ON incoming_commands FOR EACH ROW"
+        " WHEN (OLD.body LIKE 'x%') EXECUTE FUNCTION vanish()"
+    )
+    system.sender().send([update(thing, "blue", reply_to=replies.queue)])
+    system.work()
+    wait_for(lambda: replies.heard, "the reply")
+    assert (replies.heard[0].type, system.count("dead_letters")) == ("thing.Updated", 0)
 
 
 def test_a_row_has_the_sender_database_and_the_options_of_a_message(system):
