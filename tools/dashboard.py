@@ -67,6 +67,12 @@ PANELS = (
         {"waiting": _most("retries_waiting")},
     ),
     Panel("Waiting commands", "short", {"{{reason}}": _most("waiting_commands", "reason")}),
+    Panel(
+        "Oldest incoming command",
+        "s",
+        {"{{recipient}}": _most("oldest_incoming_command_seconds", "recipient")},
+    ),
+    Panel("Incoming commands", "short", {"not taken yet": _most("incoming_commands")}),
     Panel("Most overdue command", "s", {"{{component}}": _most("overdue_command_seconds")}),
     Panel("Size of waiting commands", "bytes", {"{{reason}}": _most("waiting_bytes", "reason")}),
     Panel("Dead letters", "short", {"{{kind}}": _most("dead_letters", "kind")}),

@@ -47,6 +47,16 @@ groups:
           description: "The consumer is behind the command queue. Check the database and the duration of batches."
           runbook_url: https://docs.example.com/how-to/runbooks.html#commands-wait
           console_url: https://console.example.com/
+      - alert: ComponentIncomingCommandsWait
+        # Every process reports the table, so this fires without any consumer.
+        expr: max by (component, recipient) (component_oldest_incoming_command_seconds) > 60
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.component }}: an incoming command for {{ if eq $labels.recipient \"own\" }}this{{ else }}an unknown{{ end }} component has not been taken for {{ $value | humanizeDuration }}."
+          description: "Commands that applications have sent in their transactions are not applied. Run worker doctor."
+          runbook_url: https://docs.example.com/how-to/runbooks.html#incoming-commands-wait
+          console_url: https://console.example.com/doctor
       - alert: ComponentCommandsOverdue
         # Deadlines and follow-ups never pass through the queue, so ComponentCommandsWait does not see them.
         expr: max by (component) (component_overdue_command_seconds) > 60

@@ -229,6 +229,31 @@ tests:
     alert_rule_test:
       - {eval_time: 60m, alertname: ComponentCommandsStored}
 
+  - name: Old incoming commands alert, also those for an unknown component, although only a relay reports them.
+    interval: 1m
+    input_series:
+      - {series: 'component_oldest_incoming_command_seconds{component="shop",recipient="own",instance="relay"}', values: "0+60x10"}
+      - {series: 'component_oldest_incoming_command_seconds{component="shop",recipient="unknown",instance="relay"}', values: "0+60x10"}
+      - {series: 'component_oldest_incoming_command_seconds{component="calm",recipient="own",instance="a"}', values: "0 70 0 70 0 70 0 70 0"}
+      - {series: 'component_oldest_incoming_command_seconds{component="calm",recipient="unknown",instance="a"}', values: "0x10"}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: ComponentIncomingCommandsWait}
+      - eval_time: 7m
+        alertname: ComponentIncomingCommandsWait
+        exp_alerts:
+          - exp_labels: {component: shop, recipient: own, severity: page}
+            exp_annotations:
+              summary: "shop: an incoming command for this component has not been taken for 7m 0s."
+              description: "Commands that applications have sent in their transactions are not applied. Run worker doctor."
+              runbook_url: https://docs.example.com/how-to/runbooks.html#incoming-commands-wait
+              console_url: https://console.example.com/doctor
+          - exp_labels: {component: shop, recipient: unknown, severity: page}
+            exp_annotations:
+              summary: "shop: an incoming command for an unknown component has not been taken for 7m 0s."
+              description: "Commands that applications have sent in their transactions are not applied. Run worker doctor."
+              runbook_url: https://docs.example.com/how-to/runbooks.html#incoming-commands-wait
+              console_url: https://console.example.com/doctor
+
   - name: A deadline that stays overdue alerts.
     interval: 1m
     input_series:

@@ -8,6 +8,7 @@ import sqlalchemy as sa
 from persistence.dead_letters.reader import select_dead_letters_of_types
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
+from persistence.incoming.status import select_incoming_of_types
 from persistence.outbox.reader import select_unsent_of_types
 from persistence.schema.inspection import has_table, is_file_or_schema_missing
 from persistence.waiting.reader import select_waiting_of_types
@@ -27,6 +28,7 @@ def describe_remaining_aggregate_data(
         return []
     searches: dict[str, sa.Select[Any]] = {
         **{f"rows in {table.name}": sa.select(table) for table in tables},
+        "commands that are not taken yet": select_incoming_of_types(types),
         "events that are not published yet": select_unsent_of_types(types),
         "commands that wait to be tried again": select_waiting_of_types(types),
         "dead letters": select_dead_letters_of_types(types),

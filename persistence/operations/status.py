@@ -27,6 +27,7 @@ from persistence.inbox.status import (
     read_inbox_time_span,
     read_last_applied_at,
 )
+from persistence.incoming.status import MisaddressedCommand, find_misaddressed, read_incoming_status
 from persistence.operations.lock_holders import LockHolder, find_lock_holders
 from persistence.outbox.reader import is_relay_lock_held, read_outbox_status
 from persistence.outbox.routes import ReturnedEvents, read_routes_with_returns, sum_up_returns
@@ -37,6 +38,7 @@ from persistence.processes.reports import (
     STATUS_OVERDUE_SECONDS,
     ProcessStatus,
     list_processes,
+    read_known_components,
 )
 from persistence.processes.states import ProcessState
 from persistence.waiting.counts import (
@@ -61,6 +63,9 @@ class Backlog:
 
     Attributes:
         at: The time of this status.
+        incoming: The number of incoming commands, which no consumer has settled yet.
+        oldest_incoming: The age of the oldest of them.
+        oldest_misaddressed: The age of the oldest incoming command for an unknown component.
         outbox: The number of unsent events and replies.
         oldest_event: The age of the oldest unsent event.
         returned: The events that subscribers have missed, until they are republished.
@@ -77,6 +82,9 @@ class Backlog:
     """
 
     at: datetime
+    incoming: int
+    oldest_incoming: float | None
+    oldest_misaddressed: float | None
     outbox: int
     oldest_event: float | None
     returned: ReturnedEvents | None = None
@@ -169,6 +177,8 @@ def read_backlog(database: Database, component_name: str) -> Backlog:
 
 
 def _read_backlog(database: Database, component_name: str, commands: WaitingCounts) -> Backlog:
+    incoming = read_incoming_status(database, component_name)
+    misaddressed = read_misaddressed_commands(database, component_name)
     unsent = read_outbox_status(database, component_name)
     letters, not_on_hold = count_dead_letters(database, component_name)
     tasks = read_task_status(database, component_name)
@@ -179,6 +189,9 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
     waiting_bytes[Reason.TASK] = sum(status.body_bytes for status in tasks)
     return Backlog(
         at=database.now(),
+        incoming=incoming.command_count,
+        oldest_incoming=incoming.oldest,
+        oldest_misaddressed=misaddressed[0].age if misaddressed else None,
         outbox=unsent.message_count,
         oldest_event=unsent.oldest_event,
         returned=sum_up_returns(read_routes_with_returns(database, component_name)),
@@ -195,6 +208,13 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
             each for each in list_processes(database, component_name) if not each.has_stopped
         ],
     )
+
+
+def read_misaddressed_commands(
+    database: Database, component_name: str
+) -> list[MisaddressedCommand]:
+    """Return an incoming command for each of some names of unknown components, the oldest first."""
+    return find_misaddressed(database, {component_name, *read_known_components(database)})
 
 
 def read_work_status(

@@ -15,7 +15,7 @@ from time import time
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import case
+from sqlalchemy import case, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
@@ -44,6 +44,7 @@ STATUS_OVERDUE_SECONDS = 4.5
 PROCESS_GONE_AFTER_SECONDS = 30.0  # after this long without a report, a process counts as gone
 LIST_ENDED_PROCESSES_SECONDS = 3600.0  # a process is listed for this long after its last report
 REMEMBER_HUNG_COMMANDS_FOR = timedelta(days=1)
+COMPONENT_IS_KNOWN_FOR = timedelta(days=1)  # after the last report of any of its processes
 PROCESS_RETENTION_DAYS = 7.0  # days after its last report until the row of a process is deleted
 PROCESS_STATUS_PURGE_RULE = small_table_purge_rule(process_table.c.seen_at)
 PROCESS_PERSONAL_DATA = RedactableData(process_table)
@@ -347,6 +348,13 @@ def read_handler_timeouts(database: Database, component_name: str) -> dict[UUID,
         stacks = [(record.command_id, record.stack) for record in records]
     counts = Counter(command_id for command_id, _ in stacks)
     return {each: HandlerTimeouts(counts[each], stack) for each, stack in stacks}
+
+
+def read_known_components(database: Database) -> set[str]:
+    """Return the names of the components that have recently run on this database."""
+    is_recent = _process_table_columns.seen_at > database.now() - COMPONENT_IS_KNOWN_FOR
+    query = select(_process_table_columns.component).where(is_recent).distinct()
+    return {name for (name,) in database.read(query)}
 
 
 def list_processes(

@@ -155,7 +155,16 @@ def _database_tile(sample: MetricsSample) -> Tile:
         return Tile("Database", "slow", sample.database_error or "", "warm", "/doctor")
     if sample.database_error:
         return Tile("Database", "unavailable", sample.database_error, "bad")
-    return Tile("Database", "connected", colour="good")
+    return Tile("Database", "connected", _describe_incoming(sample.work), "good")
+
+
+def _describe_incoming(work: WorkStatus | None) -> str:
+    if work is None or work.oldest_incoming is None:
+        return ""
+    return (
+        f"Incoming commands not taken yet: {_format_count(work.incoming)}."
+        f" Oldest: {format_duration(work.oldest_incoming)}."
+    )
 
 
 def _broker_tile(sample: MetricsSample, is_stalled: bool) -> Tile:

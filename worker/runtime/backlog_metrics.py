@@ -59,6 +59,7 @@ class BacklogMetrics(Collector):
         )
         if backlog:
             yield from self._build_backlog_gauges(backlog)
+            yield from self._build_incoming_gauges(backlog)
             yield from self._build_task_gauges(backlog.tasks)
             yield build_metric_family(
                 "overdue_command_seconds",
@@ -117,6 +118,19 @@ class BacklogMetrics(Collector):
             "Processes by role and state; gone: ended without a clean stop in the last hour.",
             process_counts,
             "role state",
+        )
+
+    def _build_incoming_gauges(self, backlog: Backlog) -> Iterator[Metric]:
+        yield build_metric_family(
+            "incoming_commands",
+            "Commands that were sent in transactions, and have not been taken yet.",
+            backlog.incoming,
+        )
+        yield build_metric_family(
+            "oldest_incoming_command_seconds",
+            "Age of the oldest incoming command for this or an unknown component; 0 without any.",
+            {"own": backlog.oldest_incoming or 0.0, "unknown": backlog.oldest_misaddressed or 0.0},
+            "recipient",
         )
 
     def _build_task_gauges(self, stored: Sequence[TaskTypeStatus]) -> Iterator[Metric]:

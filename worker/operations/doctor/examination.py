@@ -40,12 +40,14 @@ from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     BROKER_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
+    FINDING_OK,
     PROCESSES_CHECK_SUBJECT,
     SETTINGS_CHECK_SUBJECT,
     TOPOLOGY_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
 )
+from worker.operations.doctor.incoming import check_incoming_privileges
 from worker.operations.doctor.policies import (
     check_queue_policies_and_bindings,
     check_subscription_queue_policy,
@@ -120,7 +122,10 @@ def run_database_checks(
         _mark_processes_and_work_unchecked(report)
         return
     with settings.open_database() as writer:
-        yield check_database_write_access(writer)
+        write_access = check_database_write_access(writer)
+    yield write_access
+    if write_access.state == FINDING_OK:  # A user who only reads must not be granted more.
+        yield from check_incoming_privileges(reader)
     aggregate_finder = partial(find_aggregate, component) if component else None
     try:
         work = read_work_status(reader, settings.component_name, aggregate_finder)

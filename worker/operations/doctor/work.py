@@ -16,6 +16,7 @@ from worker.operations.doctor.findings import (
     FindingIterator,
     build_warning_with_error,
 )
+from worker.operations.doctor.incoming import check_incoming_commands, report_misaddressed_commands
 from worker.operations.doctor.processes import (
     check_consumer_processes,
     check_outbox_relay,
@@ -72,6 +73,8 @@ def check_processes_and_backlogs(
         headline="Waiting commands are overdue.",
         process_role="consumer",
     )
+    yield from check_incoming_commands(work)
+    yield from report_misaddressed_commands(work, groups.database, settings.component_name)
     is_caused_by_hang = progress.timeouts and work.failure == INTERRUPTED_COMMAND_ERROR
     if work.failing and not is_caused_by_hang:
         yield build_failing_commands_warning(work, settings.max_attempts)

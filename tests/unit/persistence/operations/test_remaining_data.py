@@ -11,7 +11,7 @@ from sqlalchemy import Table, insert
 from persistence.engine.database import Database
 from persistence.operations.remaining_data import describe_remaining_aggregate_data
 from persistence.schema.history import applied_revisions
-from persistence.tables import dead_letters, outbox, retries
+from persistence.tables import dead_letters, incoming_commands, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.project import ROOT
 
@@ -70,6 +70,11 @@ def test_of_an_aggregate_that_nobody_used_nothing_is_left(database):
             retries,
             {**RETRY, "properties": {"headers": {"type": "thing.Create"}}},
             "commands that wait to be tried again",
+        ),
+        (
+            incoming_commands,
+            {"type": "thing.Create", "body": ""},
+            "commands that are not taken yet",
         ),
         (dead_letters, {**LETTER, "type": "thing.Create"}, "dead letters"),
         (dead_letters, {**LETTER, "type": "thing.Created"}, "dead letters"),

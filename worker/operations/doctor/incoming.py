@@ -1,0 +1,85 @@
+"""Checks that the commands which applications send in their transactions are taken."""
+
+from persistence.engine.database import Database
+from persistence.incoming.status import build_missing_grant, build_readdressing
+from persistence.operations.status import WorkStatus, read_misaddressed_commands
+from persistence.processes.reports import ROLE_CONSUMER
+from persistence.processes.states import ProcessState
+from worker.operations.doctor.findings import (
+    BACKLOG_CHECK_SUBJECT,
+    DATABASE_CHECK_SUBJECT,
+    FindingIterator,
+)
+from worker.runtime.units import format_duration
+
+MAX_INCOMING_DELAY_SECONDS = 60
+MAX_REPORTED_NAMES = 3
+# These take no incoming commands. All releases before 0.6 call themselves 0.1.0.
+_OLDER_RELEASES = ("0.1.", "0.6.")
+
+
+def check_incoming_privileges(database: Database) -> FindingIterator:
+    """Report that the worker's user may not take incoming commands."""
+    if grant := build_missing_grant(database):
+        yield DATABASE_CHECK_SUBJECT.wrong(
+            "Privileges on the table incoming_commands are missing. A consumer needs them.",
+            f"Run this as the owner of the tables: `{grant}`.",
+        )
+
+
+def check_incoming_commands(work: WorkStatus) -> FindingIterator:
+    """Check the age of the component's own incoming commands, if it has any."""
+    if work.oldest_incoming is None:
+        return
+    summary = f"Incoming commands that have not been taken yet: {work.incoming:,}."
+    if work.oldest_incoming <= MAX_INCOMING_DELAY_SECONDS:
+        yield BACKLOG_CHECK_SUBJECT.ok(summary)
+        return
+    yield BACKLOG_CHECK_SUBJECT.wrong(
+        f"Commands that were sent in transactions are late. {summary}"
+        f" The oldest has waited for {format_duration(work.oldest_incoming)}.",
+        _advise_on_late_commands(work),
+        affected_commands=work.incoming,
+    )
+
+
+def _advise_on_late_commands(work: WorkStatus) -> str:
+    older_consumers = [
+        str(process)
+        for process in work.processes
+        if process.role == ROLE_CONSUMER
+        and process.state is ProcessState.ACTIVE
+        and process.release.startswith(_OLDER_RELEASES)
+    ]
+    if older_consumers:
+        return (
+            "Consumers of a release before 0.7 do not take them:"
+            f" {', '.join(older_consumers)}. Upgrade these consumers."
+        )
+    return (
+        "Check that a consumer is active and keeps up, and read its log. If it waits for a lock,"
+        " end the transaction that holds rows of incoming_commands."
+    )
+
+
+def report_misaddressed_commands(
+    work: WorkStatus, database: Database, component_name: str
+) -> FindingIterator:
+    """Report each name that has old incoming commands, and belongs to no known component."""
+    if (work.oldest_misaddressed or 0) <= MAX_INCOMING_DELAY_SECONDS:
+        return
+    for command in read_misaddressed_commands(database, component_name)[:MAX_REPORTED_NAMES]:
+        if command.age <= MAX_INCOMING_DELAY_SECONDS:
+            return
+        summary = (
+            "Incoming commands were sent to an unknown component. The oldest has waited for"
+            f" {format_duration(command.age)}. No process has run under its name in the last day"
+        )
+        # A warning, because the rows may be those of another component that is stopped.
+        yield BACKLOG_CHECK_SUBJECT.warning(
+            f"{summary}: {command.component!r}.",
+            "If that is another component, start it. If the commands are meant for this one, and"
+            " should still be applied, correct the sender's COMPONENT_NAME, and then run"
+            f" `{build_readdressing(database, component_name, command.row_id)}`.",
+            redacted_sentence=f"{summary}.",
+        )
