@@ -54,7 +54,9 @@ def show_command_status(id_or_text: str, aggregate_type: str | None) -> None:
     else:
         printing.print_item_as_fields_or_json(status, _flatten_status_for_display(status))
         aggregate_report.print_dead_letters(status["dead_letters"])
-        if not (status["at"] or status["running"] or status["dead_letters"]):
+        if not (
+            status["at"] or status["running"] or status["is_incoming"] or status["dead_letters"]
+        ):
             hint = command_status.explain_unknown_command_id(component.settings)
             printing.console.print(f"\n{hint}", highlight=False)
 
@@ -88,6 +90,8 @@ def _flatten_status_for_display(status: dict[str, Any]) -> dict[str, Any]:
         values["task"] = "succeeded"
     if values.get("command_type") == status["type"] and not waiting:
         del values["type"]
+    if status["is_incoming"]:
+        values |= {"state": "not taken yet", "reason": command_status.INCOMING_EXPLANATION}
     running = status["running"]
     if running and (running["is_running"] or not status["at"]):
         values |= {name: value for name, value in running.items() if value is not None}

@@ -21,6 +21,7 @@ from worker.operations import aggregate_lookup
 from worker.operations.aggregate_report import build_aggregate_report, is_known_aggregate
 from worker.operations.command_search import parse_uuid, search_commands, select_recent_dead_letters
 from worker.operations.events import describe_message
+from worker.operations.incoming import is_incoming
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
     describe_command_status,
@@ -29,6 +30,8 @@ from worker.operations.report_items import (
 )
 from worker.operations.running_commands import RunningCommands
 from worker.settings import Settings
+
+INCOMING_EXPLANATION = "It was sent in a transaction, and no consumer has taken it yet."
 
 
 def build_command_status_report(
@@ -51,7 +54,7 @@ def build_command_status_report(
         report = look_up_command(component, read_database, id_or_text)
     else:
         report = _empty_report(component, id_or_text)
-    if report["at"] or report["running"] or report["dead_letters"]:
+    if report["at"] or report["running"] or report["is_incoming"] or report["dead_letters"]:
         return report
 
     commands, letters = search_commands(component, read_database, id_or_text, aggregate_type)
@@ -91,6 +94,8 @@ def look_up_command(component: Component, database: Database, id_text: str) -> d
         report["running"] = RunningCommands(database, component_name).find(command_id)
     if command:
         report |= describe_command_status(component, command)
+    else:
+        report["is_incoming"] = is_incoming(component, database, command_id)
     return report
 
 
@@ -101,7 +106,8 @@ def explain_unknown_command_id(settings: Settings) -> str:
         f" {settings.inbox_retention_days} days. No aggregate has this id, and the latest"
         f" {MAX_SEARCHED_ROWS:,} outcomes and dead letters do not contain it, nor do the next"
         f" {MAX_EXAMINED_PLANNED:,} planned commands of each type. The command may still"
-        " be in the queue, ready or unacknowledged, or it was never published."
+        " be in the queue, ready or unacknowledged, or among many incoming commands, or it was"
+        " never published."
     )
     if settings.shard_keys:
         explanation += " Or it belongs to another shard: each one knows only its own commands."
@@ -140,6 +146,7 @@ def _empty_report(component: Component, text: str) -> dict[str, Any]:
     return {
         **describe_command_status(component, unknown_command),
         "running": None,
+        "is_incoming": False,
         "unsent_events": [],
         "dead_letters": [],
         "commands": [],

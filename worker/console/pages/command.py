@@ -30,6 +30,7 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         other_matches=command_status.unreported_matches(report),
         group_unfinished_commands=group_unfinished_commands,
         unknown_command_hint=command_status.explain_unknown_command_id(request.app_state.settings),
+        incoming_explanation=command_status.INCOMING_EXPLANATION,
         max_searched=MAX_SEARCHED_ROWS,
         max_planned=MAX_EXAMINED_PLANNED,
         max_shown=MAX_ITEMS_PER_REPORT_LIST,
