@@ -1,7 +1,7 @@
 """Finds and erases the data of one person, or of one aggregate, for `worker forget`."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 from uuid import UUID
@@ -26,6 +26,7 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.person_search import NO_DECLARATIONS, Declarations, PersonSearch
 from persistence.engine.personal_data import ErasableData, FoundRows, Pages, PersonalData
 from persistence.engine.text_search import REDACTION_PLACEHOLDER
+from persistence.inbox.encoding import Subject
 from persistence.inbox.erasure import (
     FURTHER_SUBJECT_PERSONAL_DATA,
     INBOX_PERSONAL_DATA,
@@ -36,6 +37,9 @@ from persistence.inbox.erasure import (
     read_history_ids,
 )
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
+from persistence.incoming.erasure import INCOMING_TABLE_NAME, delete_incoming_rows, is_row_of_person
+from persistence.incoming.search import IncomingSearch
+from persistence.incoming.taking import IncomingRow
 from persistence.mapping import Mapping
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA
@@ -74,13 +78,15 @@ class Findings:
         rows: The number of the person's rows and of remarks, by table; without any zero.
         errors: The number of other rows, which mention the person only in an error.
         words: How often each word has matched.
-        waiting: The commands that would be cancelled.
+        waiting: The waiting commands that would be cancelled.
+        incoming: The number of incoming commands that would be cancelled, by their aggregate.
     """
 
     rows: Counter[str] = field(default_factory=Counter)
     errors: Counter[str] = field(default_factory=Counter)
     words: Counter[str] = field(default_factory=Counter)
     waiting: list[FoundCommand] = field(default_factory=list)
+    incoming: Counter[Subject] = field(default_factory=Counter)
 
     @property
     def is_empty(self) -> bool:
@@ -106,6 +112,7 @@ class PersonalDataEraser:
         database: The component's database.
         component_name: The component's name.
         read_database: The same database, opened for long reads.
+        incoming: The search in the component's incoming commands.
         text: A name, a number or an id that identifies the person.
         declarations: The project's fields and types, whose names are not searched.
     """
@@ -115,17 +122,23 @@ class PersonalDataEraser:
         database: Database,
         component_name: str,
         read_database: Database,
+        incoming: IncomingSearch,
         text: str,
         declarations: Declarations = NO_DECLARATIONS,
     ) -> None:
         self._database = database
         self._read_database = read_database
         self._component_name = component_name
+        self._incoming = incoming
         self._search = PersonSearch(text, declarations)
 
     def find(self) -> Findings:
         """Search all tables of the component."""
-        return self._find((*_PENDING, *_DELETED, *_REMARKS))
+        return self._find((*_PENDING, *_DELETED, *_REMARKS), self._incoming_rows())
+
+    def cancel_incoming_commands(self) -> None:
+        """Delete the person's incoming commands. Any that was settled meanwhile is elsewhere."""
+        delete_incoming_rows(self._database, [row.id for row in self._incoming_rows()])
 
     def waiting_command_ids(self) -> list[UUID]:
         """Return the ids of the person's commands that are waiting now."""
@@ -147,9 +160,16 @@ class PersonalDataEraser:
         for table in (WAITING_PERSONAL_DATA, *reversed(_DELETED), *_REMARKS):
             self._erase(table, self._matching_pages(table))
 
-    def _find(self, tables: Iterable[PersonalData]) -> Findings:
+    def _find(
+        self, tables: Iterable[PersonalData], incoming_rows: Iterable[IncomingRow] = ()
+    ) -> Findings:
         self._search.words.clear()
         findings = Findings()
+        # These come first, because a consumer moves them to the other tables.
+        for row in incoming_rows:
+            findings.rows[INCOMING_TABLE_NAME] += 1
+            if aggregate := self._incoming.find_aggregate(row):
+                findings.incoming[Subject(aggregate.type, str(aggregate.id))] += 1
         for table in tables:
             quoting_counts = findings.rows if table in _REMARKS else findings.errors
             for owned, quoting in self._matching_pages(table):
@@ -176,6 +196,9 @@ class PersonalDataEraser:
     def _matching_pages(self, table: PersonalData) -> Pages:
         return table.mentioning(self._read_database, self._component_name, self._search)
 
+    def _incoming_rows(self) -> Iterator[IncomingRow]:
+        return (row for row in self._incoming.all_rows() if is_row_of_person(row, self._search))
+
 
 class AggregateDataEraser(PersonalDataEraser):
     """Finds, counts and erases the rows of one aggregate, by its key and its history.
@@ -186,6 +209,7 @@ class AggregateDataEraser(PersonalDataEraser):
         database: The component's database.
         component_name: The component's name.
         read_database: The same database, opened for long reads.
+        incoming: The search in the component's incoming commands.
         aggregate: The aggregate.
         mapping: The mapping of its kind.
         letters: The selection of the dead letters that name it.
@@ -197,13 +221,14 @@ class AggregateDataEraser(PersonalDataEraser):
         database: Database,
         component_name: str,
         read_database: Database,
+        incoming: IncomingSearch,
         *,
         aggregate: AggregateReference,
         mapping: Mapping,
         letters: DeadLetterSelection,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
-        super().__init__(database, component_name, read_database, str(aggregate.id))
+        super().__init__(database, component_name, read_database, incoming, str(aggregate.id))
         self._search = _AggregateParameterSearch(aggregate)
         self._aggregate = aggregate
         self._mapping = mapping
@@ -240,6 +265,11 @@ class AggregateDataEraser(PersonalDataEraser):
         if table is INBOX_PERSONAL_DATA:
             return self._inbox_pages()
         return table.where(*self._scope, self._is_row_of_aggregate(table))
+
+    def _incoming_rows(self) -> Iterator[IncomingRow]:
+        for row in self._incoming.all_rows():
+            if self._incoming.find_aggregate(row) == self._aggregate:
+                yield row
 
     def _inbox_pages(self) -> Pages:
         elsewhere = self._read_history().elsewhere

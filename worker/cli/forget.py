@@ -4,8 +4,10 @@ from collections import Counter
 
 import click
 
+from persistence.config.project import cli_program_name
 from persistence.inbox.encoding import Subject
 from persistence.operations.erasure import Findings
+from persistence.operations.status import read_misaddressed_commands
 from worker.cli import printing
 from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import (
@@ -24,6 +26,7 @@ MAX_SHOWN_AGGREGATES = 10
 
 # Describes, for the user, how the matching rows of each table are treated.
 _ERASURE_EFFECT_TEXT_BY_TABLE = {
+    "incoming_commands": "commands that have not been taken yet are cancelled",
     "retries": "waiting commands are cancelled",
     "outbox": "messages are sent first",
     "dead_letters": "deleted",
@@ -62,6 +65,7 @@ def erase_personal_data(
             )
             waiting_ids = findings.waiting_ids
             owners = count_commands_by_aggregate(actions.component, actions.waiting, waiting_ids)
+            owners += findings.incoming
             begun_task_count = len(actions.waiting.tasks_that_may_have_run(waiting_ids))
         if not is_json_requested():
             _print_matching_row_counts(findings, aggregate_counts)
@@ -71,6 +75,12 @@ def erase_personal_data(
             if begun_task_count:
                 click.echo(cancelled_tasks_notice(begun_task_count))
         printing.note_other_shards(actions.component.settings)
+        if read_misaddressed_commands(actions.reader, actions.component.settings.component_name):
+            click.echo(
+                "Incoming commands for an unknown component were not searched."
+                f" `{cli_program_name()} doctor` reports them when they are a minute old.",
+                err=True,
+            )
         if not findings.is_empty and not dry_run:
             require_confirmation("Erase this data?")
             with printing.console.status("Erasing"):

@@ -42,6 +42,7 @@ from worker.operations.aggregate_lookup import (
 )
 from worker.operations.correcting import with_corrected_body
 from worker.operations.erasure import declarations_of
+from worker.operations.incoming import open_incoming_search
 from worker.operations.json_lines import to_json_line
 from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.replaying import (
@@ -304,7 +305,9 @@ class OperatorActions:
 
     def find_personal_data(self, text: str) -> PersonalDataEraser:
         """Return the rows that mention a name, a number or an id."""
-        return PersonalDataEraser(*self.scope, self.reader, text, declarations_of(self.component))
+        incoming = open_incoming_search(self.component, self.reader)
+        declarations = declarations_of(self.component)
+        return PersonalDataEraser(*self.scope, self.reader, incoming, text, declarations)
 
     def find_aggregate_data(self, aggregate_type: str, id_text: str) -> PersonalDataEraser:
         """Return the rows in the history of one aggregate, and the tasks and events that name it.
@@ -320,6 +323,7 @@ class OperatorActions:
         return AggregateDataEraser(
             *self.scope,
             self.reader,
+            open_incoming_search(component, self.reader),
             aggregate=aggregate,
             mapping=component.aggregate_with_name_or_view(aggregate_type).mapping,
             letters=replace(letters, is_of_aggregate=is_about),
@@ -329,8 +333,9 @@ class OperatorActions:
     def forget(self, personal_data: PersonalDataEraser, findings: Findings, seconds: float) -> int:
         """Erase the data of one person from the component's own tables.
 
-        Waiting commands are cancelled first, and their senders get the outcome. Everything else is
-        erased only after the relay has sent the messages that mention the person.
+        Incoming commands are deleted first, because a consumer moves them to the other tables. Then
+        waiting commands are cancelled, and their senders get the outcome. Everything else is erased
+        only after the relay has sent the messages that mention the person.
 
         Args:
             personal_data: The rows that mention the person.
@@ -341,6 +346,7 @@ class OperatorActions:
             The number of messages that are still unsent. Unless it is 0, nothing was erased.
         """
         self.record("forget", rows=dict(findings.rows), errors=dict(findings.errors) or None)
+        personal_data.cancel_incoming_commands()
         waiting_ids = personal_data.waiting_command_ids()
         if waiting_ids:
             self.cancel(waiting_ids)

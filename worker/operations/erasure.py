@@ -19,6 +19,7 @@ from worker.component import Component
 from worker.definition.task_handler import derive_task_schemas
 from worker.operations.waiting import describe_waiting_command
 from worker.processing.headers import read_schema_version
+from worker.processing.incoming import CORRELATION_ID_HEADER, DATABASE_SENDER
 from worker.processing.matching import Matcher, choose_version
 
 _outline_of = cache(outline_of_schema)
@@ -38,8 +39,8 @@ def declarations_of(component: Component) -> Declarations:
         (each.type, each.version): each() for each in schema_classes
     }
 
-    names = {*component.settings.correlation_headers}
-    types = {component.settings.component_name}
+    names = {CORRELATION_ID_HEADER, *component.settings.correlation_headers}
+    types = {component.settings.component_name, DATABASE_SENDER}
     for schema in schemas.values():
         names |= field_names_of_schema(schema)
         types.add(schema.type)
