@@ -30,8 +30,13 @@ def make_rows_old(system: System) -> None:
     system.execute(f"UPDATE incoming_commands SET sent_at = {ago(minutes=10)}")
 
 
+def absent_management_url() -> str:
+    return f"http://127.0.0.1:{find_free_port()}"
+
+
 def problems(system: System) -> list[dict[str, str]]:
-    findings = json.loads(doctor(system, "--json").stdout)["findings"]
+    report = doctor(system, "--json", MANAGEMENT_URL=absent_management_url())
+    findings = json.loads(report.stdout)["findings"]
     return [
         each
         for each in findings
@@ -166,9 +171,10 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
     assert "not taken yet" in output_of(["command", command.command_id], system._environment)
 
     html = {"accept": "text/html"}
+    servers = {"amqp_url": system.amqp_url, "management_url": absent_management_url()}
     with (
         Database(system.database_url) as database,
-        console(database, component_name=system.name, amqp_url=system.amqp_url) as client,
+        console(database, component_name=system.name, **servers) as client,
     ):
         page = client.get(f"/command?id={command.command_id}", headers=html).text
         assert "not taken yet</span>" in page
