@@ -134,6 +134,9 @@ def test_what_waits_is_shown(harness):
     assert harness.shown() == {
         "oldest_unsent_event_seconds": 0,
         "outbox_messages": 7,
+        "incoming_commands": 0,
+        "oldest_incoming_command_seconds/own": 0,
+        "oldest_incoming_command_seconds/unknown": 0,
         "missed_events//": 0,
         "retries_waiting": 3,
         "waiting_commands/date": 5,
