@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from persistence.engine.database import Database
 from persistence.engine.person_search import PersonSearch
-from persistence.incoming.taking import IncomingRow
+from persistence.incoming.rows import IncomingRow
 from persistence.tables import incoming_commands
 from persistence.waiting.encoding import without_origin
 

@@ -8,17 +8,14 @@ import sqlalchemy as sa
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
-from persistence.engine.paging import BATCH_BYTES, MAX_ROWS_PER_BATCH
+from persistence.engine.paging import MAX_ROWS_PER_BATCH
 from persistence.engine.queries import ColumnInListCondition
-from persistence.incoming.taking import (
-    _IS_OWN_ROW,
-    _MAX_VALUE_BYTES,
-    MAX_HEADERS_BYTES,
-    MAX_TYPE_BYTES,
+from persistence.incoming.rows import (
+    IS_OWN_ROW,
     IncomingRow,
-    _beginning,
-    _select_first_rows,
-    _size,
+    ids_of_first_page,
+    row_columns,
+    select_first_rows,
 )
 from persistence.tables import incoming_commands
 
@@ -50,22 +47,15 @@ class IncomingSearch:
         self.find_aggregate = find_aggregate
         self._database = database
         self._component_name = component_name
-        self._select_rows = _select_rows(
-            min(max_body_bytes, _MAX_VALUE_BYTES), database.is_postgresql
-        )
+        columns = row_columns(max_body_bytes, database.is_postgresql)
+        self._select_rows = sa.select(*columns).where(ColumnInListCondition(_columns.id))
 
     def all_rows(self) -> Iterator[IncomingRow]:
         """Yield the rows in the order in which a consumer takes them."""
-        query = _select_first_rows(self._database.is_postgresql)
+        query = select_first_rows(self._database.is_postgresql)
         last_id = 0
         while sizes := self._read(query, mark=last_id, limit=MAX_ROWS_PER_BATCH):
-            ids = []
-            total_bytes = 0
-            for row_id, row_bytes in sizes:
-                if total_bytes >= BATCH_BYTES:
-                    break
-                ids.append(row_id)
-                total_bytes += row_bytes
+            ids = ids_of_first_page(sizes)
             yield from self._read_rows(ids)
             last_id = ids[-1]
 
@@ -78,7 +68,7 @@ class IncomingSearch:
         is_match = sa.func.lower(beginning).contains(command_id.hex[:8])
         oldest = (
             sa.select(_columns.id, is_match.label("is_match"))
-            .where(_IS_OWN_ROW)
+            .where(IS_OWN_ROW)
             .order_by(_columns.component, _columns.id)
             .limit(MAX_ROWS_SEARCHED_FOR_ID)
             .subquery()
@@ -92,14 +82,3 @@ class IncomingSearch:
 
     def _read(self, query: sa.Executable, **parameters: object) -> Sequence[Any]:
         return self._database.read_by_index(query, {"own": self._component_name, **parameters})
-
-
-def _select_rows(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
-    return sa.select(
-        _columns.id,
-        _beginning(_columns.type, sa.literal(MAX_TYPE_BYTES), is_postgresql),
-        _beginning(_columns.body, sa.literal(max_body_bytes), is_postgresql),
-        _size(_columns.body, is_postgresql),
-        _beginning(_columns.headers, sa.literal(MAX_HEADERS_BYTES), is_postgresql),
-        _columns.deliveries,
-    ).where(ColumnInListCondition(_columns.id))

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.own_schema import qualify
 from persistence.engine.queries import MAX_COUNTED_ROWS, MAX_ROWS_PARAMETER, select_in_one_row
-from persistence.incoming.taking import _IS_OWN_ROW, _beginning
+from persistence.incoming.rows import IS_OWN_ROW, beginning_of
 from persistence.tables import incoming_commands
 
 MAX_UNKNOWN_NAMES = 20  # Senders can choose any number of names.
@@ -22,7 +22,7 @@ MAX_NAME_CHARACTERS = 60
 _columns = incoming_commands.c
 _INDEX_ORDER = _columns.component, _columns.id
 _SENT_AT = sa.extract("epoch", _columns.sent_at)
-_own_ids = sa.select(_columns.id).where(_IS_OWN_ROW).order_by(*_INDEX_ORDER)
+_own_ids = sa.select(_columns.id).where(IS_OWN_ROW).order_by(*_INDEX_ORDER)
 _SELECT_STATUS = select_in_one_row(
     sa.select(sa.func.count()).select_from(_own_ids.limit(MAX_ROWS_PARAMETER).subquery()),
     _own_ids.with_only_columns(_SENT_AT).limit(1),
@@ -123,7 +123,7 @@ def _select_misaddressed(is_postgresql: bool) -> sa.Executable:
             previous.c.id == found.c.id, found.c.number < sa.bindparam("max_names")
         )
     )
-    name = _beginning(_columns.component, sa.literal(MAX_NAME_CHARACTERS), is_postgresql)
+    name = beginning_of(_columns.component, MAX_NAME_CHARACTERS, is_postgresql)
     is_known = _columns.component.in_(sa.bindparam("known", expanding=True))
     return (
         sa.select(_columns.id, name, _SENT_AT)

@@ -6,7 +6,7 @@ higher id, and no query sees it without that other one.
 
 from collections.abc import Collection, Iterable, Sequence
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any
 
 import sqlalchemy as sa
 
@@ -16,38 +16,18 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.engine.marks import SELECT_OPEN_WRITERS, LowWaterMark
 from persistence.engine.own_schema import qualify
 from persistence.engine.queries import (
-    MAX_QUERY_PAGE_BYTES,
     ColumnInListCondition,
-    limit_hidden_from_planner,
+)
+from persistence.incoming.rows import (
+    IS_OWN_ROW,
+    IncomingRow,
+    ids_of_first_page,
+    row_columns,
+    select_first_rows,
 )
 from persistence.tables import incoming_commands
 
-# A value may have a gigabyte, so only the beginning of each column is read.
-MAX_TYPE_BYTES = 1024
-MAX_HEADERS_BYTES = 128 * 1024  # as much as fits into a frame of RabbitMQ
-_MAX_VALUE_BYTES = 2**30
-
 _columns = incoming_commands.c
-
-
-class IncomingRow(NamedTuple):
-    """An incoming command, as its sender has written it. Nothing in it is checked yet.
-
-    Attributes:
-        id: The id of its row.
-        type: The public name of the command.
-        body: The JSON body, or the beginning of one that is too large.
-        body_bytes: The size of the whole body.
-        headers: The JSON of its headers, if it has any.
-        deliveries: How often consumers have taken it, including this time.
-    """
-
-    id: int
-    type: bytes
-    body: bytes
-    body_bytes: int
-    headers: bytes | None
-    deliveries: int
 
 
 class IncomingReader:
@@ -62,7 +42,7 @@ class IncomingReader:
     def __init__(self, database: Database, component_name: str, max_body_bytes: int) -> None:
         self._database = database
         self._component_name = component_name
-        self._max_body_bytes = min(max_body_bytes, _MAX_VALUE_BYTES)
+        self._max_body_bytes = max_body_bytes
         self._mark = LowWaterMark(self._find_open_writers)
 
     def last_id(self) -> int | None:
@@ -79,19 +59,12 @@ class IncomingReader:
         Returns:
             None if no such row is left. An empty list if the first ones have just been deleted.
         """
-        ids = []
-        total_bytes = 0
-        for row_id, row_bytes in self._read_first(limit):
-            if row_id > last_id or total_bytes >= MAX_QUERY_PAGE_BYTES:
-                break
-            ids.append(row_id)
-            total_bytes += row_bytes
+        ids = ids_of_first_page(row for row in self._read_first(limit) if row.id <= last_id)
         if not ids:
             return None
-        statement = _build_delivery(self._database.is_postgresql)
-        parameters = {"ids": ids, "max_body_bytes": self._max_body_bytes}
+        statement = _build_delivery(self._max_body_bytes, self._database.is_postgresql)
         with translate_driver_errors(), self._database.autocommit_connection() as connection:
-            results = connection.execute(statement, parameters).all()
+            results = connection.execute(statement, {"ids": ids}).all()
         return sorted(map(IncomingRow._make, results))
 
     def check_first_rows(self, limit: int) -> None:
@@ -102,7 +75,7 @@ class IncomingReader:
                 IncomingStore(transaction).lock(ids)
 
     def _read_first(self, limit: int) -> Sequence[Any]:
-        query = _select_first_rows(self._database.is_postgresql)
+        query = select_first_rows(self._database.is_postgresql)
         return self._mark.read_and_advance(lambda mark: self._read(query, limit=limit, mark=mark))
 
     def _find_open_writers(self) -> set[str]:
@@ -141,61 +114,18 @@ class IncomingStore:
             check_affected_row_count(incoming_commands, len(ids), result.rowcount)
 
 
-def _size(column: sa.ColumnElement[str], is_postgresql: bool) -> sa.ColumnElement[int]:
-    if is_postgresql:
-        return sa.func.octet_length(column)  # This does not read the value.
-    return sa.func.length(sa.cast(column, sa.LargeBinary))
-
-
-def _beginning(
-    column: sa.ColumnElement[str], size: sa.ColumnElement[int], is_postgresql: bool
-) -> sa.ColumnElement[bytes]:
-    """Build an expression for the first bytes of a column: at least `size`, if it has so many."""
-    one = sa.literal_column("1", sa.Integer)
-    if is_postgresql:
-        return sa.func.convert_to(sa.func.substr(column, one, size), sa.literal_column("'UTF8'"))
-    # SQLite keeps whatever it is given, also text that is not UTF-8.
-    as_bytes = sa.cast(column, sa.LargeBinary)
-    return sa.func.coalesce(sa.func.substr(as_bytes, one, size), as_bytes)  # An empty one is NULL.
-
-
-# With `component = …`, the primary key would have the right order too. The planner might scan it,
-# and pass all rows of other components.
-_own = sa.bindparam("own", type_=sa.Text)
-_IS_OWN_ROW = _columns.component.between(_own, _own)
-
-
 @cache
-def _select_first_rows(is_postgresql: bool) -> sa.Executable:
-    header_bytes = sa.func.coalesce(_size(_columns.headers, is_postgresql), sa.literal_column("0"))
-    mark = sa.tuple_(_own, sa.bindparam("mark", type_=sa.BigInteger))
-    return (
-        sa.select(_columns.id, _size(_columns.body, is_postgresql) + header_bytes)
-        .where(sa.tuple_(_columns.component, _columns.id) > mark, _columns.component <= _own)
-        .order_by(_columns.component, _columns.id)
-        .limit(limit_hidden_from_planner("limit"))
-    )
-
-
-@cache
-def _build_delivery(is_postgresql: bool) -> sa.Executable:
+def _build_delivery(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
     statement = incoming_commands.update().where(ColumnInListCondition(_columns.id))
     if is_postgresql:  # A count need not survive a crash of the server.
         statement = statement.where(sa.func.set_config("synchronous_commit", "off", True) == "off")
-    max_body_bytes = sa.bindparam("max_body_bytes", type_=sa.Integer)
-    return statement.values(deliveries=_columns.deliveries + 1).returning(
-        _columns.id,
-        _beginning(_columns.type, sa.literal(MAX_TYPE_BYTES), is_postgresql),
-        _beginning(_columns.body, max_body_bytes, is_postgresql),
-        _size(_columns.body, is_postgresql),
-        _beginning(_columns.headers, sa.literal(MAX_HEADERS_BYTES), is_postgresql),
-        _columns.deliveries,
-    )
+    columns = row_columns(max_body_bytes, is_postgresql)
+    return statement.values(deliveries=_columns.deliveries + 1).returning(*columns)
 
 
 _SELECT_LAST_ID = (
     sa.select(_columns.id)
-    .where(_IS_OWN_ROW)
+    .where(IS_OWN_ROW)
     .order_by(_columns.component.desc(), _columns.id.desc())
     .limit(sa.literal_column("1", sa.Integer))
 )

@@ -38,8 +38,8 @@ from persistence.inbox.erasure import (
 )
 from persistence.inbox.senders import SENDER_PERSONAL_DATA
 from persistence.incoming.erasure import INCOMING_TABLE_NAME, delete_incoming_rows, is_row_of_person
+from persistence.incoming.rows import IncomingRow
 from persistence.incoming.search import IncomingSearch
-from persistence.incoming.taking import IncomingRow
 from persistence.mapping import Mapping
 from persistence.operations.audit import AUDIT_PERSONAL_DATA
 from persistence.operations.replays import OPERATION_PERSONAL_DATA

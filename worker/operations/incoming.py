@@ -4,22 +4,19 @@ from functools import partial
 from uuid import UUID
 
 from persistence.aggregates.reference import AggregateReference
-from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
 from persistence.engine.database import Database
+from persistence.incoming.rows import IncomingRow
 from persistence.incoming.search import IncomingSearch
-from persistence.incoming.taking import IncomingRow
 from worker.component import Component
 from worker.operations.aggregate_lookup import find_aggregate
-from worker.processing.decoding import OVERSIZED_BODY_PARSE_LIMIT_FACTOR
-from worker.processing.incoming import message_from_row
+from worker.processing.incoming import body_bytes_to_read, message_from_row
 from worker.processing.inspection import inspect_message
 
 
 def open_incoming_search(component: Component, database: Database) -> IncomingSearch:
     """Create a search that reads as much of each body as a consumer would."""
     settings = component.settings
-    parsed_bytes = OVERSIZED_BODY_PARSE_LIMIT_FACTOR * settings.max_message_bytes
-    max_body_bytes = max(parsed_bytes, TRUNCATED_BODY_BYTES)
+    max_body_bytes = body_bytes_to_read(settings.max_message_bytes)
     aggregate_of_row = partial(_aggregate_of_row, component)
     return IncomingSearch(database, settings.component_name, max_body_bytes, aggregate_of_row)
 

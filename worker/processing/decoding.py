@@ -8,7 +8,7 @@ from hashlib import sha256
 from typing import Any, NamedTuple, Protocol
 
 from domain.messages import Command, CommandID
-from persistence.incoming.taking import IncomingRow
+from persistence.incoming.rows import IncomingRow
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import WaitingCommand
 from schemas.codec import MessageCodec, uuid_or_none

@@ -6,8 +6,9 @@ from typing import Any
 
 from persistence.dead_letters.store import TRUNCATED_BODY_BYTES
 from persistence.engine.database import Database
+from persistence.incoming.rows import IncomingRow
 from persistence.incoming.sending import NewRow
-from persistence.incoming.taking import IncomingReader, IncomingRow
+from persistence.incoming.taking import IncomingReader
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
@@ -50,9 +51,12 @@ def row_from_message(component_name: str, message: CommandMessage) -> NewRow:
 
 
 def open_reader(database: Database, component_name: str, max_message_bytes: int) -> IncomingReader:
-    """Create a reader that gets as much of each body as the decoder and a dead letter use."""
-    parsed_bytes = OVERSIZED_BODY_PARSE_LIMIT_FACTOR * max_message_bytes
-    return IncomingReader(database, component_name, max(parsed_bytes, TRUNCATED_BODY_BYTES) + 1)
+    return IncomingReader(database, component_name, body_bytes_to_read(max_message_bytes))
+
+
+def body_bytes_to_read(max_message_bytes: int) -> int:
+    """Return how much of a body the decoder and a dead letter use."""
+    return max(OVERSIZED_BODY_PARSE_LIMIT_FACTOR * max_message_bytes, TRUNCATED_BODY_BYTES) + 1
 
 
 def message_from_row(row: IncomingRow, correlation_headers: Sequence[str]) -> ReceivedMessage:
