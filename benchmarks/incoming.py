@@ -152,9 +152,13 @@ def compare_calls(running: Servers, checkout: str) -> None:
         consumers = [stack.enter_context(at_work(here))[-1] for here in stages]
         clients = [stack.enter_context(client_for(here)) for here in stages]
         cpu_before = [cpu_seconds(each.pid) for each in consumers]
-        times = [[time_call(each, update) for each in clients] for update in workload.updates]
+        times: list[list[float]] = [[], []]
+        chance = Random(1)
+        for update in workload.updates:
+            for index in chance.sample((0, 1), 2):  # The second of a pair is a little faster.
+                times[index].append(time_call(clients[index], update))
         cpu = [cpu_seconds(each.pid) - at for each, at in zip(consumers, cpu_before, strict=True)]
-    ours, theirs = (median(each) * 1000 for each in zip(*times, strict=True))
+    ours, theirs = (median(each) * 1000 for each in times)
     print(
         f"A call: median {ours:.2f} ms, and {theirs:.2f} ms in {checkout}. Ratio"
         f" {ours / theirs:.3f}; of the consumers' CPU, {cpu[0] / cpu[1]:.3f}."

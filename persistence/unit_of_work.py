@@ -117,7 +117,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.follow_ups: list[FollowUp] = []
         self.inbox = Inbox(self._transaction, component)
         self.outbox = Outbox(self._transaction, component)
-        self.incoming = IncomingStore(self._transaction)
+        self.incoming = IncomingStore(self._transaction, component)
         self.waiting = WaitingCommandStore(self._transaction, component)
         self.tasks = TaskRows(self._transaction, component)
         self.dead_letters = DeadLetterStore(self._transaction, component)

@@ -72,7 +72,7 @@ class IncomingReader:
         ids = [row.id for row in self._read_first(limit)]
         if ids:
             with translate_driver_errors(), Transaction(self._database) as transaction:
-                IncomingStore(transaction).lock(ids)
+                IncomingStore(transaction, self._component_name).lock(ids)
 
     def _read_first(self, limit: int) -> Sequence[Any]:
         query = select_first_rows(self._database.is_postgresql)
@@ -90,11 +90,21 @@ class IncomingReader:
 
 
 class IncomingStore:
-    """Locks and deletes the rows of a batch. Methods may raise `PersistenceError`."""
+    """What one transaction does with incoming commands. Methods may raise `PersistenceError`."""
 
-    def __init__(self, transaction: Transaction) -> None:
+    def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction
+        self._component_name = component_name
         self._locked_ids: set[int] = set()
+
+    def has_rows(self, lock_timeout: float | None) -> bool:
+        """Tell whether the component has any row. The same round trip sets the lock timeout."""
+        parameters = {"own": self._component_name}
+        query = _SELECT_FIRST_ID
+        if lock_timeout and self._transaction.is_postgresql:
+            parameters["milliseconds"] = str(int(lock_timeout * 1000))
+            query = _SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT
+        return self._transaction.read(query, parameters)[0][0] is not None
 
     def lock(self, row_ids: Collection[int]) -> set[int]:
         """Lock rows, and return the ids of those that still exist.
@@ -123,11 +133,13 @@ def _build_delivery(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
     return statement.values(deliveries=_columns.deliveries + 1).returning(*columns)
 
 
-_SELECT_LAST_ID = (
-    sa.select(_columns.id)
-    .where(IS_OWN_ROW)
-    .order_by(_columns.component.desc(), _columns.id.desc())
-    .limit(sa.literal_column("1", sa.Integer))
+_one_id = sa.select(_columns.id).where(IS_OWN_ROW).limit(sa.literal_column("1", sa.Integer))
+_SELECT_LAST_ID = _one_id.order_by(_columns.component.desc(), _columns.id.desc())
+_SELECT_FIRST_ID = sa.select(_one_id.order_by(_columns.component, _columns.id).scalar_subquery())
+_SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT = _SELECT_FIRST_ID.add_columns(
+    sa.func.set_config(
+        sa.literal_column("'lock_timeout'"), sa.bindparam("milliseconds", type_=sa.Text), sa.true()
+    )
 )
 _LOCK_ROWS = (
     sa.select(_columns.id)

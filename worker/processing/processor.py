@@ -56,6 +56,17 @@ _NO_SPAN = nullcontext()
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
+class IncomingFirst(Exception):
+    """A batch must wait for incoming commands, or could not look for them. Nothing was done.
+
+    Attributes:
+        error: The reason why it could not look.
+    """
+
+    def __init__(self, error: PersistenceError | None = None) -> None:
+        self.error = error
+
+
 @dataclass(frozen=True)
 class BatchResult:
     """What one transaction has done with a batch. It is true if any command was settled.
@@ -127,7 +138,11 @@ class Processor:
     # Operations
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
-        """Run the handlers of a batch of commands and commit. A failing one affects no other."""
+        """Run the handlers of a batch of commands and commit. A failing one affects no other.
+
+        Raises:
+            IncomingFirst: A command of the batch has `yields_to_incoming`, and must wait.
+        """
         with self._counting_crashes(batch) as decoded:
             return self._run_with_savepoint_fallback(decoded, lock_policy)
 
@@ -242,6 +257,10 @@ class Processor:
         # 1. Lock and load the aggregates, then lock the rows of waiting and incoming commands.
         locked_by_others: Set[AggregateKindAndId] = frozenset()
         if lock_policy is not None:
+            if not is_dry_run and any(item.yields_to_incoming for item in batch):
+                self._require_no_incoming(unit, lock_policy.timeout)
+            elif lock_policy.timeout:
+                unit.set_lock_timeout(lock_policy.timeout)
             locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
         started_at = monotonic()
         batch, skipped_rows = self._lock_waiting_rows(unit, batch)
@@ -298,6 +317,15 @@ class Processor:
 
     # Steps
 
+    def _require_no_incoming(self, unit: UnitOfWork, lock_timeout: float | None) -> None:
+        """Raise `IncomingFirst` unless that table is empty, and set the lock timeout."""
+        try:
+            has_rows = unit.incoming.has_rows(lock_timeout)
+        except PersistenceError as error:
+            raise IncomingFirst(error) from None
+        if has_rows:
+            raise IncomingFirst
+
     def _lock_aggregates(
         self,
         unit: UnitOfWork,
@@ -306,8 +334,6 @@ class Processor:
         policy: LockPolicy,
     ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
-        if policy.timeout:
-            unit.set_lock_timeout(policy.timeout)
         max_attempts = self._settings.max_attempts
         commands = [
             item.command

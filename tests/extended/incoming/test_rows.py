@@ -12,6 +12,7 @@ from domain.ids import derive_command_id
 from tests.support import pages
 from tests.support.foreign import SentCommand, cancel, create, update
 from tests.support.incoming import INSERT, insert, insert_rows, row_of
+from tests.support.postgresql import WORKER
 from tests.support.system import System
 from tests.support.waiting import hold, wait_for
 from tools.postgresql import postgresql_programs
@@ -251,6 +252,34 @@ def test_a_call_waits_for_the_rows_behind_one_that_is_deleted_as_it_is_taken(sys
     system.work()
     wait_for(lambda: replies.heard, "the reply")
     assert (replies.heard[0].type, system.count("dead_letters")) == ("thing.Updated", 0)
+
+
+def test_the_first_row_of_all_is_not_overtaken_even_before_any_poll(either_system):
+    system = either_system
+    replies, thing = system.replies(), str(uuid4())
+    insert(system, [create(thing)])
+    calls = [update(thing, value, reply_to=replies.queue) for value in ("red", "blue")]
+    system.sender().send(calls)
+    consumer = system.work()
+    wait_for(lambda: len(replies.heard) == 2, "both replies")
+    assert [reply.headers["new-version"] for reply in replies.heard] == [2, 3]
+    assert system.query("SELECT value FROM sample_things") == [("blue",)]
+    assert consumer.complaints() == 0
+
+
+def test_a_call_that_cannot_look_at_the_unused_table_waits(system):
+    replies, thing = system.replies(), str(uuid4())
+    consumer = system.work()
+    consumer.wait_for_log("consuming")
+    with create_engine(system.database_url, poolclass=NullPool).begin() as owner:
+        owner.execute(text(f"REVOKE SELECT ON incoming_commands FROM {WORKER}"))
+        owner.execute(INSERT, row_of(system, create(thing)))
+    system.sender().send([update(thing, "blue", reply_to=replies.queue)])
+    consumer.wait_for_log("the database is away")
+    hold(1, lambda: not system.count("inbox"))
+    system.execute(f"GRANT SELECT ON incoming_commands TO {WORKER}")
+    wait_for(lambda: replies.heard, "the reply", 60)
+    assert replies.heard[0].type == "thing.Updated"
 
 
 def test_a_row_has_the_sender_database_and_the_options_of_a_message(system):
