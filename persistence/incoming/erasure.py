@@ -14,7 +14,7 @@ INCOMING_TABLE_NAME = incoming_commands.name
 
 
 def is_row_of_person(row: IncomingRow, search: PersonSearch) -> bool:
-    """Tell whether a row mentions the person, also in a header that a consumer would ignore."""
+    """Tell whether a row mentions the person in its type, its body or its headers."""
     if not search.may_be_in(row.type, row.body, row.headers):
         return False
     properties = {"type": row.type.decode(errors="replace")}

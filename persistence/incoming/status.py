@@ -85,14 +85,22 @@ def build_missing_grant(database: Database) -> str | None:
     return f"GRANT {privileges} ON {table} TO {rows[0][0]}"
 
 
-def build_readdressing(database: Database, component_name: str, row_id: int) -> str:
+def build_readdressing(
+    database: Database, component_name: str, row_id: int, known_names: Collection[str]
+) -> str:
     """Return the SQL by which an operator gives a component all rows with the name in this row."""
     table = _table_name(database)
-    name = component_name.replace("'", "''")
+    # The operator of another component may have taken the row since, by the same advice.
+    known = ", ".join(map(_quote, sorted({component_name, *known_names})))
     return (
-        f"UPDATE {table} SET component = '{name}'"  # noqa: S608 - it has no text of a sender
+        f"UPDATE {table} SET component = {_quote(component_name)}"  # noqa: S608 - it has no text of a sender
         f" WHERE component = (SELECT component FROM {table} WHERE id = {row_id})"
+        f" AND component NOT IN ({known})"
     )
+
+
+def _quote(text: str) -> str:
+    return "'" + text.replace("'", "''") + "'"
 
 
 def _table_name(database: Database) -> str:

@@ -145,8 +145,8 @@ class PersonalDataEraser:
         return self._find([WAITING_PERSONAL_DATA]).waiting_ids
 
     def count_pending(self) -> int:
-        """Count the person's waiting commands and unsent messages."""
-        return self._find(_PENDING).rows.total()
+        """Count the person's incoming and waiting commands, and unsent messages."""
+        return self._find(_PENDING, self._incoming_rows()).rows.total()
 
     def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""

@@ -78,7 +78,8 @@ def erase_personal_data(
         if read_misaddressed_commands(actions.reader, actions.component.settings.component_name):
             click.echo(
                 "Incoming commands for an unknown component were not searched."
-                f" `{cli_program_name()} doctor` reports them when they are a minute old.",
+                f" `{cli_program_name()} doctor` names it when they are a minute old. Run `forget`"
+                " again with that name as COMPONENT_NAME.",
                 err=True,
             )
         if not findings.is_empty and not dry_run:
@@ -108,9 +109,9 @@ def erase_personal_data(
         click.echo(_describe_remaining_rows(aggregate_counts))
     if unsent_count:
         raise click.ClickException(
-            f"Messages that the relay has yet to send: {unsent_count}. Matching waiting commands"
-            " were cancelled, but nothing was erased. Run this command again when the messages"
-            " have been sent."
+            f"Messages that the relay has yet to send: {unsent_count}. That includes commands that"
+            " have arrived meanwhile. Matching incoming and waiting commands were cancelled, but"
+            " nothing else was erased. Run this command again when the messages have been sent."
         )
 
 

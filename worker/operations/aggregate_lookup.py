@@ -7,6 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId
+from domain.messages import Command
 from persistence.aggregates.reference import (
     AGGREGATE_ID_HEADER,
     AGGREGATE_KEY_PROPERTY,
@@ -135,6 +136,13 @@ def find_aggregate(component: Component, stored: StoredCommand) -> AggregateRefe
         command = decode_stored_command(component, stored).command if is_safe else None
         if command is None:
             return _aggregate_in_json(component, message_from_stored_command(stored))
+    return aggregate_of_command(component, command)
+
+
+def aggregate_of_command(
+    component: Component, command: Command | None
+) -> AggregateReference | None:
+    """Return the aggregate that a decoded command is for, if it has one."""
     aggregate = component.aggregate_for(command)
     aggregate_id = component.aggregate_id(command)
     if aggregate is None or aggregate_id is None:

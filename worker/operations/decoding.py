@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from domain.ids import is_derived_command_id
-from domain.messages import CancelCommand
+from domain.messages import CancelCommand, Command
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLetterView
 from persistence.stored_messages import StoredCommand
@@ -34,7 +34,16 @@ def decode_stored_command(component: Component, command: StoredCommand) -> Decod
 
 
 def upcast_body(component: Component, stored: StoredCommand) -> bytes:
-    """Return a stored command's JSON in its newest version, or else as it is.
+    """Return a stored command's JSON in its newest version, or else as it is."""
+    command = decode_old_version(component, stored)
+    if command is None:
+        return stored.body
+    _, _, body = component.codec.encode(command)
+    return body.encode()
+
+
+def decode_old_version(component: Component, stored: StoredCommand) -> Command | None:
+    """Decode a command that needs an upcaster. Return None for any other, or if that fails.
 
     Only the project's upcasters know the old names of the fields. They may end the process or hang,
     so a child process tries them first.
@@ -42,15 +51,11 @@ def upcast_body(component: Component, stored: StoredCommand) -> bytes:
     message = message_from_stored_command(stored)
     version = read_schema_version(message.headers)
     if not component.codec.has_upcaster(message.type or "", version or 0):
-        return stored.body
+        return None
     decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     if find_crashing_messages([message], decoder.decode, noop_heartbeat):
-        return stored.body
-    command = decoder.decode(message).command
-    if command is None:
-        return stored.body
-    _, _, body = component.codec.encode(command)
-    return body.encode()
+        return None
+    return decoder.decode(message).command
 
 
 def _inspect_stored_command(component: Component, command: StoredCommand) -> DecodedMessage:

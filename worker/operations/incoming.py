@@ -1,4 +1,4 @@
-"""Reads incoming commands for operators. No code of the project sees them."""
+"""Reads incoming commands for operators."""
 
 from functools import partial
 from uuid import UUID
@@ -8,7 +8,8 @@ from persistence.engine.database import Database
 from persistence.incoming.rows import IncomingRow
 from persistence.incoming.search import IncomingSearch
 from worker.component import Component
-from worker.operations.aggregate_lookup import find_aggregate
+from worker.operations.aggregate_lookup import aggregate_of_command, find_aggregate
+from worker.operations.decoding import decode_old_version
 from worker.processing.incoming import body_bytes_to_read, message_from_row
 from worker.processing.inspection import inspect_message
 
@@ -31,5 +32,7 @@ def is_incoming(component: Component, database: Database, command_id: UUID) -> b
 
 
 def _aggregate_of_row(component: Component, row: IncomingRow) -> AggregateReference | None:
-    message = message_from_row(row, correlation_headers=())
-    return find_aggregate(component, message.to_stored_command())
+    stored = message_from_row(row, correlation_headers=()).to_stored_command()
+    # In the JSON of an old version, the id could only be guessed.
+    command = decode_old_version(component, stored)
+    return aggregate_of_command(component, command) or find_aggregate(component, stored)

@@ -7,7 +7,7 @@ revision = "c032"
 down_revision = "c031"
 
 # Without default privileges, a worker could not use the new table, and would stop. So each
-# role that reads or writes the outbox may do the same with it.
+# role that reads the outbox may read it, and each that inserts into the outbox may change it.
 GRANT_LIKE_OUTBOX = """
     DO $$
     DECLARE
@@ -16,7 +16,7 @@ GRANT_LIKE_OUTBOX = """
     BEGIN
         FOR role_name, is_writer IN
             SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
-                bool_or(privilege_type <> 'SELECT')
+                bool_or(privilege_type = 'INSERT')
             FROM pg_class, aclexplode(relacl)
             WHERE oid = to_regclass('outbox') AND privilege_type IN ('SELECT', 'INSERT', 'DELETE')
             GROUP BY grantee

@@ -108,6 +108,16 @@ def test_misaddressed_rows_are_applied_after_the_advice_and_no_others(either_sys
     assert system.count("incoming_commands") == 2
 
 
+def test_the_advice_takes_nothing_from_a_component_that_has_followed_it_first(system: System):
+    other = start_other_component(system)
+    insert_rows(system, [row_of(system, create(), component=name) for name in ("shpo", other)])
+    make_rows_old(system)
+    (unknown,) = problems(system)
+    system.execute(f"UPDATE incoming_commands SET component = '{other}'")
+    follow_advice(system, unknown)
+    assert system.count("incoming_commands", f"component = '{other}'") == 2
+
+
 def test_a_component_is_unknown_a_day_after_its_last_report(system: System) -> None:
     other = start_other_component(system)
     system.stop("relay")
@@ -158,6 +168,9 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
     system = either_system
     command, foreign = create(), create()
     insert_rows(system, [row_of(system, create(), body=f"no JSON {command.command_id}")])
+    # Ids of version 7 begin with the time.
+    neighbours = [command.command_id[:8] + create().command_id[8:] for _ in range(30)]
+    insert_rows(system, [row_of(system, create(), body=each) for each in neighbours])
     insert_rows(system, [row_of(system, command), row_of(system, foreign, component="other")])
 
     def is_incoming(text: str) -> bool:
@@ -182,5 +195,5 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
         sampler = client.app.state.console.sampler
         sampler.take_sample()
         sampler._broker_probe.disconnect()
-        assert "Incoming commands not taken yet: 2. Oldest:" in client.get("/", headers=html).text
-    assert system.count("incoming_commands", "deliveries = 0") == 3
+        assert "Incoming commands not taken yet: 32. Oldest:" in client.get("/", headers=html).text
+    assert system.count("incoming_commands", "deliveries = 0") == 33

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import NullPool, create_engine, text
 
-from tests.support.foreign import create, update
+from tests.support.foreign import SentCommand, create, update
 from tests.support.incoming import insert, insert_rows, row_of
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -95,6 +95,29 @@ def test_one_aggregate_loses_its_rows_and_no_row_that_only_mentions_it(either_sy
     told = system.call("forget", thing, "--aggregate-type", "thing", "--yes")
     assert f"will be cancelled:\n  thing {thing}: 2\n" in told
     assert remaining_bodies(system) == [json.dumps(each.body) for each in others]
+
+
+def test_the_upcaster_tells_whose_a_row_of_an_old_version_is(system: System) -> None:
+    ann, bob = str(uuid4()), str(uuid4())
+    body = {"command_id": str(uuid4()), "copied_from": ann, "target": bob, "value": ""}
+    insert(system, [SentCommand("thing.UpdateValue", body)])
+    for thing, rows_left in ((ann, 1), (bob, 0)):
+        arguments = ("forget", thing, "--aggregate-type", "thing", "--yes")
+        system.call(*arguments, AGGREGATES="tests.sample.with_two_former_ids")
+        assert system.count("incoming_commands") == rows_left
+
+
+def test_a_row_that_is_committed_during_the_wait_is_not_called_forgotten(system: System) -> None:
+    insert(system, [create(headers={**TOMORROW, "user-id": NAME})])
+    system.start("consume")
+    wait_for(lambda: system.count("retries"), "the waiting command")
+    system.stop("consume")
+    forget = system.start("forget", NAME, "--yes", "--wait", "8")
+    wait_for(lambda: system.count("outbox"), "the outcome that it waits for")
+    insert(system, [update(str(uuid4()), NAME)])
+    system.start("relay")
+    assert forget.wait() == 1, forget.log()
+    assert (system.count("outbox"), system.count("incoming_commands")) == (0, 1)
 
 
 def test_rows_of_an_unknown_component_are_pointed_out(system: System) -> None:

@@ -3,7 +3,7 @@
 from persistence.engine.database import Database
 from persistence.incoming.status import build_missing_grant, build_readdressing
 from persistence.operations.status import WorkStatus, read_misaddressed_commands
-from persistence.processes.reports import ROLE_CONSUMER
+from persistence.processes.reports import ROLE_CONSUMER, read_known_components
 from persistence.processes.states import ProcessState
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -68,6 +68,7 @@ def report_misaddressed_commands(
     """Report each name that has old incoming commands, and belongs to no known component."""
     if (work.oldest_misaddressed or 0) <= MAX_INCOMING_DELAY_SECONDS:
         return
+    known_names = read_known_components(database)
     for command in read_misaddressed_commands(database, component_name)[:MAX_REPORTED_NAMES]:
         if command.age <= MAX_INCOMING_DELAY_SECONDS:
             return
@@ -80,6 +81,6 @@ def report_misaddressed_commands(
             f"{summary}: {command.component!r}.",
             "If that is another component, start it. If the commands are meant for this one, and"
             " should still be applied, correct the sender's COMPONENT_NAME, and then run"
-            f" `{build_readdressing(database, component_name, command.row_id)}`.",
+            f" `{build_readdressing(database, component_name, command.row_id, known_names)}`.",
             redacted_sentence=f"{summary}.",
         )
