@@ -64,7 +64,7 @@ class IncomingSearch:
         beginning = sa.func.substr(
             sa.cast(_columns.body, sa.Text), 1, MAX_CHARACTERS_SEARCHED_FOR_ID
         )
-        # All ways to write a UUID have its last twelve digits in one piece. The first may be a time.
+        # Each form of a UUID has its last twelve digits in one piece. The first may be a time.
         is_match = sa.func.lower(beginning).contains(command_id.hex[-12:])
         oldest = (
             sa.select(_columns.id, is_match.label("is_match"))

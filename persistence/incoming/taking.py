@@ -45,6 +45,11 @@ class IncomingReader:
         self._max_body_bytes = max_body_bytes
         self._mark = LowWaterMark(self._find_open_writers)
 
+    @property
+    def skips_deleted_rows(self) -> bool:
+        """Whether its searches begin at a mark, which a batch's own look does not have."""
+        return self._mark.value > 0
+
     def last_id(self) -> int | None:
         """Return the highest id among the committed rows, or None if there is no row."""
         # That query has no mark, so in an empty table it would pass all deleted rows.

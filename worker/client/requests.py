@@ -36,6 +36,7 @@ class Request:
         reply: The outcome, once it has arrived.
         error: The exception to raise in the caller's thread, if the request has failed.
         has_ended: Whether the request has succeeded or failed.
+        is_confirmed: Whether the broker has confirmed its command.
         is_abandoned: Its caller was cancelled, so it ends with the confirm in any case.
     """
 
@@ -50,6 +51,7 @@ class Request:
         self.reply: ReceivedMessage | None = None
         self.error: Exception | None = None
         self.has_ended = False
+        self.is_confirmed = False
         self.is_abandoned = False
 
     @cached_property
@@ -141,7 +143,7 @@ class OpenRequests:
 
 
 def _warn_if_abandoned(request: Request, reason: object) -> None:
-    if request.is_abandoned:
+    if request.is_abandoned and not request.is_confirmed:
         log.warning(
             "The broker has not confirmed %s %s, whose caller was cancelled. %s",
             request.message.type,

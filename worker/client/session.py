@@ -139,6 +139,7 @@ class Session:
                 self._retry_times[request] = monotonic() + REFUSED_COMMAND_RETRY_SECONDS
                 request.delay_reason = QUEUE_FULL_MESSAGE
             elif publication.confirmed and request.wants_outcome and not request.is_abandoned:
+                request.is_confirmed = True
                 request.delay_reason = _NO_OUTCOME_REASON
             elif publication.confirmed:
                 self._requests.succeed(request)

@@ -59,6 +59,7 @@ class Arrivals(Deliveries):
         self._is_used_until = -inf
         self._unsettled_row_count = 0
         self._is_turn_of_table = False
+        self._has_failed = False
         self._messages_behind_rows: list[DecodedMessage] = []
         self._must_look = False  # for rows that those messages have to wait for
 
@@ -70,7 +71,13 @@ class Arrivals(Deliveries):
         return max(0.0, self._poll_at - monotonic())
 
     @property
-    def holds_suspects(self) -> bool:
+    def is_urgent(self) -> bool:
+        # Each crash would bring suspects nearer to their limit. And a batch of waiting commands
+        # would end the outage, although the table still cannot be read.
+        return self._holds_suspects or self._has_failed
+
+    @property
+    def _holds_suspects(self) -> bool:
         return any(item.is_suspected_poison for item in self._messages_behind_rows)
 
     def poll_if_due(self) -> None:
@@ -92,12 +99,19 @@ class Arrivals(Deliveries):
 
     def take(self, limit: int) -> list[DecodedMessage]:
         """Take and decode the next messages, or the next rows."""
+        self._has_failed = True  # unless the next line returns
+        items = self._take_next(limit)
+        self._has_failed = False
+        return items
+
+    def _take_next(self, limit: int) -> list[DecodedMessage]:
         if not self._messages_behind_rows:
             if self._last_id is not None and (self._is_turn_of_table or not self._intake):
                 return self._take_rows(limit, self._last_id)
+            is_in_charge = self._is_in_charge()  # It may raise, which must lose no message.
             messages = super().take(limit)
             self._is_turn_of_table = True
-            if not (any(item.message.reply_to for item in messages) and self._is_in_charge()):
+            if not (is_in_charge and any(item.message.reply_to for item in messages)):
                 return messages
             if self._may_leave_look_to_batch(messages):
                 return [item._replace(yields_to_incoming=True) for item in messages]
@@ -138,7 +152,8 @@ class Arrivals(Deliveries):
     def _may_leave_look_to_batch(self, messages: MessageBatch) -> bool:
         # Suspects are stored by another kind of transaction, which does not look.
         has_suspects = any(item.is_suspected_poison for item in messages)
-        return monotonic() > self._is_used_until and not has_suspects
+        is_used = monotonic() < self._is_used_until or self._reader.skips_deleted_rows
+        return not (is_used or has_suspects)
 
     def _take_rows(self, limit: int, last_id: int) -> list[DecodedMessage]:
         if self._unsettled_row_count:  # They would be read again.
@@ -152,7 +167,7 @@ class Arrivals(Deliveries):
         if not rows:
             return []
         # These rows are only stored, so that the suspects get there without another crash.
-        is_before_suspects = self.holds_suspects
+        is_before_suspects = self._holds_suspects
         deliveries = [
             Delivery(
                 row.id,

@@ -158,7 +158,7 @@ class Batcher:
             return self._from_waiting if waiting_has_work else None
         if self._recovering:  # A recovery is not interrupted while it has commands left.
             return self._recovering
-        if self._deliveries.holds_suspects:  # Each crash would bring them nearer to their limit.
+        if self._deliveries.is_urgent:
             return self._from_queue
         if self._scheduler.owes_rows or self._waiting_lead_seconds < 0:
             return self._from_waiting

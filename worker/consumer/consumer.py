@@ -159,9 +159,11 @@ class Consumer:
         if not self._takeover.take_lock(broker):
             return False
         settings = self._settings
-        database = self._component.database
-        reader = open_reader(database, settings.component_name, settings.max_message_bytes)
-        reader.check_first_rows(settings.batch_size)
+        # Most parallel consumers take no rows, and can work meanwhile.
+        if settings.keeps_order or self._database_outage.seconds:
+            database = self._component.database
+            reader = open_reader(database, settings.component_name, settings.max_message_bytes)
+            reader.check_first_rows(settings.batch_size)
         return True
 
     def _mark_previous_consumer_inactive(self) -> None:

@@ -192,8 +192,8 @@ class Deliveries:
         return inf
 
     @property
-    def holds_suspects(self) -> bool:
-        """Whether messages that have come back twice wait for other commands to be stored."""
+    def is_urgent(self) -> bool:
+        """Whether no waiting command may run before the next `take`."""
         return False
 
     def poll_if_due(self) -> None:

@@ -143,12 +143,17 @@ class Processor:
         Raises:
             IncomingFirst: A command of the batch has `yields_to_incoming`, and must wait.
         """
-        with self._counting_crashes(batch) as decoded:
-            return self._run_with_savepoint_fallback(decoded, lock_policy)
+        with self._counting_crashes(batch) as decoded, self._batch_span(batch):
+            try:
+                return self._run_with_savepoint_fallback(decoded, lock_policy)
+            except IncomingFirst as reason:
+                if reason.error:
+                    raise
+        raise IncomingFirst  # outside of the span, which would count it as an error
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
-        with self._counting_crashes(batch) as decoded:
+        with self._counting_crashes(batch) as decoded, self._batch_span(batch):
             return self._run_with_savepoint_fallback(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
@@ -227,16 +232,14 @@ class Processor:
         a savepoint for each command.
         """
         decide = decisions.decide_command
-        headers = (item.message.headers for item in batch)
-        with self._component.tracing.batch_span(self._settings.command_queue, headers):
-            with self._unit_of_work(batch) as unit:
-                try:
-                    return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
-                except SavepointsRequired as error:
-                    log.debug("again, with savepoints", commands=len(batch), because=str(error))
-            with self._unit_of_work(batch) as unit:
-                unit.use_savepoints()
+        with self._unit_of_work(batch) as unit:
+            try:
                 return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
+            except SavepointsRequired as error:
+                log.debug("again, with savepoints", commands=len(batch), because=str(error))
+        with self._unit_of_work(batch) as unit:
+            unit.use_savepoints()
+            return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
 
     def _run_transaction(
         self,
@@ -437,6 +440,10 @@ class Processor:
             yield item
             if monotonic() > deadline:
                 return
+
+    def _batch_span(self, batch: MessageBatch) -> AbstractContextManager[object]:
+        headers = (item.message.headers for item in batch)
+        return self._component.tracing.batch_span(self._settings.command_queue, headers)
 
     def _command_span(self, item: DecodedMessage) -> AbstractContextManager[object]:
         tracing = self._component.tracing

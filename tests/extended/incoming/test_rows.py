@@ -226,16 +226,27 @@ def test_a_locked_row_is_an_outage_in_which_messages_stay_in_the_queue(system):
     settings = {"AMQP_URL": f"{system.amqp_url}?heartbeat=3"}  # which shortens the wait for a lock
     consumer = system.start("consume", module="tests.support.short_timeouts", **settings)
     consumer.wait_for_log("consuming")
+    times = [datetime.now(UTC) + timedelta(seconds=number / 2) for number in range(4, 140)]
+    insert(system, [create(headers={"deliver-at": time.isoformat()}) for time in times])
+    wait_for(lambda: not system.count("incoming_commands"), "the dated commands")
     with create_engine(system.database_url, poolclass=NullPool).begin() as operator:
         with system.locked("inbox"):  # Meanwhile the consumer cannot settle the row.
             insert(system, [create()])
             operator.execute(text("SELECT FROM incoming_commands FOR UPDATE"))
         system.sender().send([create(reply_to=replies.queue)])
         consumer.wait_for_log("gave back", 60)
+        assert system.count("retries"), "deadlines have kept falling due"
         wait_for(system.waiting, "the message in the queue")
         hold(4, lambda: system.waiting() == 1)
     wait_for(lambda: replies.heard, "the reply", 60)
-    assert (system.count("sample_things"), system.count("dead_letters")) == (2, 0)
+    assert system.count("incoming_commands") == system.count("dead_letters") == 0
+
+
+def test_a_locked_row_keeps_no_parallel_consumer_from_starting(system):
+    insert(system, [create()])
+    with create_engine(system.database_url, poolclass=NullPool).begin() as operator:
+        operator.execute(text("SELECT FROM incoming_commands FOR UPDATE"))
+        system.start("consume", SINGLE_ACTIVE_CONSUMER="false").wait_for_log("consuming")
 
 
 def test_a_call_waits_for_the_rows_behind_one_that_is_deleted_as_it_is_taken(system):
