@@ -95,7 +95,7 @@ class IncomingReader:
 
 
 class IncomingStore:
-    """What one transaction does with incoming commands. Methods may raise `PersistenceError`."""
+    """Finds, locks and deletes rows in a transaction. Methods may raise `PersistenceError`."""
 
     def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction

@@ -26,7 +26,7 @@ DEFAULT_TIMEOUT_SECONDS = 30.0
 
 
 class OwnComponent(NamedTuple):
-    """What a client knows of the component whose code the program has."""
+    """The settings and the encoder of the component that the program has imported."""
 
     settings: Settings
     encoder: CommandEncoder

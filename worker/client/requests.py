@@ -73,7 +73,7 @@ class OpenRequests:
         self.is_closed = False
         # Reentrant, because the garbage collector may close the client in a thread that holds it.
         self._lock = RLock()
-        self._requests: dict[Request, Callable[[], None]] = {}  # with what wakes each caller
+        self._requests: dict[Request, Callable[[], None]] = {}  # each with its `wake_caller`
         self._next_give_up_at = inf
 
     def add(self, request: Request, wake_caller: Callable[[], None]) -> None:

@@ -86,7 +86,7 @@ class Arrivals(Deliveries):
             return
         # A later end would keep messages waiting for rows that have come after them.
         if self._last_id is None and not self._messages_behind_rows:
-            self._look()
+            self._find_last_id()
         interval = MIN_INTERVAL_TO_DURATION_RATIO * (monotonic() - started_at)
         interval = min(max(interval, POLL_INTERVAL_SECONDS), MAX_POLL_INTERVAL_SECONDS)
         self._poll_at = started_at + interval
@@ -118,7 +118,7 @@ class Arrivals(Deliveries):
             self._messages_behind_rows = messages
             self._must_look = True
         if self._must_look:
-            self._look()
+            self._find_last_id()
             self._must_look = False
         if self._last_id is not None:
             return self._take_rows(limit, self._last_id)
@@ -144,7 +144,7 @@ class Arrivals(Deliveries):
         self._unsettled_row_count -= len(items) - len(messages)
         super().acknowledge(messages)
 
-    def _look(self) -> None:
+    def _find_last_id(self) -> None:
         self._last_id = self._reader.last_id() if self._is_in_charge() else None
         if self._last_id is not None:
             self._is_used_until = monotonic() + UNUSED_AFTER_SECONDS
