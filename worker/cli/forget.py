@@ -79,7 +79,7 @@ def erase_personal_data(
             click.echo(
                 "Incoming commands for an unknown component were not searched."
                 f" `{cli_program_name()} doctor` names it when they are a minute old. Run `forget`"
-                " again with that name as COMPONENT_NAME.",
+                " again with that name as COMPONENT_NAME, or delete those rows by SQL.",
                 err=True,
             )
         if not findings.is_empty and not dry_run:

@@ -159,7 +159,7 @@ class Consumer:
         if not self._takeover.take_lock(broker):
             return False
         settings = self._settings
-        # Most parallel consumers take no rows, and can work meanwhile.
+        # A parallel consumer may never take a row, so it checks only after an outage of its own.
         if settings.keeps_order or self._database_outage.seconds:
             database = self._component.database
             reader = open_reader(database, settings.component_name, settings.max_message_bytes)

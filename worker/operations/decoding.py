@@ -10,7 +10,7 @@ from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import FROM_SENDER
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
-from worker.amqp.wire import message_from_stored_command
+from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.dispatch import noop_heartbeat
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
@@ -42,6 +42,11 @@ def upcast_body(component: Component, stored: StoredCommand) -> bytes:
     return body.encode()
 
 
+def needs_upcaster(component: Component, message: ReceivedMessage) -> bool:
+    version = read_schema_version(message.headers)
+    return component.codec.has_upcaster(message.type or "", version or 0)
+
+
 def decode_old_version(component: Component, stored: StoredCommand) -> Command | None:
     """Decode a command that needs an upcaster. Return None for any other, or if that fails.
 
@@ -49,8 +54,7 @@ def decode_old_version(component: Component, stored: StoredCommand) -> Command |
     so a child process tries them first.
     """
     message = message_from_stored_command(stored)
-    version = read_schema_version(message.headers)
-    if not component.codec.has_upcaster(message.type or "", version or 0):
+    if not needs_upcaster(component, message):
         return None
     decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     if find_crashing_messages([message], decoder.decode, noop_heartbeat):

@@ -100,8 +100,9 @@ def test_one_aggregate_loses_its_rows_and_no_row_that_only_mentions_it(either_sy
 def test_the_upcaster_tells_whose_a_row_of_an_old_version_is(system: System) -> None:
     ann, bob = str(uuid4()), str(uuid4())
     body = {"command_id": str(uuid4()), "copied_from": ann, "target": bob, "value": ""}
-    insert(system, [SentCommand("thing.UpdateValue", body)])
-    for thing, rows_left in ((ann, 1), (bob, 0)):
+    undecided = body | {"value": None}
+    insert(system, [SentCommand("thing.UpdateValue", each) for each in (body, undecided)])
+    for thing, rows_left in ((ann, 2), (bob, 1)):
         arguments = ("forget", thing, "--aggregate-type", "thing", "--yes")
         system.call(*arguments, AGGREGATES="tests.sample.with_two_former_ids")
         assert system.count("incoming_commands") == rows_left
