@@ -7,6 +7,8 @@ from itertools import product
 from benchmarks.backlog import backlog
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
+from benchmarks.handlers import measure as handlers
+from benchmarks.handlers.cases import HANDLER_CASES, HandlerCase
 from benchmarks.latency import LOADS, latency
 from benchmarks.orders.measure import OrderMeasurement, measure_backlog, measure_latency
 from benchmarks.orders.systems import ORDER_SYSTEMS
@@ -62,6 +64,25 @@ class Parts:
 
     def sqlite(self) -> None:
         self.throughput(ON_SQLITE, self.settings.rounds)
+
+    def handlers(self) -> None:
+        """Compare the handlers that the manual teaches with the plain one, and with dramatiq."""
+        runs = list(product(range(1, self.settings.rounds + 1), HANDLER_CASES))
+        with self.screen.part("handlers", len(runs)):
+            for number, case in runs:
+                self._handler_case(f"{number}: {case.handler}, rejections: {case.rejections}", case)
+
+    def _handler_case(self, label: str, case: HandlerCase) -> None:
+        figures = self.results.handlers.setdefault(case, handlers.CaseMeasurements())
+        with self.screen.run(label, handlers.COMMAND_COUNT) as progress:
+            figures.cpu_seconds.append(handlers.measure_cpu(case, self.servers, progress))
+            figures.rates.append(handlers.measure_rate(case, self.servers, progress))
+            if case == case.for_peer:
+                figures.peer_rates.append(handlers.measure_peer_rate(case, self.servers, progress))
+        microseconds = figures.cpu_seconds[-1] * 1e6
+        self.screen.say(
+            f"{label}: {figures.rates[-1]:,.0f} commands/s, {microseconds:.0f} µs of CPU"
+        )
 
     def deadlines(self) -> None:
         """Compare commands that each set a deadline with the same commands without one."""

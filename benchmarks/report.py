@@ -8,6 +8,7 @@ from rich.box import SIMPLE
 from rich.table import Table
 
 from benchmarks.constants import THREAD_COUNT
+from benchmarks.handlers.cases import Handler, HandlerCase, Rejections
 from benchmarks.latency import LOADS
 from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.orders.systems import PGQUEUER
@@ -49,6 +50,8 @@ def sheets(results: Results) -> Iterator[Sheet]:
     if measured := [name for name in DEADLINE_SYSTEMS if name in results.throughput]:
         title = "Commands that each set a deadline; ratios to the same without one"
         yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
+    if results.handlers:
+        yield _handlers(results)
     if results.tasks:
         yield _tasks(results)
     if results.orders:
@@ -78,6 +81,19 @@ def _system(results: Results, name: str, base: float | None) -> list[str]:
         f"{ratios[1]:.2f} to {ratios[2]:.2f}" if ratios else "-",
         *(f"{results.cpu(name, role) or 0:.2f}" for role in _ROLES),
     ]
+
+
+def _handlers(results: Results) -> Sheet:
+    plain_cpu = median(results.handlers[HandlerCase(Handler.PLAIN, Rejections.NONE)].cpu_seconds)
+    lines = []
+    for case, figures in results.handlers.items():
+        rate = median(figures.rates)
+        peer_rate = median(results.handlers[case.for_peer].peer_rates)
+        cpu = median(figures.cpu_seconds)
+        rate_cells = f"{rate:,.0f}", f"{peer_rate:,.0f}", f"{rate / peer_rate:.1f}"
+        lines.append([*case, *rate_cells, f"{cpu * 1e6:.0f}", f"{cpu / plain_cpu:.2f}"])
+    header = ["handler", "rejections", "commands/s", "dramatiq", "ratio", "CPU µs", "to plain"]
+    return Sheet("Handlers, with the CPU of consumer and PostgreSQL for a command", header, lines)
 
 
 def _tasks(results: Results) -> Sheet:

@@ -4,6 +4,8 @@ from dataclasses import dataclass, field
 from statistics import median
 
 from benchmarks.growth import Case
+from benchmarks.handlers.cases import HandlerCase
+from benchmarks.handlers.measure import CaseMeasurements
 from benchmarks.latency import Latency
 from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.systems import PEERS
@@ -20,6 +22,7 @@ class Results:
 
     throughput: dict[str, list[Measurement]] = field(default_factory=dict)
     latency: dict[tuple[str, str, float], list[Latency]] = field(default_factory=dict)
+    handlers: dict[HandlerCase, CaseMeasurements] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
     orders: dict[str, list[OrderMeasurement]] = field(default_factory=dict)
     scaling: dict[tuple[str, int], list[float]] = field(default_factory=dict)

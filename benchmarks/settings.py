@@ -1,7 +1,7 @@
 import os
 from dataclasses import dataclass
 
-DEFAULT_PARTS = ("throughput", "sqlite", "deadlines", "tasks", "orders", "scaling")
+DEFAULT_PARTS = ("throughput", "sqlite", "handlers", "deadlines", "tasks", "orders", "scaling")
 PARTS = (*DEFAULT_PARTS, "latency", "growth", "startup")
 
 

@@ -45,20 +45,25 @@ def _peer(
     *arguments: str,
     ready: str,
     processes: int = 1,
-    own_messages: bool = False,
+    app: str | None = None,
     environment: dict[str, str] | None = None,
 ) -> System:
+    """Describe a peer. `app` is the module that also loads its queue, if it has own messages."""
     folder = programs(name)
     program = Program(role="consumer", arguments=(str(folder / name), *arguments), ready=ready)
-    loader = (str(folder / "python"), "-m", f"benchmarks.peers.{name}_app")
     return System(
         name=name,
         programs=(program,) * processes,
         environment=environment or {},
         in_order=False,  # they publish after the commit, from several threads or processes
         peer=name,
-        loader=loader if own_messages else (),
+        loader=(str(folder / "python"), "-m", app) if app else (),
     )
+
+
+def _dramatiq(app: str, threads: int) -> System:
+    arguments = (app, "--processes=2", f"--threads={threads}")
+    return _peer("dramatiq", *arguments, ready="Worker process is ready", app=app)
 
 
 CONSUMER = _python("consumer", "worker", "consume", ready='"consuming"')
@@ -81,20 +86,13 @@ _ALL = (
     System(name="plain pika", programs=(_plain,), first_in_first_out=True),
     # The peers, each in the fastest of the configurations that were tried.
     System(name="plain pika x12", programs=(_plain,) * 12, in_order=False),
-    _peer(
-        "dramatiq",
-        "benchmarks.peers.dramatiq_app",
-        "--processes=2",
-        "--threads=32",
-        ready="Worker process is ready",
-        own_messages=True,
-    ),
+    _dramatiq("benchmarks.peers.dramatiq_app", threads=32),
     _peer(
         "celery",
         *("-A", "benchmarks.peers.celery_app", "worker", "--loglevel=info"),
         *("--concurrency=8", "--without-gossip", "--without-mingle"),
         ready=" ready.",
-        own_messages=True,
+        app="benchmarks.peers.celery_app",
     ),
     _peer("faststream", "run", "benchmarks.peers.faststream_app:app", "--workers=2", ready="ready"),
     _peer(
@@ -117,6 +115,7 @@ _ALL = (
     ),
 )
 SYSTEMS = {system.name: system for system in _ALL}
+DRAMATIQ_WITH_SQLALCHEMY = _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", threads=32)
 
 OURS = ("ours-1", "ours-2")
 """As it is by default: one consumer, in order. Then two in parallel, without order."""

@@ -39,7 +39,14 @@ def throughput(
 
 
 def empty_queue(here: Stage, progress: Progress) -> Measurement:
-    """Measure on a stage that is set: from the start signal to the last event at the subscriber."""
+    """Measure on a stage that is set, and verify the run."""
+    measurement = run_to_last_event(here, progress)
+    here.verify()
+    return measurement
+
+
+def run_to_last_event(here: Stage, progress: Progress) -> Measurement:
+    """Measure from the start signal to the last event at the subscriber."""
     here.preload()
     with here.processes() as processes:
         with here.database.gate():
@@ -51,7 +58,6 @@ def empty_queue(here: Stage, progress: Progress) -> Measurement:
         resident = Counter[str]()
         for process in processes:
             resident[process.role] += memory(process.pid)
-    here.verify()
     cpu = {role: after[role] - before[role] for role in after}
     return Measurement(seconds, len(here.workload), cpu, dict(resident))
 

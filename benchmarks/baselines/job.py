@@ -18,6 +18,7 @@ import psycopg
 # One round trip and no second wait for the disk; a peer without this would be slower.
 DELETE = "BEGIN; SET LOCAL synchronous_commit = off; DELETE FROM outbox WHERE id = {}; COMMIT"
 
+SELECT_KNOWN = "SELECT 1 FROM inbox WHERE component = 'bench' AND command_id = %s"
 STORED = "type, body, message_id, correlation_id, timestamp, headers"
 
 Statement = tuple[str, tuple[Any, ...]]
@@ -85,8 +86,7 @@ def statements(command: dict[str, Any]) -> Generator[Statement, Row, Event | Non
     value = command["value"]
     if not isinstance(value, str):
         raise TypeError("the value is not a string")
-    known = "SELECT 1 FROM inbox WHERE component = 'bench' AND command_id = %s"
-    if (yield known, (command_id,)):
+    if (yield SELECT_KNOWN, (command_id,)):
         return None
     row = yield "SELECT version FROM entities WHERE id = %s FOR UPDATE", (entity_id,)
     if row is None:
@@ -95,18 +95,26 @@ def statements(command: dict[str, Any]) -> Generator[Statement, Row, Event | Non
     event = new_event(command_id, entity_id, value, version)
     update = "UPDATE entities SET value = %s, version = %s WHERE id = %s"
     yield update, (value, version, entity_id)
-    stored = yield (
-        f"INSERT INTO outbox (component, aggregate_id, {STORED})"
-        " VALUES ('bench', %s, %s, %s, %s, %s, %s, %s) RETURNING id",
-        (entity_id, *event.stored),
-    )
-    yield (
-        "INSERT INTO inbox (component, command_id, digest, status, attempt, outcome, recorded_at)"
-        " VALUES ('bench', %s, %s, 'applied', 1, %s, now())",
-        (command_id, digest(command), event.body.decode()),
-    )
+    stored = yield outbox_insert(command, event)
+    yield inbox_insert(command, event, "applied")
     assert stored is not None
     return replace(event, row=stored[0])
+
+
+def outbox_insert(command: dict[str, Any], event: Event) -> Statement:
+    return (
+        f"INSERT INTO outbox (component, aggregate_id, {STORED})"
+        " VALUES ('bench', %s, %s, %s, %s, %s, %s, %s) RETURNING id",
+        (UUID(command["entity_id"]), *event.stored),
+    )
+
+
+def inbox_insert(command: dict[str, Any], event: Event, status: str) -> Statement:
+    return (
+        "INSERT INTO inbox (component, command_id, digest, status, attempt, outcome, recorded_at)"
+        " VALUES ('bench', %s, %s, %s, 1, %s, now())",
+        (UUID(command["command_id"]), digest(command), status, event.body.decode()),
+    )
 
 
 def digest(command: dict[str, Any]) -> str:

@@ -8,7 +8,7 @@ from pathlib import Path
 _HOME = Path(__file__).parents[2] / ".bench"
 
 PACKAGES = {
-    "dramatiq": ["dramatiq[rabbitmq]==2.2.1"],
+    "dramatiq": ["dramatiq[rabbitmq]==2.2.1", "sqlalchemy>=2.1,<2.2"],
     "celery": ["celery==5.7.0", "pika>=1.4,<2"],
     "faststream": ["faststream[rabbit,cli]==0.7.8", "psycopg-pool>=3.3,<4"],
     "nameko": ["nameko==2.14.1"],

@@ -5,6 +5,7 @@ import threading
 from typing import Any
 
 import pika
+import psycopg
 
 from benchmarks.baselines import job
 from benchmarks.baselines.plain_pika import publish
@@ -17,13 +18,19 @@ def work(command: dict[str, Any]) -> None:
     if not hasattr(_local, "database"):
         # One connection a thread: neither a transaction nor a pika connection can be shared.
         _local.database = job.connect()
+    event = job.apply(_local.database, command)
+    if event is not None:
+        publish_and_delete(_local.database, event)
+
+
+def publish_and_delete(database: psycopg.Connection[Any], event: job.Event) -> None:
+    """Publish a committed event with a confirm, and delete its row of the outbox."""
+    if not hasattr(_local, "channel"):
         _local.broker = pika.BlockingConnection(pika.URLParameters(os.environ["AMQP_URL"]))
         _local.channel = _local.broker.channel()
         _local.channel.confirm_delivery()
-    event = job.apply(_local.database, command)
-    if event is not None:
-        publish(_local.channel, f"{os.environ['COMPONENT_NAME']}.events", event)
-        job.published(_local.database, event)
+    publish(_local.channel, f"{os.environ['COMPONENT_NAME']}.events", event)
+    job.published(database, event)
 
 
 def commands() -> list[str]:

@@ -1,0 +1,1 @@
+"""The handlers that the manual teaches, beside dramatiq doing the same work."""
