@@ -1,7 +1,7 @@
 """The unit of work: one transaction for a batch of commands, each of which can fail alone."""
 
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import datetime
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -60,7 +60,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     The changes of the aggregates, the inbox and the outbox are committed together or not at all.
     The worker creates and commits the unit of work. A project receives it in the factory of a
-    listener or a dependency, and uses `session` to run its own SQL in the same transaction.
+    listener or a dependency. It adds rows by `insert`, and runs other SQL through `session`.
 
     It is a context manager: leaving the block without `commit` rolls back. Every method that reads
     or writes may raise a `PersistenceError`.
@@ -76,6 +76,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             factory is called once for a whole batch.
         follow_ups: The follow-ups that the current command has scheduled, not yet encoded.
         uses_savepoints: Whether each command runs in a savepoint.
+        writes_each_command: Whether each command is also written whole inside its savepoint.
+        needed_savepoints: Whether a command's savepoint has done what memory could not have.
         inbox: The record of the commands that were processed.
         outbox: The messages to publish after the commit.
         incoming: The rows of the commands that applications have sent in their transactions.
@@ -88,8 +90,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         def record_deposits(unit_of_work: UnitOfWork) -> Listener:
             def on_event(event: Event) -> None:
                 if isinstance(event, Account.Deposited):
-                    insert = deposits.insert().values(event_id=event.event_id)
-                    unit_of_work.session.execute(insert)
+                    unit_of_work.insert(deposits, {"event_id": event.event_id})
 
             return on_event
         ```
@@ -108,7 +109,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._alive = alive
         self._transaction = Transaction(database)
         self._session: UnitOfWorkSession | None = None
-        self.uses_savepoints = False
+        self.uses_savepoints = self.writes_each_command = self.needed_savepoints = False
         self._is_written = False
         self._batch_time: datetime | None = None
         self._build_context: Callable[[], CommandContext] | None = None
@@ -143,14 +144,39 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def session(self) -> UnitOfWorkSession:
         """The SQLAlchemy session for a handler's or listener's own SQL in this transaction.
 
-        If a command fails, its writes through the session are undone with it. Queries do not see
+        If a command fails, its writes through the session are undone with it. Queries may not see
         the changes that this batch makes to aggregates, because those are written at the end.
         Calling `commit` or `rollback` on the session raises a `RuntimeError`, and so does a `SET`
         statement without `LOCAL`.
+
+        Undoing a write needs a savepoint for each command, which is slow. A command that has only
+        read needs none. A read is a `select` without SQL text or a writing CTE. It calls only
+        common functions such as `count`, `sum` and `coalesce`, and loads no ORM object.
         """
         if self._session is None:
-            self._session = UnitOfWorkSession(self._transaction)
+            self._session = UnitOfWorkSession(self._transaction, self._identity_maps.values())
         return self._session
+
+    def insert(self, table: Table | type[Any], values: Mapping[str, Any]) -> None:
+        """Add a row to a table. This is much faster than an INSERT through `session`.
+
+        The rows of a batch are written together after its aggregates, so they may refer to a new
+        one. The types and defaults of the columns apply. A row is undone with its command, or with
+        the `begin_nested()` around it. One that the database refuses fails only its command.
+
+        SQL sees the rows as if they had been inserted at once: they are written before each use of
+        `session`, except a read of other tables. **A read of a view does not see them,** unless
+        `session.flush()` comes first. The same holds for what their triggers write.
+
+        Args:
+            table: A `Table`, or a mapped class without inheritance.
+            values: The values by the names of the columns, or of the class's attributes.
+
+        Raises:
+            TypeError: `table` is neither, or a value is an SQL expression.
+            ValueError: The table has no column for a value.
+        """
+        self.session.delayed.rows.add(table, values)
 
     @property
     def retries(self) -> WaitingCommandStore:
@@ -158,7 +184,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         return self.waiting
 
     def use_savepoints(self) -> None:
-        """Undo failed commands with savepoints: slower than in memory, but always possible."""
+        """Run and write each command in a savepoint: slow, but it isolates every failure."""
+        self.uses_savepoints = self.writes_each_command = True
+
+    def use_light_savepoints(self) -> None:
+        """Run each command in a savepoint, but still update plain aggregates together."""
         self.uses_savepoints = True
 
     def now(self) -> datetime:
@@ -225,58 +255,89 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             A context manager that undoes the command's changes if its block raises.
 
         Raises:
-            SavepointsRequired: From the block, if savepoints are off and the changes cannot be
-                undone in memory.
-            CommandRefused: From the block, if savepoints are on and the database rejected the
-                command's writes.
+            SavepointsRequired: From the block, if the command cannot be undone, or the database
+                may have rejected its writes only because of other commands.
+            CommandRefused: From the block, if the database rejected the command's writes after
+                `use_savepoints`.
         """
         self._build_context = build_context
         self._saved_events.clear()
         self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
             identity_map.begin_command()
+        if self.uses_savepoints:
+            return self._run_command_in_savepoint()
         if self._session:
             self._session.begin_command()
-        return (
-            self._run_command_in_savepoint()
-            if self.uses_savepoints
-            else _UndoOnError(self._undo_command_in_memory)
-        )
+        return _Command(self._end_command, self._undo_command_in_memory)
+
+    def _end_command(self) -> None:
+        """Keep the changes of a command that has succeeded without a savepoint."""
+        if self._session is None:
+            return
+        # A failed flush has rolled back the transaction, also if the handler has caught its error.
+        if self._session.delayed.needs_savepoints or not self._session.is_active:
+            raise errors.LightSavepointsRequired("The command's SQL depends on earlier commands.")
+        if self._session.has_objects:
+            with _translate_write_errors():
+                self._session.delayed.end_command()
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised, without using the database."""
-        _rejection_from_database_error(error)
-        session_may_have_changed = self._session is not None and self._session.may_have_changed
-        if session_may_have_changed or not all(
-            identity_map.is_undoable for identity_map in self._identity_maps.values()
-        ):
-            raise errors.SavepointsRequired(
+        if _rejection_from_database_error(error) and self._session:
+            raise errors.SavepointsRequired("The database has refused a statement.") from error
+        if not self._is_undoable_in_memory():
+            raise errors.LightSavepointsRequired(
                 f"The command cannot be undone in memory: {type(error).__name__}."
             ) from error
         self._saved_events.clear()
+        if self._session:
+            self._session.delayed.rows.undo_command()
         for identity_map in self._identity_maps.values():
             identity_map.undo_command()
+
+    def _is_undoable_in_memory(self) -> bool:
+        if self._session and self._session.may_have_changed:
+            return False
+        return all(identity_map.is_undoable for identity_map in self._identity_maps.values())
 
     @contextmanager
     def _run_command_in_savepoint(self) -> Iterator[None]:
         """Run a command in a savepoint, and write its changes before the savepoint ends."""
         try:
             with self.session.begin_nested():
-                self.session.connection()  # SQLAlchemy sends the SAVEPOINT only now.
-                yield
-                with _translate_write_errors():
-                    for identity_map in self._identity_maps.values():
-                        identity_map.write_command()
-                    self.session.flush()
-                    self._check_versions(errors.StatementRefused)
+                self.session.begin_command()
+                try:
+                    yield
+                    self._write_command()
+                except Exception:
+                    self.needed_savepoints |= not self._is_undoable_in_memory()
+                    raise
         except Exception as error:
             refusal = _rejection_from_database_error(error)
+            if refusal and not self.writes_each_command:
+                raise errors.SavepointsRequired("The database has refused a statement.") from error
             self._saved_events.clear()
             for identity_map in self._identity_maps.values():
                 identity_map.undo_command(to_savepoint=True)
             if refusal:
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
             raise
+
+    def _write_command(self) -> None:
+        if not self.session.is_active:
+            raise errors.StatementRefused(
+                "A flush has failed, and the handler has gone on. To catch such an error, flush"
+                " inside `with session.begin_nested():`."
+            )
+        with _translate_write_errors():
+            with self.session.delayed.writing_aggregates():
+                for identity_map in self._identity_maps.values():
+                    if self.writes_each_command:
+                        identity_map.write_command()
+                    else:
+                        identity_map.write_command_lightly()
+            self._check_versions(errors.StatementRefused)
 
     def saved_events(self) -> list[SavedEvent]:
         """Return the events of the current command, in the order in which they were saved."""
@@ -337,10 +398,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """
         self._is_written = True
         small_write = self._run_write_step(self._take_small_write)
-        for identity_map in self._identity_maps.values():
-            self._run_write_step(identity_map.write)  # all but the rows of `small_write`
-        if self._session:
-            self._run_write_step(self._session.flush)
+        writing = self._session.delayed.writing_aggregates() if self._session else nullcontext()
+        with _translate_write_errors(), writing:
+            for identity_map in self._identity_maps.values():
+                self._run_write_step(identity_map.write)  # all but the rows of `small_write`
         self._write_buffers(small_write)
         with _translate_write_errors():
             self._check_versions(errors.SavepointsRequired)
@@ -406,15 +467,18 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             ) from None
 
 
-class _UndoOnError(AbstractContextManager[None]):
-    """A context manager that calls `undo` if its block raises; faster than `contextmanager`."""
+class _Command(AbstractContextManager[None]):
+    """Calls `end` after its block, or `undo` if that raises. It is faster than `contextmanager`."""
 
-    def __init__(self, undo: Callable[[Exception], None]) -> None:
-        self._undo_in_memory = undo
+    def __init__(self, end: Callable[[], None], undo: Callable[[Exception], None]) -> None:
+        self._end = end
+        self._undo = undo
 
     def __exit__(self, kind: object, error: object, traceback: object) -> None:
-        if isinstance(error, Exception):
-            self._undo_in_memory(error)
+        if error is None:
+            self._end()
+        elif isinstance(error, Exception):
+            self._undo(error)
 
 
 def _rejection_from_database_error(error: Exception) -> errors.PersistenceError | None:

@@ -1,7 +1,7 @@
 """The identity map for DTOs that are plain columns of one table."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from copy import deepcopy
 from decimal import Decimal
 from functools import cache
@@ -15,7 +15,6 @@ from domain.ids import AggregateId
 from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
-    IMMUTABLE_TYPES,
     IdentityMap,
     TrackedAggregate,
     aggregate_id_column,
@@ -26,7 +25,8 @@ from persistence.aggregates.unknown_parts import (
     merge_fields_with_stored_json,
     original_json_by_field,
 )
-from persistence.columns import ExactDecimal
+from persistence.columns import ExactDecimal, ValueObject
+from persistence.columns.copies import IMMUTABLE_TYPES, copy_value_object
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
 from persistence.engine.queries import ColumnInListCondition
@@ -47,6 +47,7 @@ class ColumnsMap(IdentityMap[D]):
         mapper: Mapper[D] = sa.inspect(self._dto_class)
         self._table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
         self._column_keys = _column_keys_by_field(self._dto_class)
+        self._copy_functions = _copy_functions_of_fields(self._dto_class)
         # The DTOs belong to no ORM session, so nothing flushes them implicitly.
         self._new_instance = mapper.class_manager.new_instance
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
@@ -97,12 +98,16 @@ class ColumnsMap(IdentityMap[D]):
         return tuple([attributes.get(name) for name in self._column_keys])
 
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
+        values = vars(dto)
         return tuple(
             [
-                value if isinstance(value, IMMUTABLE_TYPES) else deepcopy(value)
-                for value in self._field_values(dto)
+                value if isinstance(value := values.get(name), IMMUTABLE_TYPES) else copy(value)
+                for name, copy in self._copy_functions
             ]
         )
+
+    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
+        return not is_same_value(state, self._field_values(dto))
 
     def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         for name, value in zip(self._column_keys, state, strict=True):
@@ -114,6 +119,9 @@ class ColumnsMap(IdentityMap[D]):
 
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
+
+    def write_command_lightly(self) -> None:
+        self.write_new(of_command=True)
 
     def take_small_write(self) -> bulk.TableRows | None:
         is_small = len(self._tracked) < bulk.MIN_ROWS_FOR_COPY
@@ -242,6 +250,14 @@ def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
 def _column_keys_by_field(dto_class: type[Any]) -> dict[str, str]:
     mapper: Mapper[Any] = sa.inspect(dto_class)
     return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
+
+
+@cache
+def _copy_functions_of_fields(dto_class: type[Any]) -> list[tuple[str, Callable[[Any], Any]]]:
+    return [
+        (each.key, copy_value_object if isinstance(each.columns[0].type, ValueObject) else deepcopy)
+        for each in sa.inspect(dto_class).column_attrs
+    ]
 
 
 @cache

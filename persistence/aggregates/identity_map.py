@@ -3,9 +3,6 @@
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date, time, timedelta
-from decimal import Decimal
-from enum import Enum
 from functools import cache, partial
 from typing import Any, Generic, NamedTuple
 from uuid import UUID
@@ -38,21 +35,6 @@ from persistence.engine.errors import (
 from persistence.engine.lookups import ByKey
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import removed
-
-IMMUTABLE_TYPES = (
-    str,
-    int,
-    UUID,
-    type(None),
-    bool,
-    float,
-    bytes,
-    date,
-    Decimal,
-    time,
-    timedelta,
-    Enum,
-)
 
 _REMOVED_ID_AND_VERSION_COLUMNS = removed.c.aggregate_id, removed.c.version
 _WHERE_REMOVED_AGGREGATE_IDS = ByKey(
@@ -163,6 +145,11 @@ class TrackedAggregate(Generic[D]):
         return self.removed is not None and self.dto is not None and self.stored is not None
 
     @property
+    def is_new_in_command(self) -> bool:
+        """Whether the current command has used the id, and no aggregate had it before."""
+        return self.undo_state is not None and self.undo_state[0] is None
+
+    @property
     def last_version(self) -> int:
         """The version from which a new aggregate with this id continues to count."""
         return self.version_at_removal if self.removed is None else self.removed.version
@@ -184,6 +171,7 @@ class IdentityMap(ABC, Generic[D]):
         self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
         self._unchecked_versions: dict[AggregateId, int] = {}  # only of foreign rows
         self._touched: list[TrackedAggregate[D]] = []
+        self._created: list[TrackedAggregate[D]] = []  # since the last `write_new`
         self._locked_by_command: list[AggregateId] = []
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
@@ -240,7 +228,10 @@ class IdentityMap(ABC, Generic[D]):
     def put(self, dto: D, events: Sequence[Event]) -> None:
         """Mark a DTO to be written, and record its new events."""
         self._convert_texts(dto)
-        self._record_events_and_bump_version(dto, events).dto = dto
+        entry = self._record_events_and_bump_version(dto, events)
+        if entry.dto is None:
+            self._created.append(entry)
+        entry.dto = dto
 
     def remove(self, dto: D, events: Sequence[Event]) -> None:
         """Mark an aggregate to be deleted, and record its final events."""
@@ -260,6 +251,9 @@ class IdentityMap(ABC, Generic[D]):
             entry.undo_state = None
         self._touched.clear()
         self._locked_by_command.clear()
+
+    def end_command(self) -> None:
+        """Prepare for a flush of the session between two commands."""
 
     @property
     def is_undoable(self) -> bool:
@@ -322,6 +316,32 @@ class IdentityMap(ABC, Generic[D]):
         for entry in self._touched:
             self._tracked.pop(entry.key, None)
 
+    def write_command_lightly(self) -> None:
+        """Write those changes of the current command that cannot wait beyond its savepoint."""
+        self.write_command()
+
+    def write_new(self, *, of_command: bool) -> bool:
+        """Insert the new aggregates ahead of the batch's end, because other rows may refer to them.
+
+        Args:
+            of_command: Whether to include those that the current command has created.
+
+        Returns:
+            Whether a change of the current command was written.
+        """
+        unwritten = [each for each in self._created if each.stored is None and each.dto is not None]
+        new = dict.fromkeys(each for each in unwritten if of_command or not each.is_new_in_command)
+        if not new:
+            return False
+        touched = [entry for entry in new if entry.undo_state]
+        has_command_changes = any(map(self._is_changed_by_command, touched))
+        self._write_tracked_aggregates(new)
+        self._created = [entry for entry in unwritten if entry not in new]
+        if not has_command_changes:
+            for entry in touched:  # An undo must now keep in mind that the row exists.
+                self._save_undo_state(entry)
+        return has_command_changes
+
     def explain_changed_version(self) -> str | None:
         """Describe the problem if a trigger has replaced a version written since the last call."""
         written = self._unchecked_versions
@@ -373,6 +393,7 @@ class IdentityMap(ABC, Generic[D]):
         self._absent_ids.clear()
         self._unloadable.clear()
         self._touched.clear()
+        self._created.clear()
 
     def _record_events_and_bump_version(
         self, dto: D, events: Sequence[Event]
@@ -405,17 +426,28 @@ class IdentityMap(ABC, Generic[D]):
                 raise AggregateLoadError(self._unloadable[aggregate_id])
             entry = self._tracked[aggregate_id]
         if entry.undo_state is None:
-            state = () if entry.dto is None else self._copy_dto_state_for_undo(entry.dto)
-            entry.undo_state = (
-                entry.dto,
-                entry.removed,
-                entry.stored,
-                entry.version_at_removal,
-                entry.is_changed,
-                state,
-            )
+            self._save_undo_state(entry)
             self._touched.append(entry)
         return entry
+
+    def _save_undo_state(self, entry: TrackedAggregate[D]) -> None:
+        state = () if entry.dto is None else self._copy_dto_state_for_undo(entry.dto)
+        entry.undo_state = (
+            entry.dto,
+            entry.removed,
+            entry.stored,
+            entry.version_at_removal,
+            entry.is_changed,
+            state,
+        )
+
+    def _is_changed_by_command(self, entry: TrackedAggregate[D]) -> bool:
+        """Tell whether the current command may have changed an aggregate that it has used."""
+        assert entry.undo_state is not None
+        dto, *_, state = entry.undo_state
+        if dto is None or dto is not entry.dto:
+            return dto is not entry.dto
+        return self._may_differ_from_undo_state(dto, state)
 
     @abstractmethod
     def _lock_and_load_aggregates(
@@ -431,9 +463,13 @@ class IdentityMap(ABC, Generic[D]):
         )
         return set(self._transaction.execute(query, {"ids": list(ids)}).scalars())
 
+    @abstractmethod
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        """Return a copy of a DTO's field values, from which a failed command can be undone."""
-        return ()
+        """Return a copy of a DTO's field values, from before the current command."""
+
+    @abstractmethod
+    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
+        """Tell whether a DTO may have changed since that copy was made."""
 
     def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
         """Reset a DTO's fields to their values from before the command, unless it is reloaded."""

@@ -10,7 +10,9 @@ from sqlalchemy.orm import InstanceState, Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from persistence.aggregates.foreign_rows import is_same_value
-from persistence.aggregates.identity_map import IMMUTABLE_TYPES
+from persistence.columns.copies import IMMUTABLE_TYPES
+
+_TYPES_WITHOUT_HIDDEN_CHANGES = (InstanceState, *IMMUTABLE_TYPES)
 
 
 class _Stored(NamedTuple):
@@ -68,9 +70,9 @@ def _may_differ(state: InstanceState[Any], name: str, stored: _Stored) -> bool:
 
 def untracked_attributes(state: InstanceState[Any]) -> Iterator[str]:
     """Yield the attributes whose values can change without the ORM noticing."""
-    relationships = state.mapper.relationships.keys()
+    relationships = state.mapper.relationships
     for name, value in state.dict.items():
-        if name not in relationships and not isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
+        if not isinstance(value, _TYPES_WITHOUT_HIDDEN_CHANGES) and name not in relationships:
             yield name
 
 

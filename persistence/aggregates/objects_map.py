@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
+from operator import is_
 from typing import Any
 
 from sqlalchemy import Select, inspect, select
@@ -14,7 +15,8 @@ from sqlalchemy.orm import (
     selectinload,
     undefer,
 )
-from sqlalchemy.orm.attributes import flag_modified
+from sqlalchemy.orm.attributes import flag_modified, instance_state
+from sqlalchemy.orm.collections import collection_adapter
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
@@ -53,11 +55,26 @@ class ObjectsMap(IdentityMap[D]):
 
     @property
     def is_undoable(self) -> bool:
+        states = (entry.undo_state for entry in self._touched if entry.undo_state)
         return not any(
-            _dto_may_differ_from_stored_row(entry.undo_state[0])
-            for entry in self._touched
-            if entry.undo_state
+            dto is not None and self._may_differ_from_undo_state(dto, state)
+            for dto, *_, state in states
         )
+
+    def end_command(self) -> None:
+        unsaved = [entry for entry in self._touched if entry.dto and not entry.is_changed]
+        self._evict_unsaved_aggregates(entry for entry in unsaved if _is_modified(entry.dto))
+
+    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
+        # Saving sets the version. Until then, the ORM itself tells whether there are changes.
+        return _attribute_values(dto) if inspect(dto).modified else ()
+
+    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
+        if not state:
+            return _dto_may_differ_from_stored_row(dto)
+        values = _attribute_values(dto)
+        is_same = len(values) == len(state) and all(map(is_, values, state))
+        return not is_same or _has_untracked_attributes(dto)
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
@@ -123,7 +140,8 @@ class ObjectsMap(IdentityMap[D]):
                     originals = {
                         name: original
                         for name, original in self._originals.get(state, {}).items()
-                        if name not in state.unmodified
+                        # An earlier flush may have written the change, without those keys.
+                        if name not in state.unmodified or original.differs(state.dict.get(name))
                     }
                     merged = merge_fields_with_stored_json(
                         state.obj(), entry.key, originals, self.lost_parts
@@ -150,18 +168,52 @@ def load_dtos_with_child_objects(
 
 def _dto_may_differ_from_stored_row(dto: Any) -> bool:
     """Tell whether a DTO or one of its child objects may differ from its stored row."""
-    return dto is not None and any(
-        state.modified or not state.persistent or any(untracked_attributes(state))
-        for state in orm_states_of_dto_and_children(dto)
-    )
+    return _is_modified(dto) or _has_untracked_attributes(dto)
 
 
-def orm_states_of_dto_and_children(dto: Any) -> Iterator[InstanceState[Any]]:
-    """Yield the SQLAlchemy `InstanceState` of a DTO, and that of each of its child objects."""
-    state: InstanceState[Any] = inspect(dto)
-    yield state
-    for _, _, part, _ in state.mapper.cascade_iterator("save-update", state):
-        yield part
+def _is_modified(dto: Any) -> bool:
+    states = orm_states_of_dto_and_children(dto)
+    return any(state.modified or not state.persistent for state in states)
+
+
+def _has_untracked_attributes(dto: Any) -> bool:
+    return any(any(untracked_attributes(state)) for state in orm_states_of_dto_and_children(dto))
+
+
+def _attribute_values(dto: Any) -> tuple[Any, ...]:
+    """Return all values of a DTO and its child objects. Each has its ORM state among them."""
+    values: list[Any] = []
+    for state in orm_states_of_dto_and_children(dto):
+        values += state.dict.values()
+        for name, is_collection, _ in _relationships(state.mapper):
+            if is_collection and name in state.dict:
+                values += collection_adapter(state.dict[name])
+    return tuple(values)
+
+
+def orm_states_of_dto_and_children(dto: Any) -> list[InstanceState[Any]]:
+    """Return the SQLAlchemy `InstanceState` of a DTO, and that of each of its child objects."""
+    # This is several times as fast as SQLAlchemy's `cascade_iterator`.
+    states: list[InstanceState[Any]] = [instance_state(dto)]
+    seen = set(states)
+    for state in states:  # The list grows meanwhile.
+        for name, is_collection, is_saved_along in _relationships(state.mapper):
+            value = state.dict.get(name)
+            if value is None or not is_saved_along:
+                continue
+            children = collection_adapter(value) if is_collection else [value]
+            new = [each for each in map(instance_state, children) if each not in seen]
+            seen.update(new)
+            states += new
+    return states
+
+
+@cache
+def _relationships(mapper: Mapper[Any]) -> list[tuple[str, bool, bool]]:
+    """Return the name of each relationship, whether it is a collection, and whether it cascades."""
+    return [
+        (each.key, bool(each.uselist), each.cascade.save_update) for each in mapper.relationships
+    ]
 
 
 @cache

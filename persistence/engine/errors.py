@@ -99,7 +99,11 @@ class StatementRefused(PersistenceError):
 
 
 class SavepointsRequired(PersistenceError):
-    """A failed command's changes cannot be undone in memory. Repeat the batch with savepoints."""
+    """Only writing each command in a savepoint gives the right result. Repeat the batch so."""
+
+
+class LightSavepointsRequired(SavepointsRequired):
+    """A failed command cannot be undone in memory. The aggregates can still be written together."""
 
 
 class CommandRefused(Exception):

@@ -15,7 +15,7 @@ from logging import DEBUG
 from time import monotonic
 from uuid import UUID
 
-from persistence.engine.errors import PersistenceError, SavepointsRequired
+from persistence.engine.errors import LightSavepointsRequired, PersistenceError, SavepointsRequired
 from persistence.inbox.results import RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
@@ -51,6 +51,8 @@ from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import log
 
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
+# A consumer that has needed savepoints keeps them until so many commands have needed none.
+COMMANDS_WITH_SAVEPOINTS = 300
 _NO_SPAN = nullcontext()
 
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
@@ -132,6 +134,7 @@ class Processor:
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
+        self._commands_left_with_savepoints = 0
         self._skipped_commands = SkippedCommands()
         self.unreported_errors = deque[FailedAttempt]()
 
@@ -226,20 +229,38 @@ class Processor:
     def _run_with_savepoint_fallback(
         self, batch: MessageBatch, lock_policy: LockPolicy, *, is_dry_run: bool = False
     ) -> BatchResult:
-        """Run the transaction with the handlers, and once more if it needs savepoints.
+        """Run the transaction with the handlers, and again if it needs savepoints.
 
         A failed command is undone in memory. Where that is not enough, the batch starts again with
-        a savepoint for each command.
+        light savepoints, which the next batches keep for a while. If the database refuses a
+        statement, it starts again and writes each command by itself.
         """
-        decide = decisions.decide_command
-        with self._unit_of_work(batch) as unit:
-            try:
-                return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
-            except SavepointsRequired as error:
-                log.debug("again, with savepoints", commands=len(batch), because=str(error))
+
+        def run(unit: UnitOfWork) -> BatchResult:
+            decide = decisions.decide_command
+            return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
+
+        try:
+            if self._commands_left_with_savepoints <= 0:
+                try:
+                    with self._unit_of_work(batch) as unit:
+                        return run(unit)
+                except LightSavepointsRequired as error:
+                    _log_repetition(batch, error)
+                    self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
+            with self._unit_of_work(batch) as unit:
+                unit.use_light_savepoints()
+                result = run(unit)
+        except SavepointsRequired as error:
+            _log_repetition(batch, error)
+        else:
+            self._commands_left_with_savepoints -= len(result.settled)
+            if unit.needed_savepoints:
+                self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
+            return result
         with self._unit_of_work(batch) as unit:
             unit.use_savepoints()
-            return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
+            return run(unit)
 
     def _run_transaction(
         self,
@@ -529,3 +550,7 @@ class Processor:
             self._bytes_since_collection = 0
             gc.collect()
         return self._component.unit_of_work(self._heartbeat)
+
+
+def _log_repetition(batch: MessageBatch, error: SavepointsRequired) -> None:
+    log.debug("again, with savepoints", commands=len(batch), because=str(error))

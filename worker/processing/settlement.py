@@ -322,7 +322,7 @@ class Settlement:
         follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
         ids = [follow_up.command_id for follow_up in follow_ups]
         known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
-        if unit.uses_savepoints:
+        if unit.writes_each_command:
             known_ids |= unit.inbox.stored_ids_among(ids)
         else:
             self._has_unchecked_follow_ups = True

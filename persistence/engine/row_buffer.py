@@ -1,0 +1,173 @@
+"""Collects the rows of `UnitOfWork.insert`, and inserts them with few statements."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from copy import deepcopy
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+from sqlalchemy.orm import Mapper
+
+from persistence.columns.copies import IMMUTABLE_TYPES
+from persistence.engine.bulk import RowValues, TableRows
+from persistence.engine.database import Transaction
+from persistence.engine.reads import Read
+from persistence.engine.row_encoding import MAX_CACHED_STATEMENTS
+
+_MAX_CACHED_TABLES = MAX_CACHED_STATEMENTS  # A project may reflect a table for each batch.
+
+
+class NewRow(NamedTuple):
+    """A row to insert, with its values by the keys of their columns."""
+
+    table: sa.Table
+    values: RowValues
+
+
+class RowBuffer:
+    """The rows that a project has inserted, in their order, until they are written."""
+
+    def __init__(self, transaction: Transaction) -> None:
+        self._transaction = transaction
+        self._rows: list[NewRow] = []
+        self._tables: set[sa.Table] = set()
+        self._earlier_count = 0  # the rows of earlier commands
+
+    def __bool__(self) -> bool:
+        return bool(self._rows)
+
+    @property
+    def has_rows_of_command(self) -> bool:
+        """Whether it holds rows of the running command."""
+        return len(self._rows) > self._earlier_count
+
+    def is_seen_by(self, read: Read) -> bool:
+        """Tell whether a read may miss one of the rows."""
+        return any(map(read.may_see, self._tables))
+
+    def add(self, target: sa.Table | type, values: Mapping[str, Any]) -> None:
+        """Add a copy of a row for a table or a mapped class.
+
+        Raises:
+            TypeError: The target is neither, or a value is an SQL expression.
+            ValueError: The target has no column for a value.
+        """
+        table, column_keys = _table_and_column_keys(target)
+        if not values.keys() <= column_keys.keys():
+            unknown = ", ".join(sorted(map(repr, values.keys() - column_keys.keys())))
+            raise ValueError(f"{table.name} has no column for {unknown}.")
+        row = {
+            column_keys[name]: value if isinstance(value, IMMUTABLE_TYPES) else _copy(name, value)
+            for name, value in values.items()
+        }
+        self._rows.append(NewRow(table, row))
+        self._tables.add(table)
+
+    def begin_command(self) -> None:
+        self._earlier_count = len(self._rows)
+
+    def undo_command(self) -> None:
+        del self._rows[self._earlier_count :]
+
+    def clear(self) -> None:
+        self._rows.clear()
+        self._tables.clear()
+        self._earlier_count = 0
+
+    def write(self) -> None:
+        """Insert the rows, and empty the buffer."""
+        groups = group_rows(self._rows)
+        self.clear()
+        for table, rows, _ in groups:
+            self._transaction.execute(_build_insert(table, is_bulk=len(rows) > 1), rows)
+
+
+def group_rows(rows: Iterable[NewRow]) -> list[TableRows]:
+    """Group rows into few statements, whose foreign keys hold just if they do row by row.
+
+    A row joins the last group of its table, and so overtakes later groups. It may overtake no
+    table that it refers to, and no row that refers to it.
+    """
+    groups: list[TableRows] = []
+    last_group_rows: dict[sa.Table, list[RowValues]] = {}  # of tables whose group is still open
+    referred_to: dict[_Reference, set[str]] = defaultdict(set)
+    for table, values in rows:
+        group_rows = last_group_rows.get(table)
+        is_awaited = any(
+            reference.table is table and _key(values, reference.target_keys) in keys
+            for reference, keys in referred_to.items()
+        )
+        if group_rows is None or is_awaited or group_rows[0].keys() != values.keys():
+            last_group_rows = {
+                other: kept
+                for other, kept in last_group_rows.items()
+                if all(reference.table is not table for reference in _references(other))
+            }
+            group_rows = last_group_rows[table] = []
+            groups.append(TableRows(table, group_rows))
+        group_rows.append(values)
+        for reference in _references(table):
+            referred_to[reference].add(_key(values, reference.own_keys))
+    return groups
+
+
+class _Reference(NamedTuple):
+    """A foreign key: the table that it refers to, and the keys of the columns on both sides."""
+
+    table: sa.Table
+    own_keys: tuple[str, ...]
+    target_keys: tuple[str, ...]
+
+
+@lru_cache(_MAX_CACHED_TABLES)
+def _references(table: sa.Table) -> list[_Reference]:
+    references = []
+    for constraint in table.foreign_key_constraints:
+        with suppress(sa.exc.NoReferenceError):  # No rows can come for an undeclared table.
+            own_keys = tuple(each.parent.key for each in constraint.elements)
+            target_keys = tuple(each.column.key for each in constraint.elements)
+            references.append(_Reference(constraint.referred_table, own_keys, target_keys))
+    return references
+
+
+def _key(values: RowValues, column_keys: tuple[str, ...]) -> str:
+    """Return the values of some columns as a text, because not every value can be hashed."""
+    return str([values.get(key) for key in column_keys])
+
+
+def _copy(name: str, value: Any) -> Any:
+    """Copy a value, because the project may change it before the row is written."""
+    if isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__"):
+        raise TypeError(
+            f"`insert` takes plain values, but {name!r} is an SQL expression. Make that a default"
+            " of the column, or insert the row by `session.execute`."
+        )
+    return bytes(value) if isinstance(value, memoryview) else deepcopy(value)
+
+
+@lru_cache(_MAX_CACHED_TABLES)
+def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str, str]]:
+    """Return the table to insert into, and the key of the column for each name of a value."""
+    if isinstance(target, sa.Table):
+        return target, {column.key: column.key for column in target.columns}
+    mapper: Any = sa.inspect(target, raiseerr=False)
+    if not isinstance(mapper, Mapper):
+        raise TypeError(f"`insert` takes a Table or a mapped class, not a {type(target).__name__}.")
+    table = mapper.local_table
+    orm_features = (mapper.inherits, mapper.polymorphic_on, mapper.version_id_col)
+    if not isinstance(table, sa.Table) or any(each is not None for each in orm_features):
+        raise TypeError(
+            f"Only the ORM can fill all columns of {mapper.class_.__name__}, which has inheritance,"
+            " a version counter or several tables. Pass its table, or use `session.add`."
+        )
+    columns = {name: each for name, each in mapper.columns.items() if isinstance(each, sa.Column)}
+    return table, {name: column.key for name, column in columns.items()}
+
+
+@lru_cache(_MAX_CACHED_TABLES)
+def _build_insert(table: sa.Table, *, is_bulk: bool) -> sa.Insert:
+    # With RETURNING, SQLAlchemy puts many rows into one statement. Unlike with COPY or a JSON
+    # parameter, each value is converted as it is for a single row.
+    return table.insert().returning(sa.literal_column("1")) if is_bulk else table.insert().inline()
