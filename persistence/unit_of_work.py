@@ -278,7 +278,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         # A failed flush has rolled back the transaction, also if the handler has caught its error.
         if self._session.delayed.needs_savepoints or not self._session.is_active:
             raise errors.LightSavepointsRequired("The command's SQL depends on earlier commands.")
-        if self._session.has_objects:
+        for identity_map in self._identity_maps.values():
+            identity_map.end_command()
+        if self._session.delayed.has_objects:
             with _translate_write_errors():
                 self._session.delayed.end_command()
 

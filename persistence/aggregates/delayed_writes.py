@@ -83,8 +83,6 @@ class DelayedWrites:
 
     def end_command(self) -> None:
         """Flush the objects of a successful command, if a next one like it would need them."""
-        for identity_map in self._identity_maps:
-            identity_map.end_command()
         self._has_earlier_objects = self._has_changed_objects()
         if self._has_earlier_objects and any(map(self._may_see_objects, self._statements)):
             self.write_rows()
@@ -103,6 +101,8 @@ class DelayedWrites:
 
     def before_savepoint(self) -> None:
         """Write what a rollback to the savepoint must keep, and what its SQL may refer to."""
+        if self.is_writing:
+            return
         self.write_rows()
         with self._writing():
             self._write_new_aggregates(of_command=True)

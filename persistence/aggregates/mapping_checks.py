@@ -11,6 +11,7 @@ import sqlalchemy as sa
 from sqlalchemy.dialects.sqlite import dialect as sqlite
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Mapper
+from sqlalchemy.orm.attributes import instance_state
 from sqlalchemy.orm.exc import UnmappedClassError
 
 from domain.introspection.annotations import (
@@ -211,13 +212,19 @@ def _check_orm_values_before_write(
 ) -> None:
     """Check the values that the ORM is about to write. May raise `StatementRefused`."""
     values = vars(dto)
-    state: Any = sa.inspect(dto)
-    unwritten = state.unmodified if state.persistent else ()
-    for name, column in mapped_columns(mapper):
+    state = instance_state(dto)
+    assigned = state.committed_state if state.persistent else values
+    for name, column in _columns_by_field(mapper).items():
+        if name not in values or name not in assigned:
+            continue
         check = get_value_check_of_column(column, connection.dialect.name)
-        is_written = name in values and name not in unwritten
-        if check and is_written and not _is_sql_expression(values[name]):
+        if check and not _is_sql_expression(values[name]):
             values[name] = check.apply(values[name])
+
+
+@cache
+def _columns_by_field(mapper: Mapper[Any]) -> dict[str, sa.Column[Any]]:
+    return dict(mapped_columns(mapper))
 
 
 def _is_sql_expression(value: object) -> bool:

@@ -62,12 +62,13 @@ class ObjectsMap(IdentityMap[D]):
         )
 
     def end_command(self) -> None:
-        unsaved = [entry for entry in self._touched if entry.dto and not entry.is_changed]
-        self._evict_unsaved_aggregates(entry for entry in unsaved if _is_modified(entry.dto))
+        for entry in self._touched:
+            if not entry.is_changed and entry.dto is not None and _is_modified(entry.dto):
+                self._evict_unsaved_aggregates([entry])
 
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
         # Saving sets the version. Until then, the ORM itself tells whether there are changes.
-        return _attribute_values(dto) if inspect(dto).modified else ()
+        return _attribute_values(dto) if instance_state(dto).modified else ()
 
     def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
         if not state:
@@ -184,10 +185,11 @@ def _attribute_values(dto: Any) -> tuple[Any, ...]:
     """Return all values of a DTO and its child objects. Each has its ORM state among them."""
     values: list[Any] = []
     for state in orm_states_of_dto_and_children(dto):
-        values += state.dict.values()
+        attributes = state.dict
+        values += attributes.values()
         for name, is_collection, _ in _relationships(state.mapper):
-            if is_collection and name in state.dict:
-                values += collection_adapter(state.dict[name])
+            if is_collection and name in attributes:
+                values += collection_adapter(attributes[name])
     return tuple(values)
 
 

@@ -1,17 +1,18 @@
 """The SQLAlchemy session that runs inside the transaction of a unit of work."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from typing import Any
 
-from sqlalchemy import Connection, event
+from sqlalchemy import ColumnElement, Connection, Insert, Select, event
+from sqlalchemy.engine.interfaces import ExecuteStyle
 from sqlalchemy.orm import Session, SessionTransaction
 
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
-from persistence.engine.reads import as_read
+from persistence.engine.reads import Read, as_read
 
 # Matches a SET statement that would outlast the transaction, and affect later commands.
 _SESSION_WIDE_SET_PATTERN = re.compile(
@@ -44,32 +45,33 @@ class UnitOfWorkSession(Session):
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
         self._has_written = False
-        self._unfinished_count = 0
 
     @property
     def may_have_changed(self) -> bool:
         """Whether the running command may have changed something that only a savepoint undoes."""
-        # A failed read has aborted the transaction on PostgreSQL.
-        has_failed = self._unfinished_count > 0
-        return self._has_written or has_failed or not self.delayed.is_undoable
-
-    @property
-    def has_objects(self) -> bool:
-        """Whether any ORM object may be in the session, of an aggregate or of the project."""
-        return bool(self.aggregate_classes) or self.delayed.has_objects
+        return self._has_written or not self.delayed.is_undoable
 
     def begin_command(self) -> None:
         """Begin to track what the next command does through the session."""
         self._has_written = False
-        self._unfinished_count = 0
         self.delayed.begin_command()
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._connection_in_use is None:
             self._connection_in_use = self.shared_transaction.connection
-            event.listen(self._connection_in_use, "before_cursor_execute", self._before_statement)
-            event.listen(self._connection_in_use, "after_cursor_execute", self._after_statement)
+            self.shared_transaction.intercept_statements(self._run_statement)
         return self._connection_in_use
+
+    def execute(self, statement: Any, params: Any = None, **options: Any) -> Any:
+        is_plain_insert = type(statement) is Insert and not (params or statement._returning)
+        if is_plain_insert and self._may_skip_orm(options):
+            return self.get_bind().execute(statement)
+        return super().execute(statement, params, **options)
+
+    def scalar(self, statement: Any, params: Any = None, **options: Any) -> Any:
+        if _selects_only_columns(statement) and self._may_skip_orm(options):
+            return self.get_bind().scalar(statement, params)
+        return super().scalar(statement, params, **options)
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_written = True  # The caller can do anything with the connection.
@@ -109,49 +111,65 @@ class UnitOfWorkSession(Session):
 
     rollback = commit
 
-    def _before_statement(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
-        """Raise for a SQL SET without LOCAL. Write what a project's statement must see."""
+    def _may_skip_orm(self, options: dict[str, Any]) -> bool:
+        """Tell whether the ORM would only pass on a statement without objects, which takes time."""
+        is_configured = self.autoflush or self.dispatch.do_orm_execute
+        return self.is_active and not (options or is_configured)
+
+    def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
+        """Run a statement of the transaction, also one that does not pass the session."""
         if _SESSION_WIDE_SET_PATTERN.match(sql):
             raise RuntimeError(
                 f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
             )
-        context = rest[1]
-        if not self._is_of_project(context):
-            return
-        read = context and as_read(context.compiled)
-        if read is None or not read.classes.isdisjoint(self.aggregate_classes):
-            self._has_written = True  # No identity map knows what happens to such a DTO.
         verb = _savepoint_verb(sql)
+        if verb:
+            self._run_savepoint_statement(verb, execute)
+        elif self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
+            execute()
+        else:
+            self._run_statement_of_project(as_read(context.compiled), execute)
+        if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
+            _check_flushed_row_count(context)
+
+    def _run_statement_of_project(self, read: Read | None, execute: Callable[[], None]) -> None:
+        self.delayed.write_before(read)
+        had_written = self._has_written
+        self._has_written = True  # A read that fails aborts the transaction on PostgreSQL.
+        execute()
+        # No identity map would know what happens to a DTO that a query has returned.
+        if read and read.classes.isdisjoint(self.aggregate_classes):
+            self._has_written = had_written
+
+    def _run_savepoint_statement(self, verb: str, execute: Callable[[], None]) -> None:
+        self._has_written = True
         if verb == "SAVEPOINT":
             self.delayed.before_savepoint()
-        elif verb != "ROLLBACK":
-            self.delayed.write_before(read)
-        self._unfinished_count += 1
+            execute()
+            self.delayed.note_savepoint()
+        elif verb == "RELEASE":
+            self.delayed.write_rows()
+            execute()
+            self.delayed.note_release()
+        else:
+            execute()
+            self.delayed.note_rollback()
 
-    def _after_statement(self, connection: Any, cursor: Any, sql: str, *rest: Any) -> None:
-        """Note a success, and check that a flush has inserted or deleted all its rows."""
-        parameters, context, _ = rest
-        if self._is_of_project(context):
-            self._unfinished_count -= 1
-        match _savepoint_verb(sql):
-            case "SAVEPOINT":
-                self.delayed.note_savepoint()
-            case "RELEASE":
-                self.delayed.note_release()
-            case "ROLLBACK":
-                self.delayed.note_rollback()
-        if not (self._flushing and (context.isinsert or context.isdelete)):
-            return  # The ORM checks updates.
-        # SQLite reports no row count for a statement with RETURNING.
-        if context.dialect.supports_sane_rowcount_returning or not cursor.description:
-            expected_rows = len(parameters) if isinstance(parameters, list) else 1
-            check_affected_row_count(
-                context.invoked_statement.table, expected_rows, cursor.rowcount
-            )
 
-    def _is_of_project(self, context: Any) -> bool:
-        is_ours = context and context.execution_options.get("of_unit_of_work")
-        return not (is_ours or self.delayed.is_writing)
+def _selects_only_columns(statement: Any) -> bool:
+    # SQLAlchemy's public `column_descriptions` would take longer than skipping the ORM saves.
+    is_select = type(statement) is Select
+    return is_select and all(isinstance(each, ColumnElement) for each in statement._raw_columns)
+
+
+def _check_flushed_row_count(context: Any) -> None:
+    """Check that a statement of a flush has inserted or deleted all its rows."""
+    cursor = context.cursor
+    # SQLite reports no row count for a statement with RETURNING.
+    if context.dialect.supports_sane_rowcount_returning or not cursor.description:
+        is_many = context.execute_style is ExecuteStyle.EXECUTEMANY
+        expected_rows = len(context.parameters) if is_many else 1
+        check_affected_row_count(context.invoked_statement.table, expected_rows, cursor.rowcount)
 
 
 def _savepoint_verb(sql: str) -> str | None:

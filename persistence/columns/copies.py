@@ -24,6 +24,7 @@ IMMUTABLE_TYPES = (
     Enum,
 )
 _EXACT_IMMUTABLE_TYPES = frozenset((*IMMUTABLE_TYPES, datetime))  # faster than `isinstance`
+_set_attribute = object.__setattr__  # also of a frozen dataclass
 
 
 def copy_value_object(value: Any) -> Any:
@@ -32,18 +33,15 @@ def copy_value_object(value: Any) -> Any:
     if kind is list or kind is tuple:
         return kind(map(copy_value_object, value))
     if kind is dict:
-        if _EXACT_IMMUTABLE_TYPES.issuperset(map(type, value.values())):
-            return value.copy()
         return {key: copy_value_object(item) for key, item in value.items()}
     slots = _slots_of_plain_dataclass(kind)
     if slots is None:
         return value if isinstance(value, IMMUTABLE_TYPES) else deepcopy(value)
+    parts = {name: getattr(value, name) for name in slots} if slots else value.__dict__
     copy = object.__new__(kind)
-    if slots:
-        for name in slots:
-            object.__setattr__(copy, name, copy_value_object(getattr(value, name)))
-    else:
-        object.__setattr__(copy, "__dict__", copy_value_object(vars(value)))
+    for name, part in parts.items():
+        is_immutable = type(part) in _EXACT_IMMUTABLE_TYPES
+        _set_attribute(copy, name, part if is_immutable else copy_value_object(part))
     return copy
 
 

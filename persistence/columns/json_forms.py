@@ -38,6 +38,11 @@ def require_stored_json_type(stored: Any, json_type: type, declared: type) -> No
 class JsonConverter(ABC):
     """Converts the values of one Python type to JSON values and back."""
 
+    @property
+    def unconverted_type(self) -> type | None:
+        """The type whose values are the same in Python and in JSON, if any."""
+        return None
+
     @abstractmethod
     def write(self, value: Any) -> Any:
         """Convert a Python value to JSON data. Raise `TypeError` or `ValueError` if lossy."""
@@ -88,6 +93,14 @@ class ScalarJsonConverter(JsonConverter):
         return self.from_json(stored)
 
 
+class PlainJsonConverter(ScalarJsonConverter):
+    """A JSON converter for a type that JSON has, too. Its values need no call."""
+
+    @property
+    def unconverted_type(self) -> type:
+        return self.python_type
+
+
 @dataclass(frozen=True)
 class OptionalJsonConverter(JsonConverter):
     """A JSON converter for an optional value: it passes `None` through, and delegates the rest."""
@@ -117,22 +130,28 @@ class DataclassJsonConverter(JsonConverter):
     def __init__(self, dataclass_type: type[Any], parts: Mapping[str, JsonConverter]) -> None:
         self._class = dataclass_type
         self._parts = parts
+        self._typed_parts = [(name, form, form.unconverted_type) for name, form in parts.items()]
         self._computed = [f.name for f in fields(dataclass_type) if f.compare and not f.init]
 
     def write(self, value: Any) -> Any:
         require_exact_type(value, self._class)
         if self._computed:
             self._check_non_init_fields_round_trip(value)
-        return {name: form.write(getattr(value, name)) for name, form in self._parts.items()}
+        written = {}
+        for name, form, unconverted_type in self._typed_parts:
+            part = getattr(value, name)
+            written[name] = part if type(part) is unconverted_type else form.write(part)
+        return written
 
     def read(self, stored: Any) -> Any:
         require_stored_json_type(stored, dict, self._class)
         arguments = {}
-        for name, form in self._parts.items():
+        for name, form, unconverted_type in self._typed_parts:
             if name not in stored:
                 continue  # The part was added later, and gets its default.
+            part = stored[name]
             try:
-                arguments[name] = form.read(stored[name])
+                arguments[name] = part if type(part) is unconverted_type else form.read(part)
             except StoredTypeMismatch as error:
                 raise StoredTypeMismatch(f"{self._class.__name__}.{name}: {error}") from None
         return self._class(**arguments)

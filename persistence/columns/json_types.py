@@ -23,6 +23,7 @@ from persistence.columns.json_forms import (
     DictJsonConverter,
     JsonConverter,
     OptionalJsonConverter,
+    PlainJsonConverter,
     ScalarJsonConverter,
     SequenceJsonConverter,
     SetJsonConverter,
@@ -215,9 +216,9 @@ class _FloatJsonConverter(JsonConverter):
 
 
 _JSON_CONVERTER_BY_SCALAR_TYPE: dict[type, JsonConverter] = {
-    str: ScalarJsonConverter(str, str, _str_from_json),
-    int: ScalarJsonConverter(int, int, _int_from_json),
-    bool: ScalarJsonConverter(bool, bool, _bool_from_json),
+    str: PlainJsonConverter(str, str, _str_from_json),
+    int: PlainJsonConverter(int, int, _int_from_json),
+    bool: PlainJsonConverter(bool, bool, _bool_from_json),
     float: _FloatJsonConverter(),
     Decimal: ScalarJsonConverter(Decimal, str, _decimal_from_json),
     UUID: _json_string_converter(UUID, str, UUID),

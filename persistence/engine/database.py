@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from math import inf
 from pathlib import Path
 from time import monotonic, time
@@ -102,6 +103,8 @@ class Database(AbstractContextManager["Database"]):
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
             sa.event.listen(self.engine, "begin", self._begin_sqlite_transaction)
+        for name in ("do_execute", "do_executemany", "do_execute_no_params"):
+            sa.event.listen(self.engine, name, partial(_execute_if_intercepted, name))
         if refuses_writes:
             sa.event.listen(self.engine, "connect", self._make_session_read_only)
             sa.event.listen(self.engine, "handle_error", _explain_refused_write)
@@ -354,6 +357,16 @@ def _execute_if_copy_statement(
     return True
 
 
+def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any) -> bool:
+    """Pass a statement to its connection's interceptor. Return False if that has none."""
+    context = rest[-1]
+    interceptor = context and context.root_connection.get_execution_options().get("interceptor")
+    if not interceptor:
+        return False
+    interceptor(sql, context, partial(getattr(context.dialect, method_name), cursor, sql, *rest))
+    return True
+
+
 class Transaction(AbstractContextManager["Transaction"]):
     """A database transaction that takes a connection and begins at its first statement."""
 
@@ -371,6 +384,13 @@ class Transaction(AbstractContextManager["Transaction"]):
             self._connection = self.database.engine.connect()
             self._connection.begin()
         return self._connection
+
+    def intercept_statements(self, run: Callable[[str, Any, Callable[[], None]], None]) -> None:
+        """Have `run` called with the SQL, the context and the execution of each further statement.
+
+        This is faster than the events of a connection, of which SQLAlchemy fires all or none.
+        """
+        self.connection.execution_options(interceptor=run)
 
     def execute(self, statement: sa.Executable, values: Any = None) -> Any:
         return self.connection.execute(statement, values)
