@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Collection
 from typing import Any
 
-from sqlalchemy import ColumnElement, Connection, Insert, Select, event
+from sqlalchemy import Connection, event
 from sqlalchemy.engine.interfaces import ExecuteStyle
 from sqlalchemy.orm import Session, SessionTransaction
 
@@ -12,6 +12,7 @@ from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
+from persistence.engine.plain_statements import selects_only_columns, split_plain_insert
 from persistence.engine.reads import Read, as_read
 
 # Matches a SET statement that would outlast the transaction, and affect later commands.
@@ -63,13 +64,13 @@ class UnitOfWorkSession(Session):
         return self._connection_in_use
 
     def execute(self, statement: Any, params: Any = None, **options: Any) -> Any:
-        is_plain_insert = type(statement) is Insert and not (params or statement._returning)
-        if is_plain_insert and self._may_skip_orm(options):
-            return self.get_bind().execute(statement)
+        plain_insert = None if params else split_plain_insert(statement)
+        if plain_insert and self._may_skip_orm(options):
+            return self.get_bind().execute(*plain_insert)
         return super().execute(statement, params, **options)
 
     def scalar(self, statement: Any, params: Any = None, **options: Any) -> Any:
-        if _selects_only_columns(statement) and self._may_skip_orm(options):
+        if selects_only_columns(statement) and self._may_skip_orm(options):
             return self.get_bind().scalar(statement, params)
         return super().scalar(statement, params, **options)
 
@@ -154,12 +155,6 @@ class UnitOfWorkSession(Session):
         else:
             execute()
             self.delayed.note_rollback()
-
-
-def _selects_only_columns(statement: Any) -> bool:
-    # SQLAlchemy's public `column_descriptions` would take longer than skipping the ORM saves.
-    is_select = type(statement) is Select
-    return is_select and all(isinstance(each, ColumnElement) for each in statement._raw_columns)
 
 
 def _check_flushed_row_count(context: Any) -> None:

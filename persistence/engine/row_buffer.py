@@ -14,9 +14,8 @@ from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.engine.bulk import RowValues, TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.reads import Read
-from persistence.engine.row_encoding import MAX_CACHED_STATEMENTS
 
-_MAX_CACHED_TABLES = MAX_CACHED_STATEMENTS  # A project may reflect a table for each batch.
+_MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
 
 
 class NewRow(NamedTuple):
