@@ -230,7 +230,7 @@ def test_what_the_database_refuses_with_savepoints_needs_no_smaller_batch(harnes
     order_id, other_id = harness.place(), harness.place()
     harness.apply(add(other_id, "bug"), add(order_id, "none", 0), add(order_id, "salt"))
     assert harness.statements.count("RELEASE SAVEPOINT sa_savepoint_3") == 1
-    assert harness.savepoints == 3
+    assert harness.savepoints == 2 + 3  # light ones until the refusal, then one for each command
 
 
 @pytest.mark.parametrize("beside", ["tea", "bug"])

@@ -1,0 +1,41 @@
+"""The copy of a value object is equal to it, and shares nothing that can change."""
+
+from dataclasses import dataclass, field
+from decimal import Decimal
+
+import pytest
+
+from persistence.columns.copies import copy_value_object
+
+
+@dataclass
+class Plain:
+    tags: list[str]
+    price: Decimal = Decimal("1.50")
+
+
+@dataclass(frozen=True)
+class Frozen:
+    tags: list[str]
+
+
+@dataclass(frozen=True, slots=True)
+class Slotted:
+    tags: list[str]
+
+
+@dataclass(slots=True)
+class SlottedSubclass(Plain):
+    count: int = field(init=False, default=3)
+
+
+@pytest.mark.parametrize("kind", [Plain, Frozen, Slotted, SlottedSubclass])
+def test_a_change_deep_inside_the_original_does_not_reach_the_copy(kind):
+    def build():
+        return {"lines": ([kind(["a"])],), "names": {"ann"}}
+
+    original = build()
+    copy = copy_value_object(original)
+    original["lines"][0][0].tags.append("b")
+    original["names"].add("bob")
+    assert copy == build()

@@ -1,0 +1,184 @@
+"""`UnitOfWork.insert` writes in bulk, and yet as if each row had been inserted at once."""
+
+from contextlib import suppress
+
+import pytest
+from sqlalchemy import exc, func, select, text
+
+from tests.support.own_sql import (
+    Item,
+    Note,
+    OwnSqlHarness,
+    Receipt,
+    Refused,
+    Script,
+    count,
+    items,
+    notes,
+    receipts,
+    refuse,
+    steps,
+    tills,
+)
+
+KINDS = pytest.mark.parametrize("kind", ["till", "safe"])
+
+
+@pytest.fixture
+def harness(database):
+    return OwnSqlHarness(database)
+
+
+def inserts(table=receipts, **values):
+    return lambda unit: unit.insert(table, values)
+
+
+def in_savepoint(*functions):
+    def run(unit):
+        with suppress(Refused, exc.IntegrityError), unit.session.begin_nested():
+            steps(*functions)(unit)
+
+    return run
+
+
+@KINDS
+def test_rows_of_two_tables_take_one_statement_each_and_may_refer_to_new_aggregates(harness, kind):
+    def script(number):
+        receipt = inserts(id=number, **{f"{kind}_id": number})
+        item = inserts(items, id=number, receipt_id=number)
+        return Script(steps(receipt, item), kind=kind, id=number)
+
+    assert harness.apply(*map(script, range(150))) == 150 * ["applied"]
+    assert harness.column(items.c.receipt_id) == list(range(150))
+    assert harness.count_statements("INSERT INTO own_receipts") == 1
+    assert harness.count_statements("INSERT INTO own_items") == 1
+
+
+def test_types_and_defaults_apply_and_a_later_change_of_the_values_does_not(harness):
+    def write(unit):
+        content = {"tags": ["a"]}
+        for _ in range(2):
+            unit.insert(Note, {"content": content})
+            content["tags"].append("b")
+        unit.insert(Note, {"writer": "ann"})
+        unit.insert(notes, {})
+        unit.insert(notes, {})
+
+    harness.apply(Script(write))
+    assert [tuple(row) for row in harness.tables()["own_notes"]] == [
+        (1, {"tags": ["a"]}, "nobody", "till"),
+        (2, {"tags": ["a", "b"]}, "nobody", "till"),
+        (3, None, "ann", "till"),
+        (4, None, "nobody", "till"),
+        (5, None, "nobody", "till"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("function", "reason"),
+    [
+        (inserts(id=1, amout=2), "own_receipts has no column for 'amout'"),
+        (inserts(id=func.abs(1)), "'id' is an SQL expression"),
+        (inserts("own_receipts", id=1), "takes a Table or a mapped class, not a str"),
+    ],
+)
+def test_a_wrong_call_fails_its_command_and_names_the_cause(harness, function, reason):
+    assert harness.apply(Script(function), Script()) == ["failed", "applied"]
+    assert reason in harness.failure()
+
+
+def test_rows_are_undone_in_memory_also_after_a_read_has_written_earlier_ones(harness):
+    statuses = harness.apply(
+        Script(inserts(id=1, till_id=1)),
+        Script(steps(count(receipts), inserts(id=2), count(items), refuse)),
+        Script(inserts(id=3), is_unchanged=True),
+        Script(count(receipts)),
+    )
+    assert statuses == ["applied", "rejected", "applied", "applied"]
+    assert (harness.column(receipts.c.id), harness.column(tills.c.total)) == ([1], [3])
+    assert harness.runs == 4
+
+
+def test_rows_that_a_read_has_written_are_undone_with_their_command(harness):
+    harness.apply(Script(inserts(id=1)), Script(steps(inserts(id=2), count(receipts), refuse)))
+    assert harness.column(receipts.c.id) == [1]
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        count(receipts),
+        lambda unit: len(unit.session.query(Receipt).all()),
+        lambda unit: unit.session.scalar(text("SELECT count(*) FROM own_receipts")),
+        lambda unit: unit.session.scalar(select(select(func.count(Receipt.id)).scalar_subquery())),
+        lambda unit: unit.session.connection().scalar(select(func.count(receipts.c.id))),
+    ],
+)
+def test_sql_sees_the_rows_of_earlier_commands_and_its_own(harness, read):
+    harness.apply(Script(inserts(id=1)), Script(steps(inserts(id=2), read), id=2))
+    assert harness.column(tills.c.total) == [1, 3]
+
+
+def test_a_read_of_other_tables_keeps_the_rows_together(harness):
+    harness.apply(*(Script(steps(inserts(id=number), count(items))) for number in range(3)))
+    assert harness.count_statements("INSERT INTO own_receipts") == 1
+
+
+@pytest.mark.parametrize("next_step", [lambda unit: None, in_savepoint(count(items))])
+def test_a_refused_row_fails_its_own_command_and_not_the_one_that_has_written_it(
+    harness, next_step
+):
+    statuses = harness.apply(
+        Script(inserts(id=1)), Script(inserts(id=2, amount=-1)), Script(next_step)
+    )
+    assert (statuses, harness.column(receipts.c.id)) == (["applied", "failed", "applied"], [1])
+
+
+def test_a_command_that_catches_the_error_of_its_refused_row_fails(harness):
+    script = Script(steps(inserts(id=1, amount=-1), in_savepoint(count(items))))
+    assert harness.apply(script) == ["failed"]
+
+
+@pytest.mark.parametrize("table", [items, receipts])
+def test_a_row_cannot_refer_to_that_of_a_later_command(harness, table):
+    column = "receipt_id" if table is items else "corrects_id"
+    statuses = harness.apply(
+        Script(inserts(id=1, corrects_id=None)),
+        Script(inserts(table, id=2, **{column: 3})),
+        Script(inserts(id=3, corrects_id=None)),
+    )
+    assert statuses == ["applied", "failed", "applied"]
+
+
+@KINDS
+@pytest.mark.parametrize("failing", [refuse, steps(count(receipts), refuse), inserts(id=1)])
+def test_a_rollback_drops_the_rows_of_its_savepoint_and_keeps_a_new_aggregate(
+    harness, kind, failing
+):
+    nested = in_savepoint(inserts(id=2, **{f"{kind}_id": 1}), failing)
+    script = Script(listener=steps(inserts(id=1), nested, inserts(id=3)), kind=kind)
+    assert harness.apply(script) == ["applied"]
+    assert harness.column(receipts.c.id) == [1, 3]
+    assert len(harness.tables()[f"own_{kind}s"]) == 1
+
+
+def test_a_savepoint_of_the_connection_keeps_a_new_aggregate_too(harness):
+    def roll_back(unit):
+        savepoint = unit.session.connection().begin_nested()
+        steps(inserts(id=1, till_id=1), count(receipts), inserts(id=2))(unit)
+        savepoint.rollback()
+
+    assert harness.apply(Script(listener=roll_back)) == ["applied"]
+    assert (harness.column(receipts.c.id), harness.column(tills.c.id)) == ([], [1])
+
+
+@KINDS
+def test_rows_and_objects_may_refer_to_each_other(harness, kind):
+    def write(unit):
+        unit.insert(receipts, {"id": 1, f"{kind}_id": 1})
+        unit.session.add(Item(id=1, receipt_id=1))
+        unit.session.add(Receipt(id=2))
+        unit.insert(items, {"id": 2, "receipt_id": 2})
+
+    assert harness.apply(Script(listener=write, kind=kind)) == ["applied"]
+    assert harness.column(items.c.receipt_id) == [1, 2]

@@ -1,0 +1,188 @@
+"""A batch runs again, or with savepoints, only if what a command has done needs that."""
+
+from contextlib import suppress
+
+import pytest
+from sqlalchemy import event, exc, exists, func, insert, literal_column, select, text
+from sqlalchemy.dialects import postgresql
+from sqlalchemy.orm import Session, with_loader_criteria
+
+from persistence.engine.reads import as_read
+from tests.support.own_sql import (
+    Item,
+    OwnSqlHarness,
+    Receipt,
+    SafeDTO,
+    Script,
+    count,
+    drawers,
+    items,
+    receipts,
+    refuse,
+    safes,
+    steps,
+    tills,
+)
+from worker.processing.processor import COMMANDS_WITH_SAVEPOINTS
+
+
+@pytest.fixture
+def harness(database):
+    return OwnSqlHarness(database)
+
+
+def writes(receipt_id):
+    return lambda unit: unit.session.execute(insert(Receipt).values(id=receipt_id)) and None
+
+
+def adds(receipt_id):
+    return lambda unit: unit.session.add(Receipt(id=receipt_id))
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        select(Receipt.id).where(Receipt.amount.in_([1, 2])).with_for_update(),
+        select(exists().where(receipts.c.id == items.c.receipt_id)),
+        select(func.coalesce(func.sum(receipts.c.amount), 0), func.count()),
+        select(select(receipts).cte()).union(select(receipts)),
+    ],
+)
+def test_a_select_with_common_functions_is_a_read_of_the_tables_that_it_names(statement):
+    read = as_read(statement.compile(dialect=postgresql.dialect()))
+    assert (read.may_see(receipts), read.may_see(tills)) == (True, False)
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        text("SELECT 1"),
+        select(receipts).where(text("amount > 1")),
+        select(literal_column("(SELECT amount FROM some_view)")),
+        select(func.nextval("numbers")),
+        select(func.audit.count(receipts.c.id)),
+        select(receipts.update().values(amount=1).returning(receipts.c.id).cte()),
+        select(receipts).add_cte(items.delete().cte()),
+        select(receipts).suffix_with("; TRUNCATE own_items"),
+        select(Receipt).options(with_loader_criteria(Receipt, func.audit(Receipt.id))),
+    ],
+)
+def test_anything_else_may_write(statement):
+    assert as_read(statement.compile(dialect=postgresql.dialect())) is None
+
+
+@pytest.mark.parametrize("kind", ["till", "safe"])
+def test_a_rejection_or_no_change_after_reads_needs_no_second_run(harness, kind):
+    reads = steps(count(receipts), lambda unit: unit.session.get(Receipt, 99))
+    harness.apply(Script(kind=kind))
+    statuses = harness.apply(
+        Script(steps(reads, writes(1)), kind=kind),
+        Script(steps(reads, refuse), kind=kind),
+        Script(reads, is_unchanged=True, kind=kind),
+    )
+    assert (statuses, harness.runs) == (["applied", "rejected", "applied"], 3)
+    assert harness.count_statements("SAVEPOINT") == 0
+
+
+@pytest.mark.parametrize("earlier_count", [1, 2, 3])
+def test_a_rejection_after_a_change_of_a_child_object_undoes_it(harness, earlier_count):
+    earlier = earlier_count * [Script(kind="safe")]
+    harness.apply(*earlier)
+    expected = harness.tables()["own_drawers"]
+    harness.empty_tables()
+    harness.apply(*earlier, Script(after=refuse, kind="safe"))
+    assert harness.tables()["own_drawers"] == expected
+
+
+def test_a_dto_that_a_query_has_returned_counts_as_a_change(harness):
+    def change(unit):
+        unit.session.scalars(select(SafeDTO)).one().drawers[0].coins = 99
+
+    harness.apply(Script(kind="safe"))
+    harness.apply(Script(steps(change, refuse)), Script(kind="safe", id=2))
+    assert harness.column(drawers.c.coins) == [0, 0]
+    assert harness.column(safes.c.id) == [1, 2]
+
+
+@pytest.mark.parametrize("database", ["postgresql"], indirect=True)
+def test_a_read_that_has_failed_is_undone(harness):
+    def overflow(unit):
+        with suppress(exc.DBAPIError):
+            unit.session.scalar(select(func.abs(-(2**63))))
+
+    statuses = harness.apply(Script(steps(overflow, refuse)), Script(writes(1)))
+    assert (statuses, harness.column(receipts.c.id)) == (["rejected", "applied"], [1])
+
+
+def test_a_consumer_keeps_savepoints_while_commands_need_them(harness):
+    def run_and_savepoint_counts(*scripts):
+        harness.apply(*scripts)
+        return harness.runs, harness.count_statements("SAVEPOINT")
+
+    needs_them = Script(steps(writes(1), refuse))
+    almost_enough = (COMMANDS_WITH_SAVEPOINTS - 1) * [Script()]
+    assert run_and_savepoint_counts(Script(), needs_them) == (4, 2)
+    harness.apply(*almost_enough)
+    assert run_and_savepoint_counts(Script(), needs_them) == (2, 2)
+    harness.apply(*almost_enough)
+    assert run_and_savepoint_counts(Script(refuse)) == (1, 1)
+    assert run_and_savepoint_counts(Script()) == (1, 0)
+    assert harness.column(receipts.c.id) == []
+
+
+def test_with_kept_savepoints_an_aggregate_is_still_updated_once(harness):
+    harness.apply(Script())
+    harness.apply(Script(writes(1)), Script(after=steps(writes(2), refuse)), Script(writes(3)))
+    assert (harness.column(tills.c.total), harness.column(receipts.c.id)) == ([3], [1, 3])
+    assert harness.count_statements("UPDATE own_tills") == 1
+
+
+def test_a_command_sees_the_objects_of_earlier_ones_but_not_its_own(harness):
+    harness.apply(
+        Script(adds(1), id=1),
+        Script(count(receipts), id=2),
+        Script(adds(2), id=3),
+        Script(steps(adds(3), count(receipts)), id=4),
+    )
+    assert harness.column(tills.c.total) == [1, 2, 1, 3]
+
+
+def test_objects_that_nobody_reads_are_inserted_together(harness):
+    harness.apply(*(Script(steps(count(items), adds(number))) for number in range(3)))
+    assert harness.count_statements("INSERT INTO own_receipts") == 1
+
+
+def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
+    def go_on(unit):
+        unit.session.add(Item(id=1, receipt_id=99))
+        with suppress(exc.IntegrityError):
+            unit.session.flush()
+
+    assert harness.apply(Script(writes(1)), Script(go_on)) == ["applied", "failed"]
+    assert (harness.column(receipts.c.id), harness.column(tills.c.version)) == ([1], [1])
+    assert "begin_nested" in harness.failure()
+
+
+def test_a_plain_insert_returns_its_key_and_any_other_keeps_its_clauses(harness):
+    def write(unit):
+        (key,) = unit.session.execute(insert(Receipt).values(id=10)).inserted_primary_key
+        unit.session.execute(insert(receipts).values(id=20, amount=func.abs(-7)))
+        returning = insert(Receipt).values(id=30).returning(Receipt)
+        return key + unit.session.execute(returning).scalar_one().id
+
+    harness.apply(Script(write))
+    assert (harness.column(tills.c.total), harness.column(receipts.c.amount)) == ([41], [1, 7, 1])
+
+
+def test_a_project_s_hook_on_sessions_sees_its_plain_statements(harness):
+    heard = []
+
+    def hear(state):
+        heard.append("insert" if state.is_insert else "select")
+
+    event.listen(Session, "do_orm_execute", hear)
+    try:
+        harness.apply(Script(steps(writes(1), count(receipts))))
+    finally:
+        event.remove(Session, "do_orm_execute", hear)
+    assert heard == ["insert", "select"]
