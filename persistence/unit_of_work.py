@@ -1,8 +1,9 @@
 """The unit of work: one transaction for a batch of commands, each of which can fail alone."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager
 from datetime import datetime
+from enum import Enum, auto
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 from uuid import UUID
@@ -55,6 +56,14 @@ class NoRunningCommand(AttributeError):
     """`context` was read between commands. A constructor may ask for it with `hasattr`."""
 
 
+class Savepoints(Enum):
+    """How the commands of a batch are kept apart."""
+
+    NONE = auto()  # A failed one is undone in memory.
+    LIGHT = auto()  # Each runs in a savepoint, but plain aggregates are still updated together.
+    FULL = auto()  # Each is also written whole inside its savepoint.
+
+
 class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     """The database transaction in which a batch of commands is applied.
 
@@ -75,8 +84,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         context: The `CommandContext` of the running command. Read it in the listener itself: its
             factory is called once for a whole batch.
         follow_ups: The follow-ups that the current command has scheduled, not yet encoded.
-        uses_savepoints: Whether each command runs in a savepoint.
-        writes_each_command: Whether each command is also written whole inside its savepoint.
+        savepoints: Whether the commands run in savepoints, and in which way.
         needed_savepoints: Whether a command's savepoint has done what memory could not have.
         inbox: The record of the commands that were processed.
         outbox: The messages to publish after the commit.
@@ -109,7 +117,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._alive = alive
         self._transaction = Transaction(database)
         self._session: UnitOfWorkSession | None = None
-        self.uses_savepoints = self.writes_each_command = self.needed_savepoints = False
+        self.savepoints = Savepoints.NONE
+        self.needed_savepoints = False
         self._is_written = False
         self._batch_time: datetime | None = None
         self._build_context: Callable[[], CommandContext] | None = None
@@ -133,6 +142,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         try:
             with translate_driver_errors():
                 if self._session:
+                    self._session.delayed.clear()
                     self._session.close()
                 self._transaction.close()
         except errors.PersistenceError:
@@ -160,13 +170,17 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def insert(self, table: Table | type[Any], values: Mapping[str, Any]) -> None:
         """Add a row to a table. This is much faster than an INSERT through `session`.
 
-        The rows of a batch are written together after its aggregates, so they may refer to a new
-        one. The types and defaults of the columns apply. A row is undone with its command, or with
-        the `begin_nested()` around it. One that the database refuses fails only its command.
+        The rows of a batch are written together after its aggregates. So they may refer to a new
+        aggregate, but not to a removed one. A row is undone with its command, or with the
+        `begin_nested()` around it. One that the database refuses fails only its command.
+
+        The types and defaults of the columns apply, at the time of the write. An AFTER trigger sees
+        all rows that are written together, and so does not suit a running total.
 
         SQL sees the rows as if they had been inserted at once: they are written before each use of
-        `session`, except a read of other tables. **A read of a view does not see them,** unless
-        `session.flush()` comes first. The same holds for what their triggers write.
+        `session`, except a read of other tables. **A read under another name does not see them,**
+        unless `session.flush()` comes first. That concerns views, partitions, and the tables that
+        triggers write.
 
         Args:
             table: A `Table`, or a mapped class without inheritance.
@@ -183,13 +197,18 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Another name of `waiting`."""
         return self.waiting
 
+    @property
+    def uses_savepoints(self) -> bool:
+        """Whether each command runs in a savepoint."""
+        return self.savepoints is not Savepoints.NONE
+
     def use_savepoints(self) -> None:
         """Run and write each command in a savepoint: slow, but it isolates every failure."""
-        self.uses_savepoints = self.writes_each_command = True
+        self.savepoints = Savepoints.FULL
 
     def use_light_savepoints(self) -> None:
         """Run each command in a savepoint, but still update plain aggregates together."""
-        self.uses_savepoints = True
+        self.savepoints = Savepoints.LIGHT
 
     def now(self) -> datetime:
         """Return the current time by the database's clock, in UTC."""
@@ -265,7 +284,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
             identity_map.begin_command()
-        if self.uses_savepoints:
+        if self.savepoints is not Savepoints.NONE:
             return self._run_command_in_savepoint()
         if self._session:
             self._session.begin_command()
@@ -276,13 +295,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session is None:
             return
         # A failed flush has rolled back the transaction, also if the handler has caught its error.
-        if self._session.delayed.needs_savepoints or not self._session.is_active:
+        if self._session.delayed.needs_repetition or not self._session.is_active:
             raise errors.LightSavepointsRequired("The command's SQL depends on earlier commands.")
         for identity_map in self._identity_maps.values():
             identity_map.end_command()
-        if self._session.delayed.has_objects:
-            with _translate_write_errors():
-                self._session.delayed.end_command()
+        if self._session.delayed.objects.is_used:
+            self._session.delayed.objects.end_command()
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised, without using the database."""
@@ -308,7 +326,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Run a command in a savepoint, and write its changes before the savepoint ends."""
         try:
             with self.session.begin_nested():
-                self.session.begin_command()
+                self.session.begin_command(writes_rows_singly=self.savepoints is Savepoints.FULL)
                 try:
                     yield
                     self._write_command()
@@ -317,7 +335,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                     raise
         except Exception as error:
             refusal = _rejection_from_database_error(error)
-            if refusal and not self.writes_each_command:
+            if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
+                reason = f"A statement has raised {type(error).__name__}."
+                raise refusal or errors.StatementRefused(reason) from None
+            if refusal and self.savepoints is Savepoints.LIGHT:
                 raise errors.SavepointsRequired("The database has refused a statement.") from error
             self._saved_events.clear()
             for identity_map in self._identity_maps.values():
@@ -332,10 +353,17 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 "A flush has failed, and the handler has gone on. To catch such an error, flush"
                 " inside `with session.begin_nested():`."
             )
+        delayed = self.session.delayed
+        self.needed_savepoints |= delayed.needs_repetition
+        for identity_map in self._identity_maps.values():
+            identity_map.end_command()
+        delayed.objects.end_command()
+        # Rows and objects are written after their command's aggregates, which triggers may read.
+        is_whole = self.savepoints is Savepoints.FULL or not delayed.is_empty
         with _translate_write_errors():
-            with self.session.delayed.writing_aggregates():
+            with delayed.writing_aggregates():
                 for identity_map in self._identity_maps.values():
-                    if self.writes_each_command:
+                    if is_whole:
                         identity_map.write_command()
                     else:
                         identity_map.write_command_lightly()
@@ -400,15 +428,29 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """
         self._is_written = True
         small_write = self._run_write_step(self._take_small_write)
-        writing = self._session.delayed.writing_aggregates() if self._session else nullcontext()
-        with _translate_write_errors(), writing:
-            for identity_map in self._identity_maps.values():
-                self._run_write_step(identity_map.write)  # all but the rows of `small_write`
+        if self._session:
+            self._write_aggregates_and_session(self._session)
+        else:
+            self._write_aggregates()
         self._write_buffers(small_write)
         with _translate_write_errors():
             self._check_versions(errors.SavepointsRequired)
         self._run_write_step(self.waiting.write_postponements)
         self._run_write_step(self.waiting.advance_wait_lists)
+
+    def _write_aggregates(self) -> None:
+        for identity_map in self._identity_maps.values():
+            self._run_write_step(identity_map.write)  # all but the rows of a small write
+
+    def _write_aggregates_and_session(self, session: UnitOfWorkSession) -> None:
+        has_rows = bool(session.delayed.rows)
+        try:
+            with _translate_write_errors(), session.delayed.writing_aggregates():
+                self._write_aggregates()
+        except (errors.StatementRefused, errors.ConcurrentWrite) as error:
+            if has_rows and self.savepoints is Savepoints.NONE:
+                raise errors.SavepointsRequired(f"A row may be refused: {error}") from None
+            raise
 
     def _check_versions(self, error_class: type[errors.PersistenceError]) -> None:
         """Raise if a foreign table's trigger has stored another version than the events have.

@@ -82,7 +82,7 @@ def _verified_stage(system: System, case: HandlerCase, servers: Servers) -> Iter
             session.execute(create_tables_sql(case.handler))
         yield here
         events = list(here.broker.received(here.broker.events))
-        verify_case(case, here.workload, here.database, events)
+        verify_case(case, here.workload, here.database, events, keeps_order=system.in_order)
 
 
 def _connect(here: Stage) -> psycopg.Connection:

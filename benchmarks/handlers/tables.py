@@ -61,7 +61,12 @@ def create_tables_sql(handler: Handler) -> str:
 
 
 def verify_case(
-    case: HandlerCase, workload: Workload, database: RunDatabase, events: Sequence[Delivered]
+    case: HandlerCase,
+    workload: Workload,
+    database: RunDatabase,
+    events: Sequence[Delivered],
+    *,
+    keeps_order: bool,
 ) -> None:
     """Raise `NotDone` unless each command had its outcome once, and only an applied one effects."""
     statuses = [
@@ -71,6 +76,11 @@ def verify_case(
     _compare("the inbox", database.rows("SELECT command_id::text, status FROM inbox"), statuses)
     _compare("the outbox", database.rows("SELECT id FROM outbox"), [])
     applied = _applied_in_order(case, workload, events)
+    if keeps_order:
+        for entity, updates in applied.items():
+            numbers = [number_of(update.value) for update in updates]
+            if numbers != sorted(numbers):
+                raise NotDone(f"the commands of {entity} were applied as {numbers}")
 
     entities = [
         (entity, updates[-1].value if updates else None, 1 + len(updates))

@@ -172,6 +172,9 @@ class IdentityMap(ABC, Generic[D]):
         self._unchecked_versions: dict[AggregateId, int] = {}  # only of foreign rows
         self._touched: list[TrackedAggregate[D]] = []
         self._created: list[TrackedAggregate[D]] = []  # since the last `write_new`
+        # Those that `write_new` has written during this command, with their `version_at_removal`.
+        self._written_early: dict[TrackedAggregate[D], int] = {}
+        self._has_lost_rows = False
         self._locked_by_command: list[AggregateId] = []
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
@@ -250,6 +253,7 @@ class IdentityMap(ABC, Generic[D]):
         for entry in self._touched:
             entry.undo_state = None
         self._touched.clear()
+        self._written_early.clear()
         self._locked_by_command.clear()
 
     def end_command(self) -> None:
@@ -335,12 +339,27 @@ class IdentityMap(ABC, Generic[D]):
             return False
         touched = [entry for entry in new if entry.undo_state]
         has_command_changes = any(map(self._is_changed_by_command, touched))
+        versions_at_removal = {entry: entry.version_at_removal for entry in new}
         self._write_tracked_aggregates(new)
+        self._written_early |= versions_at_removal
         self._created = [entry for entry in unwritten if entry not in new]
         if not has_command_changes:
             for entry in touched:  # An undo must now keep in mind that the row exists.
                 self._save_undo_state(entry)
         return has_command_changes
+
+    def note_rollback(self) -> None:
+        """Have new aggregates written again if a rollback to a savepoint has removed their rows."""
+        if not self._written_early:
+            return
+        existing_ids = self._existing_ids(entry.key for entry in self._written_early)
+        for entry in [each for each in self._written_early if each.key not in existing_ids]:
+            entry.stored = None
+            entry.version_at_removal = self._written_early.pop(entry)
+            entry.is_changed = True
+            self._unchecked_versions.pop(entry.key, None)
+            self._created.append(entry)
+            self._has_lost_rows = True
 
     def explain_changed_version(self) -> str | None:
         """Describe the problem if a trigger has replaced a version written since the last call."""
@@ -359,6 +378,8 @@ class IdentityMap(ABC, Generic[D]):
         self._evict_unsaved_aggregates([entry for entry in entries if not entry.is_changed])
         if not changed:
             return
+        if self._absent_ids:  # An earlier command may have missed one that is created now.
+            self._absent_ids -= {entry.key for entry in changed}
         if self._is_foreign:
             self._delete_replaced_rows([entry for entry in changed if entry.is_recreated])
         self._write_changed_aggregates(changed)
@@ -394,6 +415,7 @@ class IdentityMap(ABC, Generic[D]):
         self._unloadable.clear()
         self._touched.clear()
         self._created.clear()
+        self._written_early.clear()
 
     def _record_events_and_bump_version(
         self, dto: D, events: Sequence[Event]

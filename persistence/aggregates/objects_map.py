@@ -33,7 +33,10 @@ from persistence.aggregates.unknown_parts import (
     original_json_by_field,
 )
 from persistence.columns.value_objects import recording_original_json_on_load
+from persistence.engine.errors import StatementRefused
 from persistence.engine.queries import ColumnInListCondition
+
+_END_OF_COLLECTION = object()
 
 
 class ObjectsMap(IdentityMap[D]):
@@ -67,7 +70,7 @@ class ObjectsMap(IdentityMap[D]):
                 self._evict_unsaved_aggregates([entry])
 
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        # Saving sets the version. Until then, the ORM itself tells whether there are changes.
+        # Saving sets the version. Until then no copy is needed: the ORM tells of any change.
         return _attribute_values(dto) if instance_state(dto).modified else ()
 
     def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
@@ -104,7 +107,7 @@ class ObjectsMap(IdentityMap[D]):
     def _write_changed_aggregates(self, changed: Sequence[TrackedAggregate[D]]) -> None:
         for entry in changed:
             if entry.stored is None:
-                self._session.add(entry.latest_dto)
+                self._add(entry.latest_dto)
             elif entry.dto is None:
                 self._session.delete(entry.stored)
             else:
@@ -122,6 +125,19 @@ class ObjectsMap(IdentityMap[D]):
             self._session.delete(dto)
         if created_and_removed:
             self._session.flush()
+
+    def _add(self, dto: Any) -> None:
+        if self._has_lost_rows:  # The ORM believes that it has written them.
+            if dto in self._session:
+                raise StatementRefused(
+                    "A rollback that the session does not know of has removed a new aggregate."
+                    " Begin the savepoint with `session.begin_nested()`."
+                )
+            for state in orm_states_of_dto_and_children(dto):
+                for name, _, _ in _relationships(state.mapper):
+                    if state.transient and name in state.dict:
+                        flag_modified(state.obj(), name)
+        self._session.add(dto)
 
     def _convert_texts(self, dto: D) -> None:
         for state in orm_states_of_dto_and_children(dto) if self._has_text_fields else ():
@@ -141,8 +157,7 @@ class ObjectsMap(IdentityMap[D]):
                     originals = {
                         name: original
                         for name, original in self._originals.get(state, {}).items()
-                        # An earlier flush may have written the change, without those keys.
-                        if name not in state.unmodified or original.differs(state.dict.get(name))
+                        if name not in state.unmodified
                     }
                     merged = merge_fields_with_stored_json(
                         state.obj(), entry.key, originals, self.lost_parts
@@ -189,7 +204,9 @@ def _attribute_values(dto: Any) -> tuple[Any, ...]:
         values += attributes.values()
         for name, is_collection, _ in _relationships(state.mapper):
             if is_collection and name in attributes:
-                values += collection_adapter(attributes[name])
+                collection = attributes[name]
+                keys = collection if isinstance(collection, dict) else ()
+                values += (*keys, *collection_adapter(collection), _END_OF_COLLECTION)
     return tuple(values)
 
 

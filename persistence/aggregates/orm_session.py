@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Collection
 from typing import Any
 
-from sqlalchemy import Connection, event
+from sqlalchemy import Connection, event, inspect
 from sqlalchemy.engine.interfaces import ExecuteStyle
 from sqlalchemy.orm import Session, SessionTransaction
 
@@ -13,13 +13,13 @@ from persistence.aggregates.identity_map import IdentityMap
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.plain_statements import selects_only_columns, split_plain_insert
-from persistence.engine.reads import Read, as_read
+from persistence.engine.reads import Read, as_read, names_table
 
 # Matches a SET statement that would outlast the transaction, and affect later commands.
 _SESSION_WIDE_SET_PATTERN = re.compile(
     r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
 )
-_SAVEPOINT_VERB_PATTERN = re.compile(r"\s*(SAVEPOINT|RELEASE|ROLLBACK)\s", re.IGNORECASE)
+_ROLLBACK_PATTERN = re.compile(r"\s*ROLLBACK\s", re.IGNORECASE)
 
 
 class UnitOfWorkSession(Session):
@@ -45,17 +45,18 @@ class UnitOfWorkSession(Session):
         self.aggregate_classes: frozenset[type[Any]] = frozenset()
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
-        self._has_written = False
+        self._has_run_write = False
+        self._tables_of_lookup: Collection[Any] = ()
 
     @property
     def may_have_changed(self) -> bool:
         """Whether the running command may have changed something that only a savepoint undoes."""
-        return self._has_written or not self.delayed.is_undoable
+        return self._has_run_write or not self.delayed.is_undoable
 
-    def begin_command(self) -> None:
+    def begin_command(self, *, writes_rows_singly: bool = False) -> None:
         """Begin to track what the next command does through the session."""
-        self._has_written = False
-        self.delayed.begin_command()
+        self._has_run_write = False
+        self.delayed.begin_command(writes_rows_singly=writes_rows_singly)
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._connection_in_use is None:
@@ -74,9 +75,22 @@ class UnitOfWorkSession(Session):
             return self.get_bind().scalar(statement, params)
         return super().scalar(statement, params, **options)
 
+    def get(self, entity: Any, ident: Any, **options: Any) -> Any:
+        mapper = inspect(entity, raiseerr=False) if self.delayed.objects.changed_tables else None
+        if mapper is None or any(options.values()) or isinstance(ident, dict):
+            return super().get(entity, ident, **options)
+        # The session knows its changed objects by their keys, so it can miss only a new one.
+        key = ident if isinstance(ident, tuple | list) else [ident]
+        self.delayed.needs_repetition |= self.delayed.objects.may_have_added(mapper.mapper, key)
+        self._tables_of_lookup = () if mapper.mapper.relationships else mapper.mapper.tables
+        try:
+            return super().get(entity, ident, **options)
+        finally:
+            self._tables_of_lookup = ()
+
     def connection(self, *arguments: Any, **options: Any) -> Connection:
-        self._has_written = True  # The caller can do anything with the connection.
-        self.delayed.write_before(None)
+        self._has_run_write = True  # The caller can do anything with the connection.
+        self.delayed.write_rows()
         return super().connection(*arguments, **options)
 
     def add(self, *arguments: Any, **options: Any) -> None:
@@ -114,7 +128,7 @@ class UnitOfWorkSession(Session):
 
     def _may_skip_orm(self, options: dict[str, Any]) -> bool:
         """Tell whether the ORM would only pass on a statement without objects, which takes time."""
-        is_configured = self.autoflush or self.dispatch.do_orm_execute
+        is_configured = self.autoflush or self.dispatch.do_orm_execute or self.dispatch.after_begin
         return self.is_active and not (options or is_configured)
 
     def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
@@ -123,38 +137,35 @@ class UnitOfWorkSession(Session):
             raise RuntimeError(
                 f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
             )
-        verb = _savepoint_verb(sql)
-        if verb:
-            self._run_savepoint_statement(verb, execute)
+        if _ROLLBACK_PATTERN.match(sql):
+            execute()
+            self.delayed.note_rollback()
         elif self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
-            self._run_statement_of_project(as_read(context.compiled), execute)
+            self._run_statement_of_project(context, execute)
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)
 
-    def _run_statement_of_project(self, read: Read | None, execute: Callable[[], None]) -> None:
-        self.delayed.write_before(read)
-        had_written = self._has_written
-        self._has_written = True  # A read that fails aborts the transaction on PostgreSQL.
+    def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
+        read = as_read(context.compiled)
+        if read is None or self.delayed.rows.has_table_of(context.compiled.string):
+            self.delayed.write_rows()
+        if self.delayed.objects.changed_tables and self._may_miss_objects(context, read):
+            self.delayed.needs_repetition = True
+        had_run_write = self._has_run_write
+        self._has_run_write = True  # A read that fails aborts the transaction on PostgreSQL.
         execute()
         # No identity map would know what happens to a DTO that a query has returned.
         if read and read.classes.isdisjoint(self.aggregate_classes):
-            self._has_written = had_written
+            self._has_run_write = had_run_write
 
-    def _run_savepoint_statement(self, verb: str, execute: Callable[[], None]) -> None:
-        self._has_written = True
-        if verb == "SAVEPOINT":
-            self.delayed.before_savepoint()
-            execute()
-            self.delayed.note_savepoint()
-        elif verb == "RELEASE":
-            self.delayed.write_rows()
-            execute()
-            self.delayed.note_release()
-        else:
-            execute()
-            self.delayed.note_rollback()
+    def _may_miss_objects(self, context: Any, read: Read | None) -> bool:
+        """Tell whether a statement may concern what earlier commands have left unflushed."""
+        tables = self.delayed.objects.changed_tables.difference(self._tables_of_lookup)
+        if read or context.is_crud:
+            return any(names_table(context.compiled.string, table) for table in tables)
+        return bool(tables)  # Text and functions can reach any table.
 
 
 def _check_flushed_row_count(context: Any) -> None:
@@ -167,21 +178,11 @@ def _check_flushed_row_count(context: Any) -> None:
         check_affected_row_count(context.invoked_statement.table, expected_rows, cursor.rowcount)
 
 
-def _savepoint_verb(sql: str) -> str | None:
-    match = _SAVEPOINT_VERB_PATTERN.match(sql)
-    return match[1].upper() if match else None
-
-
 @event.listens_for(UnitOfWorkSession, "after_attach")
-def _note_added_object(session: UnitOfWorkSession, instance: object) -> None:
-    if type(instance) not in session.aggregate_classes:
-        session.delayed.note_added(instance)
-
-
 @event.listens_for(UnitOfWorkSession, "loaded_as_persistent")
-def _note_loaded_object(session: UnitOfWorkSession, instance: object) -> None:
+def _track_object_of_project(session: UnitOfWorkSession, instance: object) -> None:
     if type(instance) not in session.aggregate_classes:
-        session.delayed.track(instance)
+        session.delayed.objects.track(instance)
 
 
 @event.listens_for(UnitOfWorkSession, "before_commit")

@@ -27,33 +27,43 @@ _EXACT_IMMUTABLE_TYPES = frozenset((*IMMUTABLE_TYPES, datetime))  # faster than 
 _set_attribute = object.__setattr__  # also of a frozen dataclass
 
 
+class _NotPlain(Exception):
+    """An object has more than its constructor's arguments, such as a reference to another part."""
+
+
 def copy_value_object(value: Any) -> Any:
-    """Do as `deepcopy` does, several times as fast. An object that occurs twice is copied twice."""
+    """Do as `deepcopy` does, but several times as fast if the value is a tree of dataclasses."""
+    try:
+        return _copy_tree(value)
+    except (_NotPlain, AttributeError, RecursionError):
+        return deepcopy(value)
+
+
+def _copy_tree(value: Any) -> Any:
     kind: Any = type(value)
-    if kind is list or kind is tuple:
-        return kind(map(copy_value_object, value))
+    if kind is list or kind is tuple or kind is set or kind is frozenset:
+        return kind(map(_copy_tree, value))
     if kind is dict:
-        return {key: copy_value_object(item) for key, item in value.items()}
-    slots = _slots_of_plain_dataclass(kind)
-    if slots is None:
-        return value if isinstance(value, IMMUTABLE_TYPES) else deepcopy(value)
-    parts = {name: getattr(value, name) for name in slots} if slots else value.__dict__
+        return {key: _copy_tree(item) for key, item in value.items()}
+    names = _fields_of_plain_dataclass(kind)
+    if not names and isinstance(value, IMMUTABLE_TYPES):
+        return value
+    if not names or len(getattr(value, "__dict__", names)) != len(names):
+        raise _NotPlain
     copy = object.__new__(kind)
-    for name, part in parts.items():
+    for name in names:
+        part = getattr(value, name)
         is_immutable = type(part) in _EXACT_IMMUTABLE_TYPES
-        _set_attribute(copy, name, part if is_immutable else copy_value_object(part))
+        _set_attribute(copy, name, part if is_immutable else _copy_tree(part))
     return copy
 
 
 @cache
-def _slots_of_plain_dataclass(kind: Any) -> tuple[str, ...] | None:
-    """Return the fields of a dataclass if they are slots; None if `deepcopy` must copy a class."""
-    bases = kind.__bases__
+def _fields_of_plain_dataclass(kind: Any) -> tuple[str, ...]:
+    """Return the fields of a class if they are all that its objects consist of, and else none."""
+    slots = {name for each in kind.__mro__ for name in vars(each).get("__slots__", ())}
     is_special = kind.__new__ is not object.__new__ or hasattr(kind, "__deepcopy__")
     if is_special or not is_dataclass(kind):
-        return None
-    slots = getattr(kind, "__slots__", None)
-    if slots is None:
         return ()
     names = tuple(field.name for field in fields(kind) if field.init)
-    return names if names and slots == names and bases == (object,) else None
+    return names if slots <= set(names) else ()

@@ -98,10 +98,6 @@ class OriginalStoredJson:
         """Return the sorted paths of the stored JSON keys that the value's class lacks."""
         return sorted(set(self.form.unknown_parts(self.stored, field)))
 
-    def differs(self, value: object) -> bool:
-        """Tell whether a field's value is no longer the one that was loaded."""
-        return value is None or bool(self.form.write(value) != self.written_at_load)
-
     def merge(self, field: str, value: object) -> JsonMergeResult:
         """Merge a field's value into its stored JSON; return the text and the dropped keys."""
         if value is None:

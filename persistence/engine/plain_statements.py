@@ -29,10 +29,15 @@ def split_plain_insert(statement: Any) -> tuple[sa.Insert, RowValues] | None:
     values = {}
     for column, parameter in attributes["_values"].items():
         is_plain_value = type(parameter) is sa.BindParameter and vars(parameter).get("_is_crud")
-        if not (is_plain_value and isinstance(column, str | sa.Column)):
+        if not (
+            is_plain_value
+            and (isinstance(column, str) or statement.table.c.contains_column(column))
+        ):
             return None
         values[column if isinstance(column, str) else column.key] = parameter.value
-    return _build_insert(statement.table), values
+    insert, column_keys = _build_insert(statement.table)
+    # Among the parameters of an execution, SQLAlchemy would ignore a misspelt column.
+    return (insert, values) if values.keys() <= column_keys else None
 
 
 def selects_only_columns(statement: Any) -> bool:
@@ -44,5 +49,6 @@ def selects_only_columns(statement: Any) -> bool:
 
 
 @lru_cache(MAX_CACHED_STATEMENTS)
-def _build_insert(table: sa.Table) -> sa.Insert:
-    return table._deannotate().insert()  # without the ORM's marks
+def _build_insert(table: sa.Table) -> tuple[sa.Insert, frozenset[str]]:
+    """Return the INSERT without values and without the ORM's marks, and its columns' keys."""
+    return table._deannotate().insert(), frozenset(table.columns.keys())

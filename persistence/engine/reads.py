@@ -5,14 +5,15 @@ it does not know counts as a write, which is slower and always safe.
 """
 
 import re
-from dataclasses import dataclass
-from functools import cache
-from typing import Any
+from functools import lru_cache
+from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 import sqlalchemy as sa
 from sqlalchemy.engine import Compiled
 from sqlalchemy.sql import visitors
+
+from persistence.engine.row_encoding import MAX_CACHED_STATEMENTS
 
 # Built-in functions that change nothing, and see only their arguments.
 _FUNCTIONS = """
@@ -32,21 +33,10 @@ _WORD_PATTERN = re.compile(r"\w+")
 _HARMLESS_TEXTS = ("*", "1")
 
 
-@dataclass(frozen=True, eq=False)
-class Read:
-    """A statement that changes nothing in the database.
+class Read(NamedTuple):
+    """A statement that changes nothing in the database, and the classes whose objects it loads."""
 
-    Attributes:
-        words: The words of its SQL, in lower case.
-        classes: The mapped classes whose objects it returns.
-    """
-
-    words: frozenset[str]
     classes: frozenset[type]
-
-    def may_see(self, table: sa.Table) -> bool:
-        """Tell whether the statement names a table. It may also see it through a view."""
-        return _words_of_name(table.name) <= self.words
 
 
 _reads: WeakKeyDictionary[Compiled, Read | None] = WeakKeyDictionary()
@@ -61,6 +51,11 @@ def as_read(compiled: Compiled | None) -> Read | None:
     return _reads[compiled]
 
 
+def names_table(sql: str, table: sa.Table) -> bool:
+    """Tell whether a statement has the name of a table. It may also reach it through a view."""
+    return _words(table.name) <= _words(sql)
+
+
 def _describe(compiled: Compiled) -> Read | None:
     statement = compiled.statement
     if not isinstance(statement, sa.Select | sa.CompoundSelect):
@@ -72,7 +67,7 @@ def _describe(compiled: Compiled) -> Read | None:
         return None
     columns = statement.column_descriptions if isinstance(statement, sa.Select) else []
     classes = frozenset(each["type"] for each in columns if isinstance(each["type"], type))
-    return Read(_words(sql), classes)
+    return Read(classes)
 
 
 def _is_text(element: Any) -> bool:
@@ -81,8 +76,6 @@ def _is_text(element: Any) -> bool:
     return isinstance(element, sa.TextClause)
 
 
+@lru_cache(MAX_CACHED_STATEMENTS)
 def _words(text: str) -> frozenset[str]:
     return frozenset(_WORD_PATTERN.findall(text.lower()))
-
-
-_words_of_name = cache(_words)

@@ -5,15 +5,17 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from copy import deepcopy
 from functools import lru_cache
+from itertools import chain
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
+from sqlalchemy.sql import visitors
 
 from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.engine.bulk import RowValues, TableRows
 from persistence.engine.database import Transaction
-from persistence.engine.reads import Read
+from persistence.engine.reads import names_table
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
 
@@ -42,9 +44,9 @@ class RowBuffer:
         """Whether it holds rows of the running command."""
         return len(self._rows) > self._earlier_count
 
-    def is_seen_by(self, read: Read) -> bool:
-        """Tell whether a read may miss one of the rows."""
-        return any(map(read.may_see, self._tables))
+    def has_table_of(self, sql: str) -> bool:
+        """Tell whether a statement names the table of one of the rows."""
+        return any(names_table(sql, table) for table in self._tables)
 
     def add(self, target: sa.Table | type, values: Mapping[str, Any]) -> None:
         """Add a copy of a row for a table or a mapped class.
@@ -76,11 +78,20 @@ class RowBuffer:
         self._earlier_count = 0
 
     def write(self) -> None:
-        """Insert the rows, and empty the buffer."""
-        groups = group_rows(self._rows)
+        """Insert the rows with few statements, and empty the buffer."""
+        for table, rows, _ in group_rows(self._take()):
+            is_bulk = len(rows) > 1 and not _has_query_as_default(table)
+            self._transaction.execute(_build_insert(table, is_bulk=is_bulk), rows)
+
+    def write_singly(self) -> None:
+        """Insert the rows one by one, which also suits rules and keys that no `Table` declares."""
+        for table, values in self._take():
+            self._transaction.execute(_build_insert(table, is_bulk=False), values)
+
+    def _take(self) -> list[NewRow]:
+        rows = self._rows.copy()
         self.clear()
-        for table, rows, _ in groups:
-            self._transaction.execute(_build_insert(table, is_bulk=len(rows) > 1), rows)
+        return rows
 
 
 def group_rows(rows: Iterable[NewRow]) -> list[TableRows]:
@@ -90,23 +101,21 @@ def group_rows(rows: Iterable[NewRow]) -> list[TableRows]:
     table that it refers to, and no row that refers to it.
     """
     groups: list[TableRows] = []
-    last_group_rows: dict[sa.Table, list[RowValues]] = {}  # of tables whose group is still open
+    open_groups: dict[sa.Table, list[RowValues]] = {}
     referred_to: dict[_Reference, set[str]] = defaultdict(set)
     for table, values in rows:
-        group_rows = last_group_rows.get(table)
-        is_awaited = any(
+        group = open_groups.get(table)
+        is_referred_to = any(
             reference.table is table and _key(values, reference.target_keys) in keys
             for reference, keys in referred_to.items()
         )
-        if group_rows is None or is_awaited or group_rows[0].keys() != values.keys():
-            last_group_rows = {
-                other: kept
-                for other, kept in last_group_rows.items()
-                if all(reference.table is not table for reference in _references(other))
-            }
-            group_rows = last_group_rows[table] = []
-            groups.append(TableRows(table, group_rows))
-        group_rows.append(values)
+        if group is None or is_referred_to or group[0].keys() != values.keys():
+            for other in list(open_groups):
+                if any(reference.table is table for reference in _references(other)):
+                    del open_groups[other]
+            group = open_groups[table] = []
+            groups.append(TableRows(table, group))
+        group.append(values)
         for reference in _references(table):
             referred_to[reference].add(_key(values, reference.own_keys))
     return groups
@@ -163,6 +172,15 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
         )
     columns = {name: each for name, each in mapper.columns.items() if isinstance(each, sa.Column)}
     return table, {name: column.key for name, column in columns.items()}
+
+
+@lru_cache(_MAX_CACHED_TABLES)
+def _has_query_as_default(table: sa.Table) -> bool:
+    """Tell whether a default may read the table, and would miss the rows of its own statement."""
+    defaults = [getattr(column.default, "arg", None) for column in table.columns]
+    expressions = [each for each in defaults if isinstance(each, sa.ClauseElement)]
+    parts = chain.from_iterable(map(visitors.iterate, expressions))
+    return any(isinstance(part, sa.Select | sa.TextClause) for part in parts)
 
 
 @lru_cache(_MAX_CACHED_TABLES)

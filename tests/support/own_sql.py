@@ -302,6 +302,8 @@ class OwnSqlHarness:
             table.name: list(self.database.read(select(table).order_by(*table.primary_key)))
             for table in metadata.sorted_tables
         }
+        # A sequence does not go back after a rollback.
+        content["own_notes"] = [tuple(row)[1:] for row in content["own_notes"]]
         headers = [row["headers"] for row in rows(self.database, outbox)]
         names = ("aggregate-type", "aggregate-id", "aggregate-version", "new-version")
         return content | {"events": [[each.get(name) for name in names] for each in headers]}

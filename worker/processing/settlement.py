@@ -22,7 +22,7 @@ from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import Savepoints, UnitOfWork
 from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,
@@ -322,7 +322,7 @@ class Settlement:
         follow_ups = encoder.encode(returned, command, message, self._now, by_reaction)
         ids = [follow_up.command_id for follow_up in follow_ups]
         known_ids = {command_id for command_id in ids if unit.inbox.get(command_id)}
-        if unit.writes_each_command:
+        if unit.savepoints is Savepoints.FULL:
             known_ids |= unit.inbox.stored_ids_among(ids)
         else:
             self._has_unchecked_follow_ups = True

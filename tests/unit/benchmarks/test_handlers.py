@@ -29,7 +29,7 @@ def verify(bookings):
         (BasicProperties(type="CommandRejected"), json.dumps({"command_id": REJECTED.command_id})),
     ]
     database = SimpleNamespace(rows=lambda query: tables[query.split()[-1]])
-    verify_case(CASE, WORKLOAD, database, events)
+    verify_case(CASE, WORKLOAD, database, events, keeps_order=True)
 
 
 @pytest.mark.parametrize("wrong", [[], [APPLIED, APPLIED], [APPLIED, REJECTED]])

@@ -39,3 +39,11 @@ def test_a_change_deep_inside_the_original_does_not_reach_the_copy(kind):
     original["lines"][0][0].tags.append("b")
     original["names"].add("bob")
     assert copy == build()
+
+
+def test_a_reference_between_the_parts_of_a_value_leads_to_the_copied_part():
+    original = Frozen([Plain(["a"])])
+    original.tags[0].owner = original
+    copy = copy_value_object(original)
+    assert copy.tags[0].owner is copy
+    assert copy is not original

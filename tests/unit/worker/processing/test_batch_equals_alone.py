@@ -16,6 +16,7 @@ from tests.support.own_sql import (
     Refused,
     Script,
     items,
+    notes,
     receipts,
 )
 
@@ -108,8 +109,8 @@ def step(function, *arguments):
     return st.builds(partial, st.just(function), *arguments)
 
 
-KNOWN_IDS = st.sampled_from([1, 1, 1, 2, 3])  # The first receipt exists from the start.
-NEW_IDS = st.sampled_from([*range(4, 40), *[2, 3] * 6])
+KNOWN_IDS = st.sampled_from([1, 1, 2])  # The first receipt exists from the start.
+NEW_IDS = st.sampled_from([*range(3, 40), *[2] * 8])
 RECEIPTS = st.one_of(
     st.fixed_dictionaries({"id": NEW_IDS}),
     st.fixed_dictionaries({"id": NEW_IDS, "amount": st.sampled_from([2, 3, 4, -1])}),
@@ -125,8 +126,8 @@ KINDS_OF_STEPS = [
     *(step(read, st.just(table)) for table in (receipts, items)),
     *(step(change, KNOWN_IDS) for change in (change_object, delete_object)),
     *map(step, (read_by_text, write_by_text, write_by_function, flush)),
-    *(step(fail, st.just(error_class)) for error_class in (Refused, Bug)),
 ]
+FAILURES = step(fail, st.sampled_from([Refused, Bug]))
 
 
 @dataclass(frozen=True)
@@ -142,21 +143,36 @@ class Plan:
         def part(steps):
             return lambda unit: run(steps, Context(unit, {f"{self.kind}_id": self.id}))
 
-        parts = map(part, (self.before, self.after, self.listener))
-        return Script(*parts, self.is_unchanged, self.kind, self.id)
+        before, after, listener = map(part, (self.before, self.after, self.listener))
+
+        def note_result(unit):  # The handler adds its own results to the aggregate's total.
+            result = listener(unit)
+            if result:
+                unit.insert(notes, {"content": result})
+
+        return Script(before, after, note_result, self.is_unchanged, self.kind, self.id)
+
+
+@st.composite
+def plans(draw, kinds, one_step):
+    steps = draw(st.lists(one_step, min_size=1, max_size=2))
+    ending = draw(st.sampled_from(["applied", "applied", "applied", "raises", "unchanged"]))
+    if ending == "raises":
+        steps.append(draw(FAILURES))
+    first, second = sorted(draw(st.integers(0, len(steps))) for _ in range(2))
+    parts = steps[:first], steps[first:second], steps[second:]
+    return Plan(draw(kinds), draw(st.integers(1, 2)), *parts, ending == "unchanged")
 
 
 @st.composite
 def batches(draw):
     """Draw plans from a few kinds of steps. With all kinds, most batches would need savepoints."""
-    one_step = st.one_of(draw(st.lists(st.sampled_from(KINDS_OF_STEPS), min_size=2, max_size=6)))
-    if draw(st.booleans()):
-        one_step = one_step | step(in_savepoint, st.lists(one_step, max_size=3))
-    steps = st.lists(one_step, max_size=2)
+    some_kinds = st.lists(st.sampled_from(KINDS_OF_STEPS), min_size=3, max_size=5, unique=True)
+    one_step = st.one_of(draw(some_kinds))
+    if draw(st.sampled_from([False, False, True])):
+        one_step |= step(in_savepoint, st.lists(one_step | FAILURES, max_size=3))
     kinds = st.sampled_from(draw(st.sampled_from([["till"], ["safe"], ["till", "safe"]])))
-    is_unchanged = st.sampled_from([False, False, False, True])
-    plans = st.builds(Plan, kinds, st.integers(1, 2), steps, steps, steps, is_unchanged)
-    return draw(st.lists(plans, min_size=2, max_size=5))
+    return draw(st.lists(plans(kinds, one_step), min_size=3, max_size=5))
 
 
 FIRST_ROW = Script(lambda unit: unit.insert(receipts, {"id": 1}), id=9)
@@ -173,10 +189,10 @@ def test_a_batch_leaves_the_same_tables_and_outcomes_as_its_commands_alone(datab
         harness.restart()
         harness.apply(FIRST_ROW, *scripts)
 
-    @settings(max_examples=150)
-    @given(batches(), st.booleans())
-    def check(plans, keeps_savepoints):
-        scripts = [plan.script() for plan in plans]
+    @settings(max_examples=250)
+    @given(batches(), st.sampled_from([False, False, False, True]))
+    def check(batch, keeps_savepoints):
+        scripts = [plan.script() for plan in batch]
         first = NEEDS_SAVEPOINTS if keeps_savepoints else Script(is_unchanged=True, id=9)
         begin(first)
         statuses = harness.apply(*scripts)

@@ -3,7 +3,18 @@
 from contextlib import suppress
 
 import pytest
-from sqlalchemy import exc, func, select, text
+from sqlalchemy import (
+    Column,
+    Integer,
+    MetaData,
+    Table,
+    TypeDecorator,
+    column,
+    exc,
+    func,
+    select,
+    text,
+)
 
 from tests.support.own_sql import (
     Item,
@@ -65,12 +76,12 @@ def test_types_and_defaults_apply_and_a_later_change_of_the_values_does_not(harn
         unit.insert(notes, {})
 
     harness.apply(Script(write))
-    assert [tuple(row) for row in harness.tables()["own_notes"]] == [
-        (1, {"tags": ["a"]}, "nobody", "till"),
-        (2, {"tags": ["a", "b"]}, "nobody", "till"),
-        (3, None, "ann", "till"),
-        (4, None, "nobody", "till"),
-        (5, None, "nobody", "till"),
+    assert harness.tables()["own_notes"] == [
+        ({"tags": ["a"]}, "nobody", "till"),
+        ({"tags": ["a", "b"]}, "nobody", "till"),
+        (None, "ann", "till"),
+        (None, "nobody", "till"),
+        (None, "nobody", "till"),
     ]
 
 
@@ -182,3 +193,40 @@ def test_rows_and_objects_may_refer_to_each_other(harness, kind):
 
     assert harness.apply(Script(listener=write, kind=kind)) == ["applied"]
     assert harness.column(items.c.receipt_id) == [1, 2]
+
+
+def create_table(harness, *columns):
+    table = Table("further", MetaData(), Column("id", Integer, primary_key=True), *columns)
+    table.create(harness.database.engine)
+    return table
+
+
+def test_a_default_that_reads_the_table_sees_each_earlier_row(harness):
+    last = select(func.max(column("number"))).select_from(text("further")).scalar_subquery()
+    table = create_table(harness, Column("number", Integer, default=func.coalesce(last, 0) + 1))
+    harness.apply(*(Script(inserts(table, id=number)) for number in range(3)))
+    assert harness.column(table.c.number) == [1, 2, 3]
+
+
+def test_rows_keep_their_order_for_a_key_that_only_the_database_knows(harness):
+    lines = Table(items.name, MetaData(), Column("id", Integer), Column("receipt_id", Integer))
+    harness.apply(Script(inserts(id=1)))
+    functions = (
+        inserts(lines, id=1, receipt_id=1),
+        inserts(id=2),
+        inserts(lines, id=2, receipt_id=2),
+    )
+    assert harness.apply(Script(steps(*functions))) == ["applied"]
+
+
+def test_a_column_type_that_exits_fails_only_the_command_of_its_row(harness):
+    class Exiting(TypeDecorator):
+        impl = Integer
+        cache_ok = True
+
+        def process_bind_param(self, value, dialect):
+            raise SystemExit
+
+    table = create_table(harness, Column("value", Exiting))
+    statuses = harness.apply(Script(inserts(table, id=1, value=1)), Script(count(table)))
+    assert statuses == ["failed", "applied"]

@@ -7,7 +7,7 @@ from sqlalchemy import event, exc, exists, func, insert, literal_column, select,
 from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, with_loader_criteria
 
-from persistence.engine.reads import as_read
+from persistence.engine.reads import as_read, names_table
 from tests.support.own_sql import (
     Item,
     OwnSqlHarness,
@@ -49,8 +49,9 @@ def adds(receipt_id):
     ],
 )
 def test_a_select_with_common_functions_is_a_read_of_the_tables_that_it_names(statement):
-    read = as_read(statement.compile(dialect=postgresql.dialect()))
-    assert (read.may_see(receipts), read.may_see(tills)) == (True, False)
+    compiled = statement.compile(dialect=postgresql.dialect())
+    assert as_read(compiled)
+    assert [names_table(compiled.string, table) for table in (receipts, tills)] == [True, False]
 
 
 @pytest.mark.parametrize(
@@ -147,6 +148,45 @@ def test_a_command_sees_the_objects_of_earlier_ones_but_not_its_own(harness):
     assert harness.column(tills.c.total) == [1, 2, 1, 3]
 
 
+def test_objects_that_are_looked_up_by_their_keys_need_savepoints_only_to_find_a_new_one(harness):
+    def raises_amount(receipt_id):
+        def run(unit):
+            receipt = unit.session.get(Receipt, receipt_id)
+            if receipt:
+                receipt.amount += 1
+            else:
+                unit.session.add(Receipt(id=receipt_id))
+
+        return Script(run)
+
+    harness.apply(raises_amount(1))
+    harness.apply(*map(raises_amount, [1, 2, 1, 3]))
+    assert (harness.runs, harness.count_statements("SAVEPOINT")) == (4, 0)
+    harness.apply(raises_amount(4), raises_amount(4))
+    assert (harness.runs, harness.column(receipts.c.amount)) == (4, [3, 1, 1, 2])
+
+
+@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
+def test_with_savepoints_an_object_is_still_written_after_its_aggregate(harness):
+    bonus = "UPDATE own_tills SET total = total + 100"
+    harness.database.write(
+        text(f"CREATE TRIGGER b AFTER INSERT ON own_receipts BEGIN {bonus}; END")
+    )
+    harness.apply(Script(), Script(adds(1)), Script(steps(count(receipts), adds(2))))
+    assert harness.column(tills.c.total) == [204]
+
+
+def test_a_savepoint_of_a_listener_comes_before_the_write_of_its_new_aggregate(harness):
+    seen = []
+
+    def look(unit):
+        with unit.session.begin_nested():
+            seen.append(count(tills)(unit))
+
+    harness.apply(Script(listener=look), Script(listener=look, id=2))
+    assert seen == [0, 1]
+
+
 def test_objects_that_nobody_reads_are_inserted_together(harness):
     harness.apply(*(Script(steps(count(items), adds(number))) for number in range(3)))
     assert harness.count_statements("INSERT INTO own_receipts") == 1
@@ -174,15 +214,23 @@ def test_a_plain_insert_returns_its_key_and_any_other_keeps_its_clauses(harness)
     assert (harness.column(tills.c.total), harness.column(receipts.c.amount)) == ([41], [1, 7, 1])
 
 
-def test_a_project_s_hook_on_sessions_sees_its_plain_statements(harness):
+def test_a_plain_insert_with_a_misspelt_column_fails(harness):
+    statement = insert(receipts).values(id=1, amuont=5)
+    assert harness.apply(Script(listener=lambda unit: unit.session.execute(statement))) == [
+        "failed"
+    ]
+
+
+@pytest.mark.parametrize(("name", "expected_count"), [("do_orm_execute", 2), ("after_begin", 1)])
+def test_a_project_s_hook_on_sessions_runs_for_plain_statements(harness, name, expected_count):
     heard = []
 
-    def hear(state):
-        heard.append("insert" if state.is_insert else "select")
+    def hear(*arguments):
+        heard.append(arguments)
 
-    event.listen(Session, "do_orm_execute", hear)
+    event.listen(Session, name, hear)
     try:
         harness.apply(Script(steps(writes(1), count(receipts))))
     finally:
-        event.remove(Session, "do_orm_execute", hear)
-    assert heard == ["insert", "select"]
+        event.remove(Session, name, hear)
+    assert len(heard) == expected_count

@@ -1,0 +1,96 @@
+"""The collections of an aggregate are stored as its successful commands have left them."""
+
+from dataclasses import dataclass, field
+
+import pytest
+from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, select
+from sqlalchemy.orm import registry, relationship
+
+from persistence import UnitOfWork
+from persistence.engine.errors import SavepointsRequired, StatementRefused
+
+metadata = MetaData()
+boards = Table(
+    "boards", metadata, Column("id", Integer, primary_key=True), Column("version", Integer)
+)
+cards = Table("board_cards", metadata, Column("id", Integer, primary_key=True))
+open_links, done_links, visits = (
+    Table(
+        name,
+        metadata,
+        Column("board", ForeignKey(boards.c.id)),
+        Column("card", ForeignKey(cards.c.id)),
+    )
+    for name in ("open_links", "done_links", "visits")
+)
+
+
+@dataclass
+class CardDTO:
+    id: int
+
+
+@dataclass
+class BoardDTO:
+    id: int
+    open: list[CardDTO] = field(default_factory=list)
+    done: list[CardDTO] = field(default_factory=list)
+    version: int = 0
+
+
+mappings = registry(metadata=metadata)
+mappings.map_imperatively(CardDTO, cards)
+mappings.map_imperatively(
+    BoardDTO,
+    boards,
+    properties={
+        "open": relationship(CardDTO, secondary=open_links),
+        "done": relationship(CardDTO, secondary=done_links),
+    },
+)
+
+
+@pytest.fixture
+def unit(database):
+    metadata.create_all(database.engine)
+    with UnitOfWork(database, "tests") as unit:
+        yield unit
+
+
+def create_board(unit):
+    unit.identity_map(BoardDTO, "board").put(BoardDTO(1, open=[CardDTO(7)]), ["created"])
+
+
+def roll_back_a_visit(unit, savepoint):
+    """Have the new board written inside the savepoint."""
+    unit.insert(visits, {"board": 1})
+    assert len(unit.session.execute(select(visits)).all()) == 1
+    savepoint.rollback()
+
+
+def test_a_move_to_another_list_is_not_undone_in_memory(unit):
+    def move_and_fail():
+        board = unit.identity_map(BoardDTO, "board").get(1)
+        board.done.append(board.open.pop())
+        raise ValueError
+
+    with unit.command():
+        create_board(unit)
+    with pytest.raises(SavepointsRequired), unit.command():
+        move_and_fail()
+
+
+def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(database, unit):
+    with unit.command():
+        create_board(unit)
+        roll_back_a_visit(unit, unit.session.begin_nested())
+    unit.commit()
+    assert (database.read(select(open_links)), database.read(select(visits))) == ([(1, 7)], [])
+
+
+def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(unit):
+    with unit.command():
+        create_board(unit)
+        roll_back_a_visit(unit, unit.session.connection().begin_nested())
+    with pytest.raises(StatementRefused, match="begin_nested"):
+        unit.commit()
