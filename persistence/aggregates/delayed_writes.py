@@ -14,7 +14,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from persistence.aggregates.identity_map import IdentityMap
+from persistence.aggregates.identity_map import IdentityMap, SavepointMark
 from persistence.aggregates.project_objects import ProjectObjects
 from persistence.engine.database import Transaction
 from persistence.engine.row_buffer import RowBuffer
@@ -46,6 +46,8 @@ class DelayedWrites:
         self._failure: BaseException | None = None
         self._rollback_count = 0
         self._flush_count = 0
+        # Of the savepoints that the running command has begun, by their names.
+        self._marks: dict[str, list[tuple[IdentityMap[Any], SavepointMark]]] = {}
         self._writes_rows_singly = False
         self._is_command_written = False  # in part
 
@@ -64,8 +66,8 @@ class DelayedWrites:
         self.rows.begin_command()
         self._writes_rows_singly = writes_rows_singly
         self._is_command_written = False
-        # `session.get` would return a deleted object, without any statement.
-        self.needs_repetition = self.objects.has_deleted
+        self._marks.clear()
+        self.needs_repetition = self.objects.is_misleading
 
     def before_savepoint(self) -> None:
         """Write the rows, which a rollback must keep, and the aggregates of earlier commands."""
@@ -73,12 +75,16 @@ class DelayedWrites:
         with self._writing():
             self._write_new_aggregates(of_command=False)
 
-    def note_rollback(self) -> None:
+    def note_savepoint(self, name: str) -> None:
+        self._marks[name] = [(each, each.mark()) for each in self._identity_maps]
+
+    def note_rollback(self, name: str) -> None:
         """Follow a rollback to a savepoint. All rows that are left were inserted after it."""
         self.clear()
         self._rollback_count += 1
-        for identity_map in self._identity_maps:
-            identity_map.note_rollback()
+        with self._writing():
+            for identity_map, mark in self._marks.get(name, ()):
+                identity_map.note_rollback(mark)
 
     def clear(self) -> None:
         """Drop the rows, and the error of their write."""

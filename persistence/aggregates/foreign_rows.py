@@ -1,6 +1,6 @@
 """The care that a row needs if its table is an application's: few columns, and a true version."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any
@@ -59,6 +59,14 @@ def explain_changed_version(
         f" run only BEFORE UPDATE ON {key.table.name}, and WHEN (NEW.{name} <= OLD.{name})."
         " See docs/how-to/adopt.md."
     )
+
+
+def lock_versions(
+    transaction: Transaction, dto_class: type, ids: Iterable[AggregateId]
+) -> dict[AggregateId, int]:
+    """Lock aggregates without loading them, and return their stored versions."""
+    query = _build_version_query(dto_class).with_for_update(key_share=True)
+    return dict(transaction.execute(query, {"ids": list(ids)}).all())
 
 
 def _keeps_version(

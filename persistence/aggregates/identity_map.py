@@ -18,7 +18,11 @@ from domain.ids import (
     why_id_is_invalid,
 )
 from domain.messages import Event
-from persistence.aggregates.foreign_rows import explain_changed_version, has_foreign_table
+from persistence.aggregates.foreign_rows import (
+    explain_changed_version,
+    has_foreign_table,
+    lock_versions,
+)
 from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto, in_id_order
 from persistence.aggregates.load_errors import (
     AggregateLoader,
@@ -112,6 +116,13 @@ class SavedEvent(NamedTuple):
     aggregate_version: int
 
 
+class SavepointMark(NamedTuple):
+    """How many aggregates a command had locked, and had written early, before a savepoint."""
+
+    locked_count: int
+    written_count: int
+
+
 @dataclass(slots=True, eq=False)
 class TrackedAggregate(Generic[D]):
     """An entry of the identity map: one aggregate's current, stored and undo state in a batch.
@@ -175,7 +186,7 @@ class IdentityMap(ABC, Generic[D]):
         # Those that `write_new` has written during this command, with their `version_at_removal`.
         self._written_early: dict[TrackedAggregate[D], int] = {}
         self._has_lost_rows = False
-        self._locked_by_command: list[AggregateId] = []
+        self._locked_by_command: dict[AggregateId, int | None] = {}  # with the loaded version
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
         self.lost_parts: list[DroppedJsonKeys] = []
@@ -212,7 +223,7 @@ class IdentityMap(ABC, Generic[D]):
             self._tracked[aggregate_id] = TrackedAggregate(
                 aggregate_id, dto, stored=dto, version_at_removal=versions.get(aggregate_id, 0)
             )
-        self._locked_by_command += ids
+            self._locked_by_command[aggregate_id] = None if dto is None else dto.version
         return locked_by_others
 
     def get(self, aggregate_id: AggregateId) -> D | None:
@@ -348,18 +359,28 @@ class IdentityMap(ABC, Generic[D]):
                 self._save_undo_state(entry)
         return has_command_changes
 
-    def note_rollback(self) -> None:
-        """Have new aggregates written again if a rollback to a savepoint has removed their rows."""
-        if not self._written_early:
-            return
-        existing_ids = self._existing_ids(entry.key for entry in self._written_early)
-        for entry in [each for each in self._written_early if each.key not in existing_ids]:
+    def mark(self) -> SavepointMark:
+        """Return what `note_rollback` must know of a savepoint that begins now."""
+        return SavepointMark(len(self._locked_by_command), len(self._written_early))
+
+    def note_rollback(self, mark: SavepointMark) -> None:
+        """Make up for a rollback to a handler's savepoint, which undoes no aggregate in memory.
+
+        Raises:
+            ConcurrentWrite: It has released a lock, and another transaction has used that moment.
+        """
+        while len(self._written_early) > mark.written_count:
+            entry, entry_version_at_removal = self._written_early.popitem()
             entry.stored = None
-            entry.version_at_removal = self._written_early.pop(entry)
+            entry.version_at_removal = entry_version_at_removal
             entry.is_changed = True
             self._unchecked_versions.pop(entry.key, None)
             self._created.append(entry)
             self._has_lost_rows = True
+        released = list(self._locked_by_command.items())[mark.locked_count :]
+        versions = {key: version for key, version in released if version is not None}
+        if versions and lock_versions(self._transaction, self._dto_class, versions) != versions:
+            raise ConcurrentWrite("An aggregate has changed after a rollback had unlocked it.")
 
     def explain_changed_version(self) -> str | None:
         """Describe the problem if a trigger has replaced a version written since the last call."""

@@ -109,7 +109,7 @@ class ObjectsMap(IdentityMap[D]):
             if entry.stored is None:
                 self._add(entry.latest_dto)
             elif entry.dto is None:
-                self._session.delete(entry.stored)
+                self._delete(entry.stored)
             else:
                 # It is a copy, or was created with the id of an aggregate that this batch removed.
                 if entry.dto is not entry.stored:
@@ -138,6 +138,14 @@ class ObjectsMap(IdentityMap[D]):
                     if state.transient and name in state.dict:
                         flag_modified(state.obj(), name)
         self._session.add(dto)
+
+    def _delete(self, dto: Any) -> None:
+        root = instance_state(dto)
+        # The ORM would insert a child that was just added, without its parent.
+        for child, _, state, _ in list(root.mapper.cascade_iterator("delete", root)):
+            if state.pending:
+                self._session.expunge(child)
+        self._session.delete(dto)
 
     def _convert_texts(self, dto: D) -> None:
         for state in orm_states_of_dto_and_children(dto) if self._has_text_fields else ():

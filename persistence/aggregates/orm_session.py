@@ -19,7 +19,10 @@ from persistence.engine.reads import Read, as_read, names_table
 _SESSION_WIDE_SET_PATTERN = re.compile(
     r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
 )
-_ROLLBACK_PATTERN = re.compile(r"\s*ROLLBACK\s", re.IGNORECASE)
+_SAVEPOINT_PATTERN = re.compile(
+    r'\s*(SAVEPOINT|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO(\s+SAVEPOINT)?)\s+"?(?P<name>\w+)',
+    re.IGNORECASE,
+)
 
 
 class UnitOfWorkSession(Session):
@@ -84,9 +87,12 @@ class UnitOfWorkSession(Session):
         self.delayed.needs_repetition |= self.delayed.objects.may_have_added(mapper.mapper, key)
         self._tables_of_lookup = () if mapper.mapper.relationships else mapper.mapper.tables
         try:
-            return super().get(entity, ident, **options)
+            instance = super().get(entity, ident, **options)
         finally:
             self._tables_of_lookup = ()
+        if instance is not None:
+            _track_object_of_project(self, instance)
+        return instance
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
@@ -137,13 +143,17 @@ class UnitOfWorkSession(Session):
             raise RuntimeError(
                 f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
             )
-        if _ROLLBACK_PATTERN.match(sql):
+        savepoint = _SAVEPOINT_PATTERN.match(sql)
+        if savepoint and savepoint["rollback"]:
             execute()
-            self.delayed.note_rollback()
-        elif self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
+            self.delayed.note_rollback(savepoint["name"].lower())
+            return
+        if self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
             self._run_statement_of_project(context, execute)
+        if savepoint:
+            self.delayed.note_savepoint(savepoint["name"].lower())
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)
 

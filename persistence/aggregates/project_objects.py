@@ -14,26 +14,26 @@ class ProjectObjects:
 
     Attributes:
         is_used: Whether the session has had any such object.
+        is_misleading: Whether the last command has left a change that only a flush makes visible,
+            even to a command that runs no statement.
         changed_tables: The tables of the objects that earlier commands have left unflushed.
     """
 
     def __init__(self, session: Session) -> None:
         self._session = session
         self.is_used = False
+        self.is_misleading = False
         self.changed_tables: set[sa.Table] = set()
         self._states = WeakSet[InstanceState[Any]]()
-        self._unchanged = WeakSet[InstanceState[Any]]()  # at the end of the last command
+        self._unchecked = WeakSet[InstanceState[Any]]()  # `end_command` looks only at these
         self._added_keys: set[tuple[Mapper[Any], str | None]] = set()
 
     @property
     def has_new_or_deleted(self) -> bool:
         """Whether a flush would insert or delete a row."""
-        return self.has_deleted or (self.is_used and any(each.pending for each in self._states))
-
-    @property
-    def has_deleted(self) -> bool:
-        """Whether a flush would delete a row."""
-        return self.is_used and bool(self._session.deleted)
+        if not self.is_used:
+            return False
+        return any(each.pending for each in self._states) or bool(self._session.deleted)
 
     @property
     def has_updated(self) -> bool:
@@ -41,16 +41,17 @@ class ProjectObjects:
         return self.is_used and any(each.modified and each.persistent for each in self._states)
 
     def track(self, instance: object) -> None:
-        """Note that an object was added or loaded."""
+        """Note that an object was added, loaded or looked up."""
         state: Any = sa.inspect(instance)
         self._states.add(state)
-        self._unchanged.add(state)
+        self._unchecked.add(state)
         self.is_used = True
 
     def end_command(self) -> None:
         """Note which objects a command has left unflushed."""
-        changed = [state for state in self._unchanged if state.modified or state.pending]
-        self._unchanged.difference_update(changed)
+        changed = [state for state in self._unchecked if state.modified or state.pending]
+        self._unchecked.difference_update(changed)
+        self.is_misleading = bool(self._session.deleted) or any(map(_is_misleading, changed))
         for state in changed:
             self.changed_tables.update(_written_tables(state.mapper))
             if state.pending:
@@ -63,12 +64,20 @@ class ProjectObjects:
             self.changed_tables.clear()
             self._added_keys.clear()
         if self.is_used:
-            self._unchanged.update(self._states)
+            self._unchecked.update(self._states)
 
     def may_have_added(self, mapper: Mapper[Any], key: Iterable[Any]) -> bool:
         """Tell whether an object that an earlier command has left unflushed may have this key."""
         candidates = [(mapper.base_mapper, _as_text(key)), (mapper.base_mapper, None)]
         return not self._added_keys.isdisjoint(candidates)
+
+
+def _is_misleading(state: InstanceState[Any]) -> bool:
+    """Tell whether a loaded object has got an SQL expression as a value, or other children."""
+    return state.persistent and any(
+        isinstance(state.dict.get(name), sa.ClauseElement) or name in state.mapper.relationships
+        for name in state.committed_state
+    )
 
 
 def _as_text(key: Iterable[Any]) -> str | None:

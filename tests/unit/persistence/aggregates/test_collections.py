@@ -7,7 +7,7 @@ from sqlalchemy import Column, ForeignKey, Integer, MetaData, Table, select
 from sqlalchemy.orm import registry, relationship
 
 from persistence import UnitOfWork
-from persistence.engine.errors import SavepointsRequired, StatementRefused
+from persistence.engine.errors import CommandRefused, SavepointsRequired
 
 metadata = MetaData()
 boards = Table(
@@ -81,6 +81,7 @@ def test_a_move_to_another_list_is_not_undone_in_memory(unit):
 
 
 def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(database, unit):
+    unit.use_savepoints()
     with unit.command():
         create_board(unit)
         roll_back_a_visit(unit, unit.session.begin_nested())
@@ -89,8 +90,10 @@ def test_a_new_aggregate_is_written_again_with_its_links_after_a_rollback(databa
 
 
 def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(unit):
-    with unit.command():
+    def handle():
         create_board(unit)
         roll_back_a_visit(unit, unit.session.connection().begin_nested())
-    with pytest.raises(StatementRefused, match="begin_nested"):
-        unit.commit()
+
+    unit.use_savepoints()
+    with pytest.raises(CommandRefused, match="begin_nested"), unit.command():
+        handle()

@@ -14,6 +14,7 @@ from tests.support.own_sql import (
     Receipt,
     SafeDTO,
     Script,
+    TillDTO,
     count,
     drawers,
     items,
@@ -185,6 +186,29 @@ def test_a_savepoint_of_a_listener_comes_before_the_write_of_its_new_aggregate(h
 
     harness.apply(Script(listener=look), Script(listener=look, id=2))
     assert seen == [0, 1]
+
+
+def test_an_sql_expression_in_an_object_takes_effect_for_each_command(harness):
+    def assigns(value):
+        return Script(lambda unit: setattr(unit.session.get(Receipt, 1), "amount", value))
+
+    harness.apply(Script(writes(1)))
+    harness.apply(assigns(5), assigns(Receipt.amount + 1), assigns(Receipt.amount + 1))
+    assert harness.column(receipts.c.amount) == [7]
+
+
+@pytest.mark.parametrize("database", ["postgresql"], indirect=True)
+def test_an_aggregate_stays_locked_after_a_rollback_of_the_savepoint_that_loaded_it(harness):
+    def count_unlocked(unit):
+        with unit.session.begin_nested() as savepoint:
+            unit.identity_map(TillDTO, "till").get(2)
+            savepoint.rollback()
+        query = select(tills).where(tills.c.id == 2).with_for_update(skip_locked=True)
+        return len(harness.database.read(query))
+
+    harness.apply(Script(id=2))
+    harness.apply(Script(count_unlocked))
+    assert harness.column(tills.c.total) == [1, 1]
 
 
 def test_objects_that_nobody_reads_are_inserted_together(harness):
