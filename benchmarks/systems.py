@@ -115,7 +115,8 @@ _ALL = (
     ),
 )
 SYSTEMS = {system.name: system for system in _ALL}
-DRAMATIQ_WITH_SQLALCHEMY = _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", threads=32)
+# With SQLAlchemy, it was slower with 2, 12 and 32 threads.
+DRAMATIQ_WITH_SQLALCHEMY = _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", threads=4)
 
 OURS = ("ours-1", "ours-2")
 """As it is by default: one consumer, in order. Then two in parallel, without order."""

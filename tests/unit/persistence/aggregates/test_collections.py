@@ -8,6 +8,7 @@ from sqlalchemy.orm import registry, relationship
 
 from persistence import UnitOfWork
 from persistence.engine.errors import CommandRefused, SavepointsRequired
+from tests.support.own_sql import DrawerDTO, OwnSqlHarness, SafeDTO, Script, safes
 
 metadata = MetaData()
 boards = Table(
@@ -97,3 +98,14 @@ def test_such_a_rollback_is_refused_if_the_session_does_not_know_of_it(unit):
     unit.use_savepoints()
     with pytest.raises(CommandRefused, match="begin_nested"), unit.command():
         handle()
+
+
+def test_an_aggregate_is_removed_with_a_child_that_was_just_added(database, unit):
+    OwnSqlHarness(database).apply(Script(kind="safe"))
+    identity_map = unit.identity_map(SafeDTO, "safe", removable=True)
+    with unit.command():
+        safe = identity_map.get(1)
+        safe.drawers.append(DrawerDTO(1, coins=0))
+        identity_map.remove(safe, ["removed"])
+    unit.commit()
+    assert database.read(select(safes)) == []

@@ -99,12 +99,6 @@ def test_a_removed_order_is_deleted_with_its_lines(harness):
     assert harness.order(order_id) is None
 
 
-def test_an_order_is_removed_with_a_line_of_the_same_batch(harness):
-    order_id = harness.place("tea")
-    assert harness.apply(add(order_id, "milk"), close(order_id)) == {"applied": 2}
-    assert (harness.order(order_id), harness.savepoints) == (None, 0)
-
-
 def test_the_event_of_its_removal_has_the_last_version(harness):
     order_id = harness.place("tea")
     harness.apply(close(order_id))
