@@ -77,7 +77,7 @@ class Parts:
         with self.screen.run(label, handlers.COMMAND_COUNT) as progress:
             figures.cpu_seconds.append(handlers.measure_cpu(case, self.servers, progress))
             figures.rates.append(handlers.measure_rate(case, self.servers, progress))
-            if case == case.for_peer:
+            if case == case.for_peer or case.for_peer not in HANDLER_CASES:
                 figures.peer_rates.append(handlers.measure_peer_rate(case, self.servers, progress))
         microseconds = figures.cpu_seconds[-1] * 1e6
         self.screen.say(

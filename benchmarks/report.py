@@ -88,7 +88,7 @@ def _handlers(results: Results) -> Sheet:
     lines = []
     for case, figures in results.handlers.items():
         rate = median(figures.rates)
-        peer_rate = median(results.handlers[case.for_peer].peer_rates)
+        peer_rate = median(figures.peer_rates or results.handlers[case.for_peer].peer_rates)
         cpu = median(figures.cpu_seconds)
         rate_cells = f"{rate:,.0f}", f"{peer_rate:,.0f}", f"{rate / peer_rate:.1f}"
         lines.append([*case, *rate_cells, f"{cpu * 1e6:.0f}", f"{cpu / plain_cpu:.2f}"])

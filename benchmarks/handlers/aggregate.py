@@ -6,7 +6,18 @@ from decimal import Decimal
 from typing import Any
 from uuid import UUID
 
-from sqlalchemy import BigInteger, Column, ForeignKey, Numeric, Table, Text, Uuid, insert, select
+from sqlalchemy import (
+    BigInteger,
+    Column,
+    ForeignKey,
+    Numeric,
+    Table,
+    Text,
+    Uuid,
+    bindparam,
+    insert,
+    select,
+)
 from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column, relationship
 
 from benchmarks.handlers.cases import Handler, HandlerCase, Rejections, number_of, product_of
@@ -86,10 +97,22 @@ class Booking(Base):
     amount: Mapped[Decimal] = mapped_column(Numeric(14, 2))
 
 
+FIND_BOOKING = select(Booking.command_id).where(Booking.command_id == bindparam("id"))
+
+
 class Ledger:
     def __init__(self, unit_of_work: UnitOfWork) -> None:
         self._unit = unit_of_work
 
+    def has(self, command_id: UUID) -> bool:
+        return self._unit.session.scalar(FIND_BOOKING, {"id": command_id}) is not None
+
+    def add(self, command: UpdateValue) -> None:
+        row = {"command_id": command.command_id, "entity_id": command.entity_id}
+        self._unit.insert(Booking, {**row, "amount": Decimal(number_of(command.value))})
+
+
+class LedgerBySession(Ledger):
     def has(self, command_id: UUID) -> bool:
         query = select(Booking.command_id).where(Booking.command_id == command_id)
         return self._unit.session.scalar(query) is not None
@@ -175,6 +198,8 @@ def _options(handler: Handler) -> dict[str, Any]:
         options["listeners"] = (record_by_session,)
     elif handler is Handler.LEDGER:
         options["dependencies"] = lambda unit, _: {"ledger": Ledger(unit)}
+    elif handler is Handler.LEDGER_BY_SESSION:
+        options["dependencies"] = lambda unit, _: {"ledger": LedgerBySession(unit)}
     return options
 
 

@@ -15,7 +15,14 @@ class Handler(StrEnum):
     CHILD_ROWS = "child rows"  # replaces one of ten rows
     PROJECTION = "projection by insert"  # A listener adds a row.
     PROJECTION_BY_SESSION = "projection by session"
-    LEDGER = "ledger"  # looks the command up in a table, and adds it
+    LEDGER = "ledger by insert"  # looks the command up in a table, and adds it
+    LEDGER_BY_SESSION = "ledger by session"  # and builds both statements for each command
+
+
+_HANDLERS_BY_INSERT = {
+    Handler.PROJECTION_BY_SESSION: Handler.PROJECTION,
+    Handler.LEDGER_BY_SESSION: Handler.LEDGER,
+}
 
 
 class Rejections(StrEnum):
@@ -30,10 +37,8 @@ class HandlerCase(NamedTuple):
 
     @property
     def for_peer(self) -> "HandlerCase":
-        """The same work for dramatiq, which has only one way to write a projection."""
-        if self.handler is Handler.PROJECTION_BY_SESSION:
-            return self._replace(handler=Handler.PROJECTION)
-        return self
+        """The same work for dramatiq, which has only one way to add a row."""
+        return self._replace(handler=_HANDLERS_BY_INSERT.get(self.handler, self.handler))
 
     def rejects(self, value: str) -> bool:
         """Tell whether the command with this value is rejected."""
@@ -46,7 +51,7 @@ HANDLER_CASES = (
         for each in Handler
         for when in (Rejections.NONE, Rejections.AFTER_READ)
     ),
-    HandlerCase(Handler.LEDGER, Rejections.AFTER_WRITE),
+    HandlerCase(Handler.LEDGER_BY_SESSION, Rejections.AFTER_WRITE),
 )
 
 

@@ -49,7 +49,7 @@ def measure_rate(case: HandlerCase, servers: Servers, progress: Progress) -> flo
 
 def measure_peer_rate(case: HandlerCase, servers: Servers, progress: Progress) -> float:
     """Return the same figure for dramatiq."""
-    with _verified_stage(DRAMATIQ_WITH_SQLALCHEMY, case, servers) as here:
+    with _verified_stage(DRAMATIQ_WITH_SQLALCHEMY, case.for_peer, servers) as here:
         return run_to_last_event(here, progress).rate
 
 

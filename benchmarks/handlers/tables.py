@@ -92,7 +92,7 @@ def verify_case(
     updates = [update for each in applied.values() for update in each]
     if case.handler in _SELECT_LINES:
         _compare("the lines", database.rows(_SELECT_LINES[case.handler]), _lines(workload, updates))
-    elif case.handler is Handler.LEDGER:
+    elif case.for_peer.handler is Handler.LEDGER:
         rows = database.rows("SELECT command_id::text, entity_id::text, amount FROM bookings")
         bookings = [(each.command_id, each.entity_id, number_of(each.value)) for each in updates]
         _compare("the ledger", rows, bookings)
