@@ -98,13 +98,12 @@ class ColumnsMap(IdentityMap[D]):
         return tuple([attributes.get(name) for name in self._column_keys])
 
     def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        values = vars(dto)
-        return tuple(
-            [
-                value if isinstance(value := values.get(name), IMMUTABLE_TYPES) else copy(value)
-                for name, copy in self._copy_functions
-            ]
-        )
+        attributes = vars(dto)
+        copies = []
+        for name, copy in self._copy_functions:
+            value = attributes.get(name)
+            copies.append(value if isinstance(value, IMMUTABLE_TYPES) else copy(value))
+        return tuple(copies)
 
     def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
         return not is_same_value(state, self._field_values(dto))

@@ -98,6 +98,7 @@ class Database(AbstractContextManager["Database"]):
             **pool,
         )
         enable_quoting_of_reserved_words(self.engine.dialect)
+        _send_savepoints_as_text(self.engine.dialect)
         self._own_schema = OwnSchema(self.engine, self.schema) if self.schema else None
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
@@ -355,6 +356,16 @@ def _execute_if_copy_statement(
         for row in rows:
             copy.write_row(row)
     return True
+
+
+def _send_savepoints_as_text(dialect: Any) -> None:
+    """Keep SQLAlchemy from compiling two statements for each savepoint, which takes time."""
+
+    def send(verb: str, connection: sa.Connection, name: str) -> None:
+        connection.exec_driver_sql(f"{verb} {name}")
+
+    dialect.do_savepoint = partial(send, "SAVEPOINT")
+    dialect.do_release_savepoint = partial(send, "RELEASE SAVEPOINT")
 
 
 def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any) -> bool:

@@ -6,18 +6,28 @@ from contextlib import suppress
 from copy import deepcopy
 from functools import lru_cache
 from itertools import chain
+from types import NoneType
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 from sqlalchemy.sql import visitors
 
+from persistence.columns import ExactDecimal, Timestamp, ValueObject
 from persistence.columns.copies import IMMUTABLE_TYPES
+from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.reads import names_table
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
+_SIMPLE_TYPES = (sa.Boolean, sa.Date, sa.Integer, sa.Numeric, sa.String, sa.Uuid)
+_TYPES_FOR_ANY_VALUE = (
+    sa.JSON,
+    ExactDecimal,
+    Timestamp,
+    ValueObject,
+)  # They convert it themselves.
 
 
 class NewRow(NamedTuple):
@@ -80,8 +90,13 @@ class RowBuffer:
     def write(self) -> None:
         """Insert the rows with few statements, and empty the buffer."""
         for table, rows, _ in group_rows(self._take()):
-            is_bulk = len(rows) > 1 and not _has_query_as_default(table)
-            self._transaction.execute(_build_insert(table, is_bulk=is_bulk), rows)
+            if len(rows) > 1 and self._transaction.is_postgresql and _suits_json(table, rows):
+                insert = row_encoding.build_bulk_write_from_json(table, tuple(rows[0]))
+                parameter = row_encoding.encode_rows_as_json_parameter(table, rows)
+                self._transaction.execute(insert, parameter)
+            else:
+                is_bulk = len(rows) > 1 and not _has_query_as_default(table)
+                self._transaction.execute(_build_insert(table, is_bulk=is_bulk), rows)
 
     def write_singly(self) -> None:
         """Insert the rows one by one, which also suits rules and keys that no `Table` declares."""
@@ -95,7 +110,7 @@ class RowBuffer:
 
 
 def group_rows(rows: Iterable[NewRow]) -> list[TableRows]:
-    """Group rows into few statements, whose foreign keys hold just if they do row by row.
+    """Group rows into few statements. Their foreign keys hold just if they do row by row.
 
     A row joins the last group of its table, and so overtakes later groups. It may overtake no
     table that it refers to, and no row that refers to it.
@@ -172,6 +187,24 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
         )
     columns = {name: each for name, each in mapper.columns.items() if isinstance(each, sa.Column)}
     return table, {name: column.key for name, column in columns.items()}
+
+
+def _suits_json(table: sa.Table, rows: list[RowValues]) -> bool:
+    """Tell whether a JSON parameter, which is faster, stores the same as a list of values."""
+    keys = tuple(rows[0])
+    if not keys or row_encoding.omits_column_with_python_default(table, keys):
+        return False
+    return row_encoding.can_send_rows_as_json(table) and all(
+        _needs_no_cast(table.c[key].type, {type(row[key]) for row in rows}) for key in keys
+    )
+
+
+def _needs_no_cast(column_type: Any, value_types: set[type]) -> bool:
+    if isinstance(column_type, _TYPES_FOR_ANY_VALUE):
+        return True
+    keeps_time_zone = isinstance(column_type, sa.DateTime) and column_type.timezone
+    is_simple = keeps_time_zone or isinstance(column_type, _SIMPLE_TYPES)
+    return is_simple and value_types <= {column_type.python_type, NoneType}
 
 
 @lru_cache(_MAX_CACHED_TABLES)

@@ -1,8 +1,12 @@
 """`UnitOfWork.insert` writes in bulk, and yet as if each row had been inserted at once."""
 
 from contextlib import suppress
+from datetime import date, datetime, timedelta, timezone
+from decimal import Decimal
+from uuid import UUID
 
 import pytest
+import sqlalchemy as sa
 from sqlalchemy import (
     Column,
     Integer,
@@ -16,6 +20,7 @@ from sqlalchemy import (
     text,
 )
 
+from persistence import ExactDecimal, Timestamp, ValueObject
 from tests.support.own_sql import (
     Item,
     Note,
@@ -230,3 +235,42 @@ def test_a_column_type_that_exits_fails_only_the_command_of_its_row(harness):
     table = create_table(harness, Column("value", Exiting))
     statuses = harness.apply(Script(inserts(table, id=1, value=1)), Script(count(table)))
     assert statuses == ["failed", "applied"]
+
+
+MOMENT = datetime(2026, 1, 1, 1, tzinfo=timezone(timedelta(hours=5)))
+
+
+@pytest.mark.parametrize("database", ["postgresql"], indirect=True)
+def test_a_value_is_stored_in_bulk_as_it_is_by_a_statement_of_its_own(harness):
+    cases = [
+        (sa.Text, ['a"\\é', None, 7, True]),
+        (sa.Integer, [7, 1.5]),
+        (sa.Numeric(5, 2), [Decimal("1.25"), float("nan")]),
+        (sa.Date, [date(2026, 1, 1), MOMENT]),
+        (sa.DateTime, [MOMENT]),
+        (sa.DateTime(timezone=True), [MOMENT]),
+        (sa.Uuid, [UUID(int=7)]),
+        (sa.Enum("a", "b", name="letter"), ["a"]),
+        (sa.JSON, [{"a": 1.5}, None, "a"]),
+        (ExactDecimal(5, 2), [Decimal("1.25")]),
+        (Timestamp, [MOMENT]),
+        (ValueObject(tuple[str, ...]), [("a",)]),
+    ]
+    columns = [Column(f"c{number}", each) for number, (each, _) in enumerate(cases)]
+    table = create_table(harness, *columns)
+    rows = [
+        {each.key: value}
+        for each, (_, values) in zip(columns, cases, strict=True)
+        for value in values
+    ]
+
+    def write(unit):
+        for row in rows:
+            unit.insert(table, row)
+            unit.insert(table, row)
+            unit.session.execute(table.insert(), row)
+
+    assert harness.apply(Script(write)) == ["applied"]
+    stored = [str(row[1:]) for row in harness.database.read(select(table).order_by(table.c.id))]
+    assert stored[0::3] == stored[1::3] == stored[2::3]
+    assert len(stored) == 3 * len(rows)
