@@ -1,7 +1,7 @@
 """Collects the rows of `UnitOfWork.insert`, and inserts them with few statements."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from copy import deepcopy
 from functools import lru_cache
@@ -189,7 +189,7 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
     return table, {name: column.key for name, column in columns.items()}
 
 
-def _suits_json(table: sa.Table, rows: list[RowValues]) -> bool:
+def _suits_json(table: sa.Table, rows: Sequence[RowValues]) -> bool:
     """Tell whether a JSON parameter, which is faster, stores the same as a list of values."""
     keys = tuple(rows[0])
     if not keys or row_encoding.omits_column_with_python_default(table, keys):

@@ -273,4 +273,4 @@ def test_a_value_is_stored_in_bulk_as_it_is_by_a_statement_of_its_own(harness):
     assert harness.apply(Script(write)) == ["applied"]
     stored = [str(row[1:]) for row in harness.database.read(select(table).order_by(table.c.id))]
     assert stored[0::3] == stored[1::3] == stored[2::3]
-    assert len(stored) == 3 * len(rows)
+    assert (len(stored), harness.runs) == (3 * len(rows), 1)
