@@ -10,7 +10,7 @@ Two kinds wait for the end of the batch, and are written after the aggregates:
 
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -18,6 +18,11 @@ from persistence.aggregates.identity_map import IdentityMap, SavepointMark
 from persistence.aggregates.project_objects import ProjectObjects
 from persistence.engine.database import Transaction
 from persistence.engine.row_buffer import RowBuffer
+
+
+class _Savepoint(NamedTuple):
+    name: str
+    marks: dict[IdentityMap[Any], SavepointMark]
 
 
 class DelayedWrites:
@@ -46,8 +51,7 @@ class DelayedWrites:
         self._failure: BaseException | None = None
         self._rollback_count = 0
         self._flush_count = 0
-        # Of the savepoints that the running command has begun, by their names.
-        self._marks: dict[str, list[tuple[IdentityMap[Any], SavepointMark]]] = {}
+        self._savepoints: list[_Savepoint] = []  # of the running command, the newest last
         self._writes_rows_singly = False
         self._is_command_written = False  # in part
 
@@ -66,8 +70,13 @@ class DelayedWrites:
         self.rows.begin_command()
         self._writes_rows_singly = writes_rows_singly
         self._is_command_written = False
-        self._marks.clear()
+        self._savepoints.clear()
         self.needs_repetition = self.objects.is_misleading
+
+    def end_command(self) -> None:
+        if self.objects.is_used:
+            self.needs_repetition |= self.objects.has_overwritten_change
+            self.objects.end_command()
 
     def before_savepoint(self) -> None:
         """Write the rows, which a rollback must keep, and the aggregates of earlier commands."""
@@ -76,15 +85,22 @@ class DelayedWrites:
             self._write_new_aggregates(of_command=False)
 
     def note_savepoint(self, name: str) -> None:
-        self._marks[name] = [(each, each.mark()) for each in self._identity_maps]
+        marks = {each: each.mark() for each in self._identity_maps}
+        self._savepoints.append(_Savepoint(name, marks))
+
+    def note_release(self, name: str) -> None:
+        self._pop_savepoint(name)
 
     def note_rollback(self, name: str) -> None:
         """Follow a rollback to a savepoint. All rows that are left were inserted after it."""
         self.clear()
         self._rollback_count += 1
+        savepoint = self._pop_savepoint(name)
         with self._writing():
-            for identity_map, mark in self._marks.get(name, ()):
-                identity_map.note_rollback(mark)
+            if savepoint:
+                self._savepoints.append(savepoint)  # A rollback does not end it.
+                for identity_map in self._identity_maps:
+                    identity_map.note_rollback(savepoint.marks.get(identity_map, SavepointMark()))
 
     def clear(self) -> None:
         """Drop the rows, and the error of their write."""
@@ -143,6 +159,14 @@ class DelayedWrites:
             raise
         finally:
             self.is_writing = was_writing
+
+    def _pop_savepoint(self, name: str) -> _Savepoint | None:
+        """Remove the newest savepoint of this name and all after it, as the database does."""
+        while self._savepoints:
+            savepoint = self._savepoints.pop()
+            if savepoint.name == name:
+                return savepoint
+        return None
 
     def _write_new_aggregates(self, *, of_command: bool) -> None:
         for identity_map in self._identity_maps:

@@ -119,8 +119,8 @@ class SavedEvent(NamedTuple):
 class SavepointMark(NamedTuple):
     """How many aggregates a command had locked, and had written early, before a savepoint."""
 
-    locked_count: int
-    written_count: int
+    locked_count: int = 0
+    written_count: int = 0
 
 
 @dataclass(slots=True, eq=False)

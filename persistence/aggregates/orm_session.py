@@ -20,7 +20,8 @@ _SESSION_WIDE_SET_PATTERN = re.compile(
     r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
 )
 _SAVEPOINT_PATTERN = re.compile(
-    r'\s*(SAVEPOINT|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO(\s+SAVEPOINT)?)\s+"?(?P<name>\w+)',
+    r"\s*(SAVEPOINT|((?P<release>RELEASE)|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO)(\s+SAVEPOINT)?)"
+    r'\s+"?(?P<name>\w+)',
     re.IGNORECASE,
 )
 
@@ -152,7 +153,9 @@ class UnitOfWorkSession(Session):
             execute()
         else:
             self._run_statement_of_project(context, execute)
-        if savepoint:
+        if savepoint and savepoint["release"]:
+            self.delayed.note_release(savepoint["name"].lower())
+        elif savepoint:
             self.delayed.note_savepoint(savepoint["name"].lower())
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)

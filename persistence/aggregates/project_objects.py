@@ -26,6 +26,7 @@ class ProjectObjects:
         self.changed_tables: set[sa.Table] = set()
         self._states = WeakSet[InstanceState[Any]]()
         self._unchecked = WeakSet[InstanceState[Any]]()  # `end_command` looks only at these
+        self._unflushed = WeakSet[InstanceState[Any]]()  # by earlier commands
         self._added_keys: set[tuple[Mapper[Any], str | None]] = set()
 
     @property
@@ -40,6 +41,11 @@ class ProjectObjects:
         """Whether a flush may update a row."""
         return self.is_used and any(each.modified and each.persistent for each in self._states)
 
+    @property
+    def has_overwritten_change(self) -> bool:
+        """Whether the running command has set what needed the flush of an earlier change first."""
+        return any(map(_is_misleading, self._unflushed))
+
     def track(self, instance: object) -> None:
         """Note that an object was added, loaded or looked up."""
         state: Any = sa.inspect(instance)
@@ -51,6 +57,7 @@ class ProjectObjects:
         """Note which objects a command has left unflushed."""
         changed = [state for state in self._unchecked if state.modified or state.pending]
         self._unchecked.difference_update(changed)
+        self._unflushed.update(state for state in changed if state.persistent)
         self.is_misleading = bool(self._session.deleted) or any(map(_is_misleading, changed))
         for state in changed:
             self.changed_tables.update(_written_tables(state.mapper))
@@ -65,6 +72,7 @@ class ProjectObjects:
             self._added_keys.clear()
         if self.is_used:
             self._unchecked.update(self._states)
+            self._unflushed.clear()
 
     def may_have_added(self, mapper: Mapper[Any], key: Iterable[Any]) -> bool:
         """Tell whether an object that an earlier command has left unflushed may have this key."""

@@ -21,13 +21,10 @@ from persistence.engine.database import Transaction
 from persistence.engine.reads import names_table
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
+_MAX_IDENTIFIER_BYTES = 63  # PostgreSQL cuts a longer one, which then matches no key of the JSON.
 _SIMPLE_TYPES = (sa.Boolean, sa.Date, sa.Integer, sa.Numeric, sa.String, sa.Uuid)
-_TYPES_FOR_ANY_VALUE = (
-    sa.JSON,
-    ExactDecimal,
-    Timestamp,
-    ValueObject,
-)  # They convert it themselves.
+# These convert any value themselves.
+_TYPES_FOR_ANY_VALUE = (sa.JSON, ExactDecimal, Timestamp, ValueObject)
 
 
 class NewRow(NamedTuple):
@@ -194,6 +191,8 @@ def _suits_json(table: sa.Table, rows: Sequence[RowValues]) -> bool:
     keys = tuple(rows[0])
     if not keys or row_encoding.omits_column_with_python_default(table, keys):
         return False
+    if any(len(key.encode()) > _MAX_IDENTIFIER_BYTES for key in keys):
+        return False
     return row_encoding.can_send_rows_as_json(table) and all(
         _needs_no_cast(table.c[key].type, {type(row[key]) for row in rows}) for key in keys
     )
@@ -204,7 +203,8 @@ def _needs_no_cast(column_type: Any, value_types: set[type]) -> bool:
         return True
     keeps_time_zone = isinstance(column_type, sa.DateTime) and column_type.timezone
     is_simple = keeps_time_zone or isinstance(column_type, _SIMPLE_TYPES)
-    return is_simple and value_types <= {column_type.python_type, NoneType}
+    # JSON has no infinity, and would write a float with other digits.
+    return is_simple and value_types <= {column_type.python_type, NoneType} - {float}
 
 
 @lru_cache(_MAX_CACHED_TABLES)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 from enum import Enum
-from functools import cache, lru_cache
+from functools import lru_cache
 from operator import itemgetter
 from typing import Any
 from uuid import UUID
@@ -43,6 +43,8 @@ def build_bulk_write_from_json(
         name: unwrap_type_decorators(_postgresql_types_by_row_key(table)[name])
         for name in column_keys
     }
+    if not key:
+        types = {name: _without_limits(each) for name, each in types.items()}
     # A JSON column is sent as text and cast. So it can be NULL, and equals the result of a COPY.
     json_keys = {name for name in column_keys if isinstance(types[name], sa.JSON)}
     record_columns = [
@@ -63,6 +65,15 @@ def build_bulk_write_from_json(
     matches = [sa.func.coalesce(column_for_row_key(table, name)) == values[name] for name in key]
     ids = {name: values[name] for name in key if name in table.c}
     return update.where(has_listed_key(table, ids), *matches)
+
+
+def _without_limits(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
+    """Drop a length or a scale, which would cut a value that the real column may well take."""
+    if isinstance(column_type, sa.Numeric) and not is_float_type(column_type):
+        return sa.Numeric()
+    if isinstance(column_type, sa.String) and not isinstance(column_type, sa.Enum):
+        return sa.String() if column_type.length else column_type
+    return column_type
 
 
 def encode_rows_as_json_parameter(
@@ -159,7 +170,7 @@ def _bind_processors(table: sa.Table, column_keys: tuple[str, ...]) -> dict[str,
     }
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def _postgresql_types_by_row_key(table: sa.Table) -> dict[str, TypeEngine[Any]]:
     """Map each column's key, also with the old-value prefix `was_`, to its PostgreSQL type."""
     types = {column.key: column.type.dialect_impl(POSTGRESQL_DIALECT) for column in table.columns}
@@ -191,7 +202,7 @@ def is_float_type(column_type: TypeEngine[Any]) -> bool:
     )
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def can_send_rows_as_json(table: sa.Table) -> bool:
     """Tell whether every column of the table can be sent as JSON without loss."""
     exact_types = (
@@ -214,7 +225,7 @@ def can_send_rows_as_json(table: sa.Table) -> bool:
     return has_no_bind_expressions(table)
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def has_no_bind_expressions(table: sa.Table) -> bool:
     """Tell whether no column type wraps its values in SQL, which JSON and COPY would skip."""
     no_value: sa.BindParameter[Any] = sa.bindparam(None)
@@ -224,7 +235,7 @@ def has_no_bind_expressions(table: sa.Table) -> bool:
     )
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def omits_column_with_python_default(table: sa.Table, column_keys: tuple[str, ...]) -> bool:
     """Tell whether the columns to insert omit one whose default is computed in Python."""
     return any(
@@ -232,7 +243,7 @@ def omits_column_with_python_default(table: sa.Table, column_keys: tuple[str, ..
     )
 
 
-@cache
+@lru_cache(MAX_CACHED_STATEMENTS)
 def build_sql_copy_statement(
     table: sa.Table, column_keys: tuple[str, ...], schema: str | None
 ) -> tuple[str, dict[str, Any]]:

@@ -246,6 +246,7 @@ def test_a_value_is_stored_in_bulk_as_it_is_by_a_statement_of_its_own(harness):
         (sa.Text, ['a"\\é', None, 7, True]),
         (sa.Integer, [7, 1.5]),
         (sa.Numeric(5, 2), [Decimal("1.25"), float("nan")]),
+        (sa.Numeric(asdecimal=False), [float("inf")]),
         (sa.Date, [date(2026, 1, 1), MOMENT]),
         (sa.DateTime, [MOMENT]),
         (sa.DateTime(timezone=True), [MOMENT]),
@@ -274,3 +275,19 @@ def test_a_value_is_stored_in_bulk_as_it_is_by_a_statement_of_its_own(harness):
     stored = [str(row[1:]) for row in harness.database.read(select(table).order_by(table.c.id))]
     assert stored[0::3] == stored[1::3] == stored[2::3]
     assert (len(stored), harness.runs) == (3 * len(rows), 1)
+
+
+@pytest.mark.parametrize("database", ["postgresql"], indirect=True)
+@pytest.mark.parametrize(
+    ("column", "value"),
+    [
+        (Column("price", sa.Numeric(5, 2)), Decimal("1.2345")),
+        (Column("label", sa.String(3)), "tea  "),
+        (Column("label", sa.Text, key="long" * 20), "tea"),
+    ],
+)
+def test_only_the_real_column_limits_a_value_in_bulk(harness, column, value):
+    real = create_table(harness, Column("price", sa.Numeric), Column("label", sa.Text))
+    declared = Table(real.name, MetaData(), column)
+    harness.apply(*[Script(inserts(declared, **{column.key: value}))] * 2)
+    assert harness.column(real.c[column.name]) == [value, value]

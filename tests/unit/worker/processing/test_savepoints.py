@@ -188,13 +188,26 @@ def test_a_savepoint_of_a_listener_comes_before_the_write_of_its_new_aggregate(h
     assert seen == [0, 1]
 
 
-def test_an_sql_expression_in_an_object_takes_effect_for_each_command(harness):
+@pytest.mark.parametrize(
+    ("values", "expected"), [([5, Receipt.amount + 1], 6), ([Receipt.amount + 1] * 2, 3)]
+)
+def test_an_sql_expression_in_an_object_takes_effect_for_each_command(harness, values, expected):
     def assigns(value):
         return Script(lambda unit: setattr(unit.session.get(Receipt, 1), "amount", value))
 
     harness.apply(Script(writes(1)))
-    harness.apply(assigns(5), assigns(Receipt.amount + 1), assigns(Receipt.amount + 1))
-    assert harness.column(receipts.c.amount) == [7]
+    harness.apply(*map(assigns, values))
+    assert harness.column(receipts.c.amount) == [expected]
+
+
+def test_a_rollback_returns_to_the_newest_savepoint_of_its_name_that_is_left(harness):
+    def run(sql):
+        return lambda unit: unit.session.execute(text(sql)) and None
+
+    write = steps(run("SAVEPOINT a"), lambda unit: unit.insert(receipts, {"id": 1, "till_id": 1}))
+    undo = steps(run("SAVEPOINT a"), run("RELEASE a"), run("ROLLBACK TO a"))
+    assert harness.apply(Script(listener=steps(write, undo))) == ["applied"]
+    assert (harness.column(tills.c.id), harness.column(receipts.c.id)) == ([1], [])
 
 
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)
