@@ -294,12 +294,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         """Keep the changes of a command that has succeeded without a savepoint."""
         if self._session is None:
             return
-        self._session.delayed.end_command()
         # A failed flush has rolled back the transaction, also if the handler has caught its error.
         if self._session.delayed.needs_repetition or not self._session.is_active:
             raise errors.LightSavepointsRequired("The command's SQL depends on earlier commands.")
         for identity_map in self._identity_maps.values():
             identity_map.end_command()
+        if self._session.delayed.objects.is_used:
+            self._session.delayed.objects.end_command()
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised, without using the database."""
@@ -353,10 +354,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 " inside `with session.begin_nested():`."
             )
         delayed = self.session.delayed
-        delayed.end_command()
         self.needed_savepoints |= delayed.needs_repetition
         for identity_map in self._identity_maps.values():
             identity_map.end_command()
+        delayed.objects.end_command()
         # Rows and objects are written after their command's aggregates, which triggers may read.
         is_whole = self.savepoints is Savepoints.FULL or not delayed.is_empty
         with _translate_write_errors():
@@ -442,6 +443,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             self._run_write_step(identity_map.write)  # all but the rows of a small write
 
     def _write_aggregates_and_session(self, session: UnitOfWorkSession) -> None:
+        if self.savepoints is Savepoints.NONE and session.delayed.objects.has_overwritten_change:
+            raise errors.LightSavepointsRequired("An object's SQL depends on earlier commands.")
         has_rows = bool(session.delayed.rows)
         try:
             with _translate_write_errors(), session.delayed.writing_aggregates():

@@ -73,11 +73,6 @@ class DelayedWrites:
         self._savepoints.clear()
         self.needs_repetition = self.objects.is_misleading
 
-    def end_command(self) -> None:
-        if self.objects.is_used:
-            self.needs_repetition |= self.objects.has_overwritten_change
-            self.objects.end_command()
-
     def before_savepoint(self) -> None:
         """Write the rows, which a rollback must keep, and the aggregates of earlier commands."""
         self.write_rows()
@@ -129,6 +124,7 @@ class DelayedWrites:
         self._flush_count += 1
         if not self.is_writing:
             self.write_rows()
+            self.needs_repetition |= self.objects.has_overwritten_change
             self.objects.note_flush()
 
     @contextmanager
@@ -162,9 +158,9 @@ class DelayedWrites:
 
     def _pop_savepoint(self, name: str) -> _Savepoint | None:
         """Remove the newest savepoint of this name and all after it, as the database does."""
-        while self._savepoints:
-            savepoint = self._savepoints.pop()
+        for index, savepoint in reversed(list(enumerate(self._savepoints))):
             if savepoint.name == name:
+                del self._savepoints[index:]
                 return savepoint
         return None
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from functools import cache
+from itertools import filterfalse
 from typing import Any
 from weakref import WeakSet
 
@@ -43,7 +44,7 @@ class ProjectObjects:
 
     @property
     def has_overwritten_change(self) -> bool:
-        """Whether the running command has set what needed the flush of an earlier change first."""
+        """Whether a command has changed an object whose earlier change had to be flushed first."""
         return any(map(_is_misleading, self._unflushed))
 
     def track(self, instance: object) -> None:
@@ -57,7 +58,7 @@ class ProjectObjects:
         """Note which objects a command has left unflushed."""
         changed = [state for state in self._unchecked if state.modified or state.pending]
         self._unchecked.difference_update(changed)
-        self._unflushed.update(state for state in changed if state.persistent)
+        self._unflushed.update(filterfalse(_is_misleading, changed))
         self.is_misleading = bool(self._session.deleted) or any(map(_is_misleading, changed))
         for state in changed:
             self.changed_tables.update(_written_tables(state.mapper))

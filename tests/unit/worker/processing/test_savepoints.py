@@ -188,24 +188,24 @@ def test_a_savepoint_of_a_listener_comes_before_the_write_of_its_new_aggregate(h
     assert seen == [0, 1]
 
 
-@pytest.mark.parametrize(
-    ("values", "expected"), [([5, Receipt.amount + 1], 6), ([Receipt.amount + 1] * 2, 3)]
-)
-def test_an_sql_expression_in_an_object_takes_effect_for_each_command(harness, values, expected):
+@pytest.mark.parametrize("then", [steps(), lambda unit: unit.session.flush()])
+@pytest.mark.parametrize(("first", "expected"), [(5, 6), (Receipt.amount + 1, 3)])
+def test_an_sql_expression_in_an_object_builds_on_earlier_commands(harness, first, then, expected):
     def assigns(value):
-        return Script(lambda unit: setattr(unit.session.get(Receipt, 1), "amount", value))
+        return lambda unit: setattr(unit.session.get(Receipt, 1), "amount", value)
 
     harness.apply(Script(writes(1)))
-    harness.apply(*map(assigns, values))
+    harness.apply(Script(assigns(first)), Script(steps(assigns(Receipt.amount + 1), then)))
     assert harness.column(receipts.c.amount) == [expected]
 
 
-def test_a_rollback_returns_to_the_newest_savepoint_of_its_name_that_is_left(harness):
+@pytest.mark.parametrize(("inner", "name"), [("SAVEPOINT a", "a"), ("/**/ SAVEPOINT b", "b")])
+def test_a_rollback_passes_over_a_released_savepoint(harness, inner, name):
     def run(sql):
         return lambda unit: unit.session.execute(text(sql)) and None
 
     write = steps(run("SAVEPOINT a"), lambda unit: unit.insert(receipts, {"id": 1, "till_id": 1}))
-    undo = steps(run("SAVEPOINT a"), run("RELEASE a"), run("ROLLBACK TO a"))
+    undo = steps(run(inner), run(f"RELEASE {name}"), run("ROLLBACK TO a"))
     assert harness.apply(Script(listener=steps(write, undo))) == ["applied"]
     assert (harness.column(tills.c.id), harness.column(receipts.c.id)) == ([1], [])
 
