@@ -22,6 +22,9 @@ SELECT_STATISTICS = """
     ), n_dead_tup
     FROM pg_stat_user_tables WHERE relname = 'retries'
 """
+SELECT_READS_BY_INDEX = """
+    SELECT indexrelname, idx_scan, idx_tup_read FROM pg_stat_user_indexes WHERE relname = 'retries'
+"""
 
 
 @pytest.fixture
@@ -58,5 +61,6 @@ def test_the_rows_read_for_each_task_do_not_grow(system, backup):
     assert dead_rows > TASKS
     assert backup.scalar(text("SELECT count(*) FROM inbox")) == 0, "the snapshot is still held"
     per_task = [(after - before) / TASKS_PER_STEP for before, after in pairwise(totals)]
-    assert max(per_task[-2:]) < 2 * max(per_task[:2]), per_task
-    assert max(per_task[1:]) < MAX_ROWS_PER_TASK, per_task
+    details = f"{per_task}, {system.query(SELECT_READS_BY_INDEX)}"
+    assert max(per_task[-2:]) < 2 * max(per_task[:2]), details
+    assert max(per_task[1:]) < MAX_ROWS_PER_TASK, details
