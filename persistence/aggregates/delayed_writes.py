@@ -158,7 +158,8 @@ class DelayedWrites:
 
     def _pop_savepoint(self, name: str) -> _Savepoint | None:
         """Remove the newest savepoint of this name and all after it, as the database does."""
-        for index, savepoint in reversed(list(enumerate(self._savepoints))):
+        for index in reversed(range(len(self._savepoints))):
+            savepoint = self._savepoints[index]
             if savepoint.name == name:
                 del self._savepoints[index:]
                 return savepoint
