@@ -35,6 +35,8 @@ NOISE = 1500  # a sample has some hundred rows more, and a planner may probe an 
 CHARGE = "task.Charge"
 FAILED_ID = uuid4()
 UNKNOWN_ID = uuid4()
+# A short id could occur in the random id or the time of the copied task, and so in every copy.
+BOOKING_ID = 777_777_777
 
 PAGES = (
     "/",
@@ -58,17 +60,17 @@ PAGES = (
     f"/command?id={FAILED_ID}",
     f"/command?id={UNKNOWN_ID}",
     "/command?id=some-text",
-    "/aggregate?type=booking&id=777",
+    f"/aggregate?type=booking&id={BOOKING_ID}",
 )
 COMMANDS = (
     "waiting list",
-    "waiting list --aggregate 777",
+    f"waiting list --aggregate {BOOKING_ID}",
     "waiting groups",
     "waiting schedules",
     "waiting now --all --failed --yes",
     f"waiting now --group {group_of_pending_tasks(CHARGE)} --yes",
     f"waiting move {FAILED_ID} --to 1h",
-    "show booking 777",
+    f"show booking {BOOKING_ID}",
     "republish --since 1h --dry-run",
     "dead groups",
 )
@@ -129,7 +131,7 @@ def store_originals(url):
         tomorrow = datetime.now(UTC) + timedelta(days=1)
         book(555)
         book(666, **{"deliver-at": tomorrow})
-        book(777)
+        book(BOOKING_ID)
         book("no number")
         book(888, FAILED_ID, **{"deliver-at": tomorrow})
         book(999, **{"deliver-at": tomorrow})
@@ -243,9 +245,10 @@ def test_ten_times_as_many_planned_and_ended_commands_cost_no_more_rows(tables):
     grown = [name for name in few if many[name] > MAX_GROWTH * few[name] + NOISE]
     assert {name: (few[name], many[name]) for name in grown} == {}
 
-    execute(url, "UPDATE inbox SET recorded_at = '2020-01-01 00:00:00' WHERE subject_id = '777'")
-    assert "booking.Booked" in worker("history", "777").output
+    is_of_booking = f"subject_id = '{BOOKING_ID}'"
+    execute(url, f"UPDATE inbox SET recorded_at = '2020-01-01 00:00:00' WHERE {is_of_booking}")
+    assert "booking.Booked" in worker("history", str(BOOKING_ID)).output
     # SQLite's count of instructions includes reading the schema.
     baseline = rows_read(partial(run_command, "audit list")) if url.startswith("sqlite") else 0
     limit = MAX_ROWS_OF_TIMELINE * (10 if baseline else 1)
-    assert rows_read(partial(run_command, "history 777")) - baseline < limit
+    assert rows_read(partial(run_command, f"history {BOOKING_ID}")) - baseline < limit
