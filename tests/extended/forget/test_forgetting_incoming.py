@@ -128,6 +128,14 @@ def test_rows_of_an_unknown_component_are_pointed_out(system: System) -> None:
     assert "Incoming commands for an unknown component were not searched." in forget.log()
 
 
+# At a locked table, the consumer would time out, and release its row before `forget` has started.
+WAIT_BEFORE_STORING = """
+    CREATE FUNCTION wait() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0
+    AS 'BEGIN PERFORM pg_advisory_xact_lock(7); RETURN NEW; END';
+    CREATE TRIGGER wait BEFORE INSERT ON retries FOR EACH ROW EXECUTE FUNCTION wait()
+"""
+
+
 def test_a_row_that_a_consumer_takes_meanwhile_is_erased_where_it_went(system: System) -> None:
     def sessions_waiting_for_locks() -> int:
         return system.count(
@@ -138,12 +146,11 @@ def test_a_row_that_a_consumer_takes_meanwhile_is_erased_where_it_went(system: S
     system.start("relay")
     with create_engine(system.database_url, poolclass=NullPool).connect() as connection:
         # The consumer locks the row, and then cannot store the command.
-        connection.execute(text("LOCK TABLE retries IN SHARE MODE"))
+        connection.execute(text(WAIT_BEFORE_STORING))
+        connection.commit()
+        connection.execute(text("SELECT pg_advisory_xact_lock(7)"))
         system.start("consume")
-        wait_for(
-            lambda: system.count("pg_locks", "NOT granted AND relation = 'retries'::regclass"),
-            "the consumer",
-        )
+        wait_for(lambda: sessions_waiting_for_locks() == 1, "the consumer")
         forget = system.start("forget", NAME, "--yes")
         wait_for(lambda: sessions_waiting_for_locks() == 2, "forget to wait for the row")
     assert forget.wait() == 0, forget.log()
