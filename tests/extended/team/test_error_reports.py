@@ -17,6 +17,16 @@ class Notes(logging.Handler):
         append("records", [record.levelname, record.exc_info[0].__name__, *fields])
 logging.getLogger("worker.errors").addHandler(Notes())
 """
+# The last record belongs to the last batch, however the commands were divided among batches.
+HANG_AT_EIGHTH = """
+import itertools, time
+class Hanging(logging.Handler):
+    numbers = itertools.count(1)
+    def emit(self, record):
+        if next(self.numbers) == 8:
+            time.sleep(60)
+logging.getLogger("worker.errors").addHandler(Hanging())
+"""
 RESETTING_CONFIG = """
 import logging.config
 logging.config.dictConfig({
@@ -122,16 +132,12 @@ def test_a_dict_config_neither_disables_the_records_nor_prints_them(jobs, logger
 
 def test_commands_are_acknowledged_while_a_slow_tracker_gets_their_failures(jobs):
     jobs.send(*["command:raise"] * 8)
-    script = NOTE_RECORDS.replace("        fields =", "        time.sleep(0.6)\n        fields =")
-    consumer = jobs.start("consume", START_SCRIPT="import time" + script, MAX_ATTEMPTS="1")
-    wait_for(lambda: len(jobs.notes("records")) >= 1, "a record")
+    consumer = jobs.start("consume", START_SCRIPT=NOTE_RECORDS + HANG_AT_EIGHTH, MAX_ATTEMPTS="1")
+    wait_for(lambda: len(jobs.notes("records")) == 8, "the records")
     consumer.signal(signal.SIGKILL)
     consumer.wait()
     wait_for(lambda: not jobs.system.has_consumer(jobs.system.queue), "the end of the consumer")
-    # The first batch may have only some of them. None that it has stored is back in the queue.
-    stored_count = jobs.system.count("dead_letters")
-    assert stored_count > 0
-    assert jobs.system.waiting() == 8 - stored_count
+    assert (jobs.system.count("dead_letters"), jobs.system.waiting()) == (8, 0)
 
 
 JOURNEYS_THAT_FAIL_OR_WAIT = """
