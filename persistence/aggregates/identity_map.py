@@ -360,7 +360,7 @@ class IdentityMap(ABC, Generic[D]):
         return has_command_changes
 
     def mark(self) -> SavepointMark:
-        """Return what `note_rollback` must know of a savepoint that begins now."""
+        """Return the counts that `note_rollback` needs for a savepoint that begins now."""
         return SavepointMark(len(self._locked_by_command), len(self._written_early))
 
     def note_rollback(self, mark: SavepointMark) -> None:

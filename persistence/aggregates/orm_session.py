@@ -58,7 +58,7 @@ class UnitOfWorkSession(Session):
         return self._has_run_write or not self.delayed.is_undoable
 
     def begin_command(self, *, writes_rows_singly: bool = False) -> None:
-        """Begin to track what the next command does through the session."""
+        """Begin to track the next command's use of the session."""
         self._has_run_write = False
         self.delayed.begin_command(writes_rows_singly=writes_rows_singly)
 
@@ -174,7 +174,7 @@ class UnitOfWorkSession(Session):
             self._has_run_write = had_run_write
 
     def _may_miss_objects(self, context: Any, read: Read | None) -> bool:
-        """Tell whether a statement may concern what earlier commands have left unflushed."""
+        """Tell whether a statement may concern the unflushed objects of earlier commands."""
         tables = self.delayed.objects.changed_tables.difference(self._tables_of_lookup)
         if read or context.is_crud:
             return any(names_table(context.compiled.string, table) for table in tables)

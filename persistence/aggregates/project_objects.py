@@ -44,7 +44,7 @@ class ProjectObjects:
 
     @property
     def has_overwritten_change(self) -> bool:
-        """Whether a command has changed an object whose earlier change had to be flushed first."""
+        """Whether an SQL expression or a change of children has hit an unflushed object."""
         return any(map(_is_misleading, self._unflushed))
 
     def track(self, instance: object) -> None:
