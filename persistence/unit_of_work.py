@@ -143,7 +143,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             with translate_driver_errors():
                 if self._session:
                     self._session.delayed.clear()
-                    self._session.close()
+                    self._session.end()
                 self._transaction.close()
         except errors.PersistenceError:
             if error is None:

@@ -2,14 +2,16 @@
 
 import re
 from collections.abc import Callable, Collection
+from functools import cache
 from typing import Any
 
 from sqlalchemy import Connection, event, inspect
 from sqlalchemy.engine.interfaces import ExecuteStyle
-from sqlalchemy.orm import Session, SessionTransaction
+from sqlalchemy.orm import Mapper, Session, SessionTransaction, object_mapper, object_session
 
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
+from persistence.aggregates.project_objects import is_expression
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.plain_statements import selects_only_columns, split_plain_insert
@@ -116,6 +118,26 @@ class UnitOfWorkSession(Session):
         self.delayed.before_flush()
         super().flush(*arguments, **options)
 
+    def expire(self, *arguments: Any, **options: Any) -> None:
+        self._before_discarding()
+        super().expire(*arguments, **options)
+
+    def expire_all(self) -> None:
+        self._before_discarding_all()
+        super().expire_all()
+
+    def expunge(self, *arguments: Any, **options: Any) -> None:
+        self._before_discarding()
+        super().expunge(*arguments, **options)
+
+    def expunge_all(self) -> None:
+        self._before_discarding_all()
+        super().expunge_all()
+
+    def refresh(self, *arguments: Any, **options: Any) -> None:
+        self._before_discarding()
+        super().refresh(*arguments, **options)
+
     def begin(self, nested: bool = False) -> SessionTransaction:
         if not nested:
             return super().begin()
@@ -132,6 +154,23 @@ class UnitOfWorkSession(Session):
         )
 
     rollback = commit
+
+    def end(self) -> None:
+        """Close the session at the end of its unit of work, and discard what is left."""
+        self.aggregate_classes = frozenset()
+        self.close()
+
+    def _before_discarding(self) -> None:
+        """Ask for savepoints if there are unflushed changes: they may be of earlier commands."""
+        self.delayed.needs_repetition |= not self._is_clean()
+
+    def _before_discarding_all(self) -> None:
+        self._before_discarding()
+        if self.aggregate_classes and not self.aggregate_classes.isdisjoint(map(type, self.dirty)):
+            raise RuntimeError(
+                "This would discard the changes of an aggregate, which are not written yet. Leave"
+                " the session open, and pass only your own objects to its `expire` or `expunge`."
+            )
 
     def _may_skip_orm(self, options: dict[str, Any]) -> bool:
         """Tell whether the ORM would only pass on a statement without objects, which takes time."""
@@ -196,6 +235,20 @@ def _check_flushed_row_count(context: Any) -> None:
 def _track_object_of_project(session: UnitOfWorkSession, instance: object) -> None:
     if type(instance) not in session.aggregate_classes:
         session.delayed.objects.track(instance)
+        _watch_for_expressions(object_mapper(instance))
+
+
+@cache
+def _watch_for_expressions(mapper: Mapper[Any]) -> None:
+    """Track an object anew when it gets an SQL expression. A project may keep it for a batch."""
+
+    def on_set(instance: object, value: object, *_: object) -> None:
+        session = object_session(instance) if is_expression(value) else None
+        if isinstance(session, UnitOfWorkSession):
+            session.delayed.objects.track(instance)
+
+    for attribute in mapper.column_attrs:
+        event.listen(getattr(mapper.class_, attribute.key), "set", on_set)
 
 
 @event.listens_for(UnitOfWorkSession, "before_commit")

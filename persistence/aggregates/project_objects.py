@@ -7,7 +7,7 @@ from typing import Any
 from weakref import WeakSet
 
 import sqlalchemy as sa
-from sqlalchemy.orm import InstanceState, Mapper, Session
+from sqlalchemy.orm import InstanceState, Mapper, QueryableAttribute, Session
 
 
 class ProjectObjects:
@@ -81,10 +81,15 @@ class ProjectObjects:
         return not self._added_keys.isdisjoint(candidates)
 
 
+def is_expression(value: object) -> bool:
+    """Tell whether an attribute's value is SQL, which the database evaluates at the flush."""
+    return isinstance(value, sa.ClauseElement | QueryableAttribute)
+
+
 def _is_misleading(state: InstanceState[Any]) -> bool:
     """Tell whether a loaded object has got an SQL expression as a value, or other children."""
     return state.persistent and any(
-        isinstance(state.dict.get(name), sa.ClauseElement) or name in state.mapper.relationships
+        is_expression(state.dict.get(name)) or name in state.mapper.relationships
         for name in state.committed_state
     )
 

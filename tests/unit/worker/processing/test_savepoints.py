@@ -199,6 +199,52 @@ def test_an_sql_expression_in_an_object_builds_on_earlier_commands(harness, firs
     assert harness.column(receipts.c.amount) == [expected]
 
 
+def test_an_object_that_is_kept_between_commands_never_shows_an_earlier_expression(harness):
+    def receipt(unit):
+        if not unit.session.info:
+            unit.session.info["receipt"] = unit.session.get(Receipt, 1)
+        return unit.session.info["receipt"]
+
+    def assigns(value):
+        return lambda unit: setattr(receipt(unit), "amount", value)
+
+    def doubles_six(unit):
+        receipt(unit).amount = 12 if receipt(unit).amount == 6 else 0
+
+    harness.apply(Script(writes(1)))
+    harness.apply(Script(assigns(5)), Script(assigns(Receipt.amount + 1)), Script(doubles_six))
+    assert harness.column(receipts.c.amount) == [12]
+
+
+@pytest.mark.parametrize(
+    "discard",
+    [
+        lambda session: session.expire_all(),
+        lambda session: session.expunge_all(),
+        lambda session: session.expire(session.get(Receipt, 1)),
+        lambda session: session.expunge(session.get(Receipt, 1)),
+        lambda session: session.refresh(session.get(Receipt, 1)),
+        lambda session: session.refresh(session.get(SafeDTO, 1)),
+    ],
+)
+def test_a_command_cannot_discard_the_changes_of_earlier_ones(harness, discard):
+    def change(unit):
+        unit.session.get(Receipt, 1).amount = 5
+
+    harness.apply(Script(writes(1), kind="safe"))
+    harness.apply(Script(change, kind="safe"), Script(lambda unit: discard(unit.session)))
+    assert (harness.column(receipts.c.amount), harness.column(drawers.c.coins)) == ([5], [1])
+
+
+@pytest.mark.parametrize("name", ["expire_all", "expunge_all", "close"])
+def test_a_listener_cannot_discard_the_change_of_its_aggregate(harness, name):
+    harness.apply(Script(kind="safe"))
+    discards = Script(listener=lambda unit: getattr(unit.session, name)(), kind="safe")
+    assert harness.apply(discards, Script(kind="safe")) == ["failed", "applied"]
+    assert harness.column(safes.c.version) == [2]
+    assert "would discard" in harness.failure()
+
+
 @pytest.mark.parametrize(("inner", "name"), [("SAVEPOINT a", "a"), ("/**/ SAVEPOINT b", "b")])
 def test_a_rollback_passes_over_a_released_savepoint(harness, inner, name):
     def run(sql):
