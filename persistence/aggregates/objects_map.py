@@ -55,6 +55,7 @@ class ObjectsMap(IdentityMap[D]):
         self._has_text_fields = any(text_fields(inspect(each)) for each in classes)
         self._stored_values = StoredValues(session)
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
+        self._saved_versions: dict[AggregateId, int] = {}
 
     @property
     def is_undoable(self) -> bool:
@@ -114,6 +115,7 @@ class ObjectsMap(IdentityMap[D]):
                 # It is a copy, or was created with the id of an aggregate that this batch removed.
                 if entry.dto is not entry.stored:
                     entry.dto = self._session.merge(entry.dto)
+                self._keep_saved_changes(entry.dto)
                 for state in orm_states_of_dto_and_children(entry.dto):
                     self._stored_values.flag_changes(state)
         with self._preserving_unknown_json_keys(changed):
@@ -125,6 +127,20 @@ class ObjectsMap(IdentityMap[D]):
             self._session.delete(dto)
         if created_and_removed:
             self._session.flush()
+
+    def _set_version(self, dto: D, version: int) -> None:
+        super()._set_version(dto, version)
+        self._saved_versions[dto.id] = version
+
+    def _keep_saved_changes(self, dto: D) -> None:
+        """Make sure that a flush writes an aggregate, whatever a project did to the session."""
+        if instance_state(dto).detached:
+            self._session.add(dto)
+        if dto.version < self._saved_versions.get(dto.id, 0):
+            raise StatementRefused(
+                f"The session has discarded the saved changes of a {self._aggregate_type}. Call"
+                " `session.flush()` before `expire_all`, `expire` or `refresh`."
+            )
 
     def _add(self, dto: Any) -> None:
         if self._has_lost_rows:  # The ORM believes that it has written them.

@@ -8,6 +8,7 @@ from typing import Any
 from sqlalchemy import Connection, event, inspect
 from sqlalchemy.engine.interfaces import ExecuteStyle
 from sqlalchemy.orm import Mapper, Session, SessionTransaction, object_mapper, object_session
+from sqlalchemy.orm.attributes import instance_state
 
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
@@ -123,15 +124,17 @@ class UnitOfWorkSession(Session):
         super().expire(*arguments, **options)
 
     def expire_all(self) -> None:
-        self._before_discarding_all()
+        self._before_discarding()
         super().expire_all()
 
-    def expunge(self, *arguments: Any, **options: Any) -> None:
-        self._before_discarding()
-        super().expunge(*arguments, **options)
+    def expunge(self, instance: object) -> None:
+        # The ORM calls this when an aggregate removes a child that it has just added.
+        if type(instance) not in self.aggregate_classes or not instance_state(instance).pending:
+            self._before_discarding()
+        super().expunge(instance)
 
     def expunge_all(self) -> None:
-        self._before_discarding_all()
+        self._before_discarding()
         super().expunge_all()
 
     def refresh(self, *arguments: Any, **options: Any) -> None:
@@ -155,22 +158,16 @@ class UnitOfWorkSession(Session):
 
     rollback = commit
 
+    def close(self) -> None:
+        """Do nothing, so that a project's `with session:` leaves it to the unit of work."""
+
     def end(self) -> None:
-        """Close the session at the end of its unit of work, and discard what is left."""
-        self.aggregate_classes = frozenset()
-        self.close()
+        """Close the session at the end of its unit of work."""
+        super().close()
 
     def _before_discarding(self) -> None:
         """Ask for savepoints if there are unflushed changes: they may be of earlier commands."""
         self.delayed.needs_repetition |= not self._is_clean()
-
-    def _before_discarding_all(self) -> None:
-        self._before_discarding()
-        if self.aggregate_classes and not self.aggregate_classes.isdisjoint(map(type, self.dirty)):
-            raise RuntimeError(
-                "This would discard the changes of an aggregate, which are not written yet. Leave"
-                " the session open, and pass only your own objects to its `expire` or `expunge`."
-            )
 
     def _may_skip_orm(self, options: dict[str, Any]) -> bool:
         """Tell whether the ORM would only pass on a statement without objects, which takes time."""
@@ -247,8 +244,9 @@ def _watch_for_expressions(mapper: Mapper[Any]) -> None:
         if isinstance(session, UnitOfWorkSession):
             session.delayed.objects.track(instance)
 
-    for attribute in mapper.column_attrs:
-        event.listen(getattr(mapper.class_, attribute.key), "set", on_set)
+    for name, attribute in mapper.class_manager.items():
+        if name in mapper.column_attrs:
+            event.listen(attribute, "set", on_set)
 
 
 @event.listens_for(UnitOfWorkSession, "before_commit")

@@ -3,15 +3,17 @@
 from contextlib import suppress
 
 import pytest
-from sqlalchemy import event, exc, exists, func, insert, literal_column, select, text
+from sqlalchemy import case, event, exc, exists, func, insert, literal_column, select, text
 from sqlalchemy.dialects import postgresql
-from sqlalchemy.orm import Session, with_loader_criteria
+from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.reads import as_read, names_table
 from tests.support.own_sql import (
+    DrawerDTO,
     Item,
     OwnSqlHarness,
     Receipt,
+    Row,
     SafeDTO,
     Script,
     TillDTO,
@@ -236,13 +238,48 @@ def test_a_command_cannot_discard_the_changes_of_earlier_ones(harness, discard):
     assert (harness.column(receipts.c.amount), harness.column(drawers.c.coins)) == ([5], [1])
 
 
-@pytest.mark.parametrize("name", ["expire_all", "expunge_all", "close"])
-def test_a_listener_cannot_discard_the_change_of_its_aggregate(harness, name):
+@pytest.mark.parametrize(
+    "discard",
+    [
+        lambda session: session.expire_all(),
+        lambda session: session.refresh(session.get(SafeDTO, 1)),
+    ],
+)
+def test_a_listener_that_discards_the_change_of_its_aggregate_fails(harness, discard):
     harness.apply(Script(kind="safe"))
-    discards = Script(listener=lambda unit: getattr(unit.session, name)(), kind="safe")
+    discards = Script(listener=lambda unit: discard(unit.session), kind="safe")
     assert harness.apply(discards, Script(kind="safe")) == ["failed", "applied"]
     assert harness.column(safes.c.version) == [2]
-    assert "would discard" in harness.failure()
+    assert "has discarded" in harness.failure()
+
+
+@pytest.mark.parametrize("moment", ["before", "listener"])
+@pytest.mark.parametrize("name", ["close", "expunge_all"])
+def test_an_aggregate_is_written_although_the_project_empties_the_session(harness, name, moment):
+    harness.apply(Script(kind="safe"))
+    empties = Script(**{moment: lambda unit: getattr(unit.session, name)()}, kind="safe")
+    assert harness.apply(empties, Script(kind="safe")) == ["applied", "applied"]
+    assert (harness.column(safes.c.version), harness.column(drawers.c.coins)) == ([3], [1, 0])
+
+
+def test_removing_a_new_child_needs_no_savepoints(harness):
+    def add_and_remove(unit):
+        children = unit.identity_map(SafeDTO, "safe").get(1).drawers
+        children.append(DrawerDTO(99, coins=0))
+        children.pop()
+
+    harness.apply(Script(kind="safe"))
+    assert harness.apply(Script(add_and_remove, kind="safe")) == ["applied"]
+    assert harness.count_statements("SAVEPOINT") == 0
+
+
+def test_an_object_may_have_a_discriminator_that_is_no_attribute(harness):
+    class Slip(Row):
+        pass
+
+    kind = case((receipts.c.amount > 1, "large"), else_="small")
+    registry().map_imperatively(Slip, receipts, polymorphic_on=kind, polymorphic_identity="small")
+    assert harness.apply(Script(lambda unit: unit.session.add(Slip(id=1)))) == ["applied"]
 
 
 @pytest.mark.parametrize(("inner", "name"), [("SAVEPOINT a", "a"), ("/**/ SAVEPOINT b", "b")])
