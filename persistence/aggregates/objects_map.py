@@ -55,7 +55,7 @@ class ObjectsMap(IdentityMap[D]):
         self._has_text_fields = any(text_fields(inspect(each)) for each in classes)
         self._stored_values = StoredValues(session)
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
-        self._saved_versions: dict[AggregateId, int] = {}
+        self._saved_versions: dict[InstanceState[Any], int] = {}
 
     @property
     def is_undoable(self) -> bool:
@@ -130,13 +130,14 @@ class ObjectsMap(IdentityMap[D]):
 
     def _set_version(self, dto: D, version: int) -> None:
         super()._set_version(dto, version)
-        self._saved_versions[dto.id] = version
+        self._saved_versions[instance_state(dto)] = version
 
     def _keep_saved_changes(self, dto: D) -> None:
         """Make sure that a flush writes an aggregate, whatever a project did to the session."""
-        if instance_state(dto).detached:
+        state = instance_state(dto)
+        if state.detached:
             self._session.add(dto)
-        if dto.version < self._saved_versions.get(dto.id, 0):
+        if dto.version < self._saved_versions.get(state, 0):
             raise StatementRefused(
                 f"The session has discarded the saved changes of a {self._aggregate_type}. Call"
                 " `session.flush()` before `expire_all`, `expire` or `refresh`."

@@ -14,6 +14,7 @@ from tests.support.own_sql import (
     OwnSqlHarness,
     Receipt,
     Row,
+    Safe,
     SafeDTO,
     Script,
     TillDTO,
@@ -260,6 +261,16 @@ def test_an_aggregate_is_written_although_the_project_empties_the_session(harnes
     empties = Script(**{moment: lambda unit: getattr(unit.session, name)()}, kind="safe")
     assert harness.apply(empties, Script(kind="safe")) == ["applied", "applied"]
     assert (harness.column(safes.c.version), harness.column(drawers.c.coins)) == ([3], [1, 0])
+
+
+def test_a_rejection_after_saving_a_copy_needs_no_second_run(harness):
+    def save_copy(unit):
+        identity_map = unit.identity_map(SafeDTO, "safe")
+        identity_map.put(SafeDTO(1, version=identity_map.get(1).version), [Safe.Used(script=0)])
+
+    harness.apply(Script(kind="safe"))
+    harness.apply(Script(kind="safe"), Script(steps(save_copy, refuse), kind="safe"))
+    assert (harness.runs, harness.column(safes.c.version)) == (2, [2])
 
 
 def test_removing_a_new_child_needs_no_savepoints(harness):
