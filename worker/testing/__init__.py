@@ -13,6 +13,7 @@ import pytest
 from worker.package_clashes import import_packages_or_report_conflict
 
 __all__ = [
+    "GIVE_UP",
     "MemoryRepository",
     "Published",
     "Saved",
@@ -24,6 +25,7 @@ __all__ = [
 ]
 
 _MODULE_BY_LAZY_EXPORT = {
+    "GIVE_UP": "worker.testing.process_steps",
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
@@ -36,6 +38,7 @@ _MODULE_BY_LAZY_EXPORT = {
 if TYPE_CHECKING:
     from worker.testing.follow_ups import WaitingFollowUp
     from worker.testing.memory import MemoryRepository, Saved
+    from worker.testing.process_steps import GIVE_UP
     from worker.testing.scenarios import World, aggregate_named
     from worker.testing.wire import Published, Wire
 else:

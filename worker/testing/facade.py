@@ -1,7 +1,8 @@
 """Runs the commands of a scenario with the consumer's code, and tells how each has ended."""
 
 from collections import defaultdict, deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NoReturn
@@ -31,6 +32,7 @@ from worker.settings import Settings
 from worker.testing.backends import Backend, read_test_settings
 from worker.testing.commands import encode_command, has_derived_id
 from worker.testing.memory import MemoryRepository
+from worker.testing.restoring import restoring
 from worker.testing.timeline import Timeline
 
 
@@ -154,6 +156,12 @@ class Facade:
         elif result == DUPLICATE:
             ending.error = self._error_by_command_id.get(item.command_id)
         return ending
+
+    @contextmanager
+    def restoring(self) -> Iterator[None]:
+        """Undo what a block changes in the scenario, apart from its database."""
+        with restoring(self, "_error_by_command_id"), self.timeline.restoring():
+            yield
 
     def replace(self, handler: type[Any], dependencies: Mapping[str, Any]) -> None:
         """Override dependencies of the entries with this handler. See `World.replace`."""

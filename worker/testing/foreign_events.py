@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import fields, is_dataclass, replace
 from datetime import date
 from decimal import Decimal
@@ -22,6 +23,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.matching import Matcher
 from worker.processing.translation import EventTranslator
 from worker.runtime.exceptions import Quit
+from worker.testing.restoring import restoring
 
 
 class ForeignEventSource:
@@ -57,6 +59,10 @@ class ForeignEventSource:
         if self._last_message is None:
             raise LookupError("No event can arrive again, because none has been delivered yet.")
         return self._translator.decode(self._last_message)
+
+    def restoring(self) -> AbstractContextManager[None]:
+        """Forget the events of a block when it ends."""
+        return restoring(self, "_last_message")
 
     def _check_matches(
         self, subscription: Subscription, type_: str | None, routing_key: str

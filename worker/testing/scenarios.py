@@ -1,6 +1,6 @@
 """`World`, the state of a test scenario."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from functools import cached_property
@@ -25,8 +25,10 @@ from worker.processing.schedule_planner import encode_run
 from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient
+from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, explore
 from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
+from worker.testing.process_steps import TaskResults
 from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult, create_query_handler
 from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
@@ -127,7 +129,7 @@ class World:
 
     @property
     def now(self) -> datetime:
-        """The time of the scenario, in UTC. It starts at the real time; only `advance` moves it."""
+        """The time of the scenario, in UTC. It starts at the real time; only the test moves it."""
         return self._timeline.now
 
     @property
@@ -259,6 +261,72 @@ class World:
             ```
         """
         self._timeline.advance(by, self._apply, self._apply_run)
+
+    def move_clock(self) -> None:
+        """Move the clock to the next time at which something is due, and apply nothing.
+
+        It is a step of the sequences that `explore` prints. Other tests use `advance`.
+
+        Raises:
+            LookupError: No follow-up, task or started schedule is due at a later time.
+        """
+        self._timeline.move_clock()
+
+    def explore(
+        self,
+        check: Callable[[], object],
+        *,
+        commands: Iterable[Command] = (),
+        events: Iterable[object] = (),
+        results: TaskResults | None = None,
+        limit: int = DEFAULT_SEQUENCE_LIMIT,
+        within: timedelta | None = None,
+    ) -> int:
+        """Try every order of steps that production allows from here, and check the end of each.
+
+        In a step, a given message arrives, a due follow-up is applied, a due task ends, a started
+        schedule runs, or the clock moves to the next due time. Afterwards, the scenario is as it
+        was before.
+
+        Args:
+            check: Called at the end of each sequence. It reads `world`, and asserts.
+            commands: Each arrives once, at any point. A public one may be rejected.
+            events: Foreign events, likewise. Each is an instance of a subscription's dataclass, or
+                a tuple of a name and a body.
+            results: For each class of task, a function that takes the task and lists its possible
+                results. Each is a value that its method could return, or `GIVE_UP`. None in place
+                of the function stands for a task without a result.
+            limit: The test fails if there are more sequences than this.
+            within: The clock moves at most this far. What is due later keeps waiting.
+
+        Returns:
+            The number of sequences.
+
+        Raises:
+            AssertionError: `check` or a handler has raised, an internal command was rejected, a
+                message is invalid, or a task is not listed. It shows a shortest such sequence as
+                calls of `world`. Or there are too many sequences, or one has over 100 steps.
+            ValueError: A command that a client has sent with a date or a connection is waiting.
+
+        Example:
+            ```python
+            def check() -> None:
+                order = world.view(7)
+                assert order.is_paid or order.refunded == order.charged
+
+            world.handle(Place(order_id=7))
+            world.explore(
+                check,
+                commands=[Cancel(order_id=7)],
+                results={
+                    Charge: lambda task: [Pay(order_id=7), Decline(order_id=7), GIVE_UP],
+                    Refund: lambda task: [RecordRefund(order_id=7)],
+                },
+            )
+            ```
+        """
+        __tracebackhide__ = True
+        return explore(self, check, commands, events, results or {}, limit, within)
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
         """End a task with a result that the test gives. Its handler is not called.

@@ -1,6 +1,6 @@
 """The clock of a test, and the commands, tasks and schedules that wait for it."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
@@ -11,6 +11,7 @@ from uuid import UUID
 from domain.exceptions import DomainError
 from domain.messages import RunSchedule, Task
 from persistence.engine.marks import EARLIEST_TIME
+from persistence.incoming.taking import IncomingReader
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
 from worker.amqp.wire import to_storable_text
@@ -28,6 +29,7 @@ from worker.tasks.giving_up import give_up_task_id
 from worker.team import TeamSettings
 from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
 from worker.testing.foreign_events import ForeignEventSource
+from worker.testing.restoring import restoring
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
 from worker.testing.summary import show_warnings
 from worker.testing.tasks import (
@@ -52,7 +54,7 @@ class Timeline:
         create_component: Called at the first need, so that a test can first set its variables.
 
     Attributes:
-        now: The time of the test. Only `advance` changes it.
+        now: The time of the test. Only `advance` and `move_clock` change it.
     """
 
     def __init__(self, create_component: Callable[[], Component]) -> None:
@@ -101,6 +103,36 @@ class Timeline:
         """The tasks that are due, oldest first."""
         return due_tasks(self.waiting, self.now)
 
+    @property
+    def next_runs(self) -> list[RunSchedule]:
+        """The next run of each started schedule."""
+        return self._schedule_runs.next_runs
+
+    @property
+    def has_commands_of_senders(self) -> bool:
+        """Whether a command waits that is no follow-up: one with a date, or an incoming one."""
+        if len(read_all_waiting(self.component.database)) > len(self.waiting):
+            return True
+        return any(reader.last_id() is not None for reader in self._incoming_readers())
+
+    def next_due_time(self, waiting: Iterable[WaitingFollowUp]) -> datetime | None:
+        """Return the first time after `now` at which a follow-up or a started schedule is due."""
+        times = [each.due_at for each in waiting] + [run.planned_at for run in self.next_runs]
+        return min((each for each in times if each > self.now), default=None)
+
+    def move_clock(self) -> None:
+        """Move the clock to the next due time, and apply nothing."""
+        due_at = self.next_due_time(self.waiting)
+        if due_at is None:
+            raise LookupError("No follow-up, task or started schedule is due at a later time.")
+        self.now = due_at
+
+    @contextmanager
+    def restoring(self) -> Iterator[None]:
+        """Undo what a block changes, apart from the database."""
+        with restoring(self, "now"), self._schedule_runs.restoring(), self.event_source.restoring():
+            yield
+
     @contextmanager
     def running(self) -> Iterator[None]:
         """Replace the database's clock by `now` for the duration of a block."""
@@ -134,10 +166,10 @@ class Timeline:
                     self.now = max(self.now, due_at)
                     self._apply_due_command(scheduler, guard, apply_command)
                 elif run:
-                    self.now = run.planned_at
+                    self.now = max(self.now, run.planned_at)
                     guard.count(f"the schedule {run.schedule!r}", run.command_id, None, self.now)
                     apply_run(run)
-                    self._schedule_runs.finish(run)
+                    self._schedule_runs.finish(run, self.now)
                 else:
                     break
             self.now = end
@@ -146,8 +178,7 @@ class Timeline:
         """Apply the commands that were sent with a connection, and committed."""
         settings = self.component.settings
         max_bytes = settings.max_message_bytes
-        for name in dict.fromkeys([self.project_name, settings.component_name]):
-            reader = open_reader(self.component.database, name, max_bytes)
+        for reader in self._incoming_readers():
             last_id = reader.last_id()
             while last_id is not None and (rows := reader.take(1, last_id)):
                 (row,) = rows
@@ -195,12 +226,17 @@ class Timeline:
         run = self._schedule_runs.requested_run(schedule, at, self.now)
         with self.running():
             apply_run(run)
-        self._schedule_runs.finish(run)
+        self._schedule_runs.finish(run, self.now)
 
     def start_schedule(self, name: str) -> None:
         """Let `advance` run a schedule at each of its planned times from now on."""
         schedule = schedule_named(self.component.definition.schedules, name)
         self._schedule_runs.start(schedule, self.now)
+
+    def _incoming_readers(self) -> Iterator[IncomingReader]:
+        settings = self.component.settings
+        for name in dict.fromkeys([self.project_name, settings.component_name]):
+            yield open_reader(self.component.database, name, settings.max_message_bytes)
 
     def _run_give_up_task_of(self, task: Task, settings: TeamSettings | None) -> None:
         stored = self.find_waiting(give_up_task_id(task.command_id))
