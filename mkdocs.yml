@@ -84,6 +84,7 @@ nav:
           - Add a setting: how-to/own-settings.md
           - Add a metric: how-to/own-metrics.md
           - Log, and report errors: how-to/log-and-report-errors.md
+          - Test every order of events: how-to/every-order.md
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md

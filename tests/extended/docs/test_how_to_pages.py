@@ -189,7 +189,7 @@ def test_every_listing_is_marked(page: str) -> None:
     assert {block.marker for block in blocks if block.language == "sh"} == {"run"}
 
 
-@pytest.mark.parametrize("page", [*PAGES, "django"])
+@pytest.mark.parametrize("page", [*PAGES, "django", "every-order"])
 def test_a_page_imports_only_public_names(page: str) -> None:
     source = "\n".join(
         text for path, text in listings_by_path(page).items() if path.endswith(".py")

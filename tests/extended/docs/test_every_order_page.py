@@ -1,0 +1,37 @@
+"""The examples of `world.explore` fail and pass as printed."""
+
+from textwrap import dedent
+
+from tests.support import pages
+from tests.support.new_project import NewProject
+
+PAGE = "how-to/every-order.md"
+ORDER = "shop/domain/order.py"
+
+
+def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp_path):
+    project = NewProject(tmp_path)
+    files = pages.files(PAGE)
+    for path, text in files.items():
+        project.write(path, text)
+    (command,) = pages.commands(PAGE)
+
+    output = project.run(f"{command.strip()} || true")
+    errors = [line[1:] for line in output.splitlines() if line.startswith("E ")]
+    shown = dedent("\n".join(errors))
+    assert pages.example(PAGE, "failure").strip() in shown
+
+    before, _, rest = files[ORDER].partition("    @handles(Pay)")
+    _, _, after = rest.partition("\n\n")
+    project.write(ORDER, f"{before}{pages.example(PAGE, 'mended')}\n{after}")
+    assert "1 passed" in project.run(command)
+
+
+def test_the_search_of_the_readme_passes(tmp_path):
+    readme = pages.ROOT / "README.md"
+    project = NewProject(tmp_path)
+    for path, text in pages.files(readme).items():
+        project.write(path, text)
+    imports = "from shop.domain.order import Pay, Place, SendReceipt\n"
+    project.write("tests/test_races.py", imports + pages.example(readme, "explore"))
+    assert "1 passed" in project.run("pytest tests/test_races.py -k memory")
