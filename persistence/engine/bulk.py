@@ -114,7 +114,20 @@ def update_rows_singly(
 ) -> None:
     """Do as `update_rows` does, with a plain statement for each row."""
     rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
-    column_keys = tuple(rows[0])
+    update, key_parameters = _build_update_of_one_row(table, tuple(rows[0]), tuple(key))
+    # SQLAlchemy would also write a key that is among the parameters.
+    parameters = [
+        {key_parameters.get(name, name): value for name, value in row.items()} for row in rows
+    ]
+    result = transaction.execute(update, parameters)
+    check_affected_row_count(table, len(rows), result.rowcount, key)
+
+
+@lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
+def _build_update_of_one_row(
+    table: sa.Table, column_keys: tuple[str, ...], key: tuple[str, ...]
+) -> tuple[sa.Update, dict[str, str]]:
+    """Build the statement, and name the parameter of each part of the key."""
     # A name that contains the longest column key cannot clash with any column.
     longest_key = max(column_keys, key=len)
     key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
@@ -123,12 +136,7 @@ def update_rows_singly(
     for name, parameter in key_parameters.items():
         column = row_encoding.column_for_row_key(table, name)
         update = update.where(column == sa.bindparam(parameter))
-    # SQLAlchemy would also write a key that is among the parameters.
-    parameters = [
-        {key_parameters.get(name, name): value for name, value in row.items()} for row in rows
-    ]
-    result = transaction.execute(update, parameters)
-    check_affected_row_count(table, len(rows), result.rowcount, key)
+    return update, key_parameters
 
 
 def check_affected_row_count(

@@ -538,8 +538,12 @@ def select_waiting_of_types(types: Collection[str]) -> Select[Any]:
     return select(retries.c.id).where(MESSAGE_TYPE.in_(types) | type_header.in_(types))
 
 
+_SELECT_ALL_WAITING = select(
+    *WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties
+).order_by(retries.c.due_at, retries.c.place, retries.c.id)
+
+
 def read_all_waiting(database: Database) -> list[tuple[WaitingCommand, StoredCommand]]:
     """Return every waiting command with its message. Only for the database of a test."""
-    query = select(*WAITING_COMMAND_COLUMNS, retries.c.body, retries.c.properties)
-    rows = database.read(query.order_by(retries.c.due_at, retries.c.place, retries.c.id))
+    rows = database.read(_SELECT_ALL_WAITING)
     return [(decode_row(row), StoredCommand(row.body, row.properties)) for row in rows]

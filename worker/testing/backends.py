@@ -3,11 +3,13 @@
 import shutil
 import weakref
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
@@ -52,6 +54,11 @@ def read_test_settings(database: Database | None = None) -> Settings:
     return replace(
         settings, database_url=url, read_database_url=url, database_schema=database.schema
     )
+
+
+def reading_settings_once() -> AbstractContextManager[object]:
+    """Save the time of reading the settings again, in a block that sets no variable."""
+    return patch(f"{__name__}.read_settings", cache(read_settings))
 
 
 def open_reader(database: Database) -> Database:

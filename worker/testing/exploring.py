@@ -12,6 +12,7 @@ import pytest
 from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.engine.sandbox import Sandbox, open_sandbox
+from worker.testing.backends import reading_settings_once
 from worker.testing.process_steps import (
     NextSteps,
     Progress,
@@ -69,7 +70,11 @@ def explore(
             " Apply it by `advance` before `explore`, or pass it in `commands` instead."
         )
     until = datetime.max.replace(tzinfo=UTC) if within is None else world.now + within
-    with open_sandbox(timeline.component.database) as sandbox, _undoing(world, sandbox):
+    with (
+        open_sandbox(timeline.component.database) as sandbox,
+        _undoing(world, sandbox),
+        reading_settings_once(),
+    ):
         search = _Search(world, sandbox, check, results, limit, until)
         search.visit(Progress(read_messages(world, commands, events)), ())
     if search.failure:
