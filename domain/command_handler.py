@@ -239,7 +239,7 @@ class CommandHandler(Generic[A]):
             command: An instance of a class that a method names in `@handles`.
 
         Returns:
-            The public events, at least one. The first is the outcome of the command. After
+            The public events, at least one. The first published one is the command's outcome. After
             `unchanged()`, the only event is a `CommandAccepted`, which listeners do not hear.
 
         Raises:

@@ -136,7 +136,7 @@ class Event:
 
 @dataclass(frozen=True, kw_only=True)
 class CommandAccepted(Event):
-    """The command was applied, but had nothing to change. The aggregate keeps its version."""
+    """The command was applied, but had nothing to change, or no event to publish."""
 
     command_type: CommandType
 

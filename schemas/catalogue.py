@@ -40,12 +40,15 @@ class SchemaCatalogue:
         by_class: The newest schema of each message class.
         commands: The schemas of commands, by public name and version.
         events: The schemas of each event class, the oldest version first.
+        published_events: The same without `private_events`, which only the history stores.
 
     Raises:
         CatalogueError: Two schemas conflict, or a schema does not match its class.
     """
 
-    def __init__(self, schemas: Iterable[SchemaClass]) -> None:
+    def __init__(
+        self, schemas: Iterable[SchemaClass], private_events: Collection[MessageClass] = ()
+    ) -> None:
         instances = [schema_class() for schema_class in schemas]
         commands = [schema for schema in instances if isinstance(schema, CommandSchema)]
         events = [schema for schema in instances if isinstance(schema, EventSchema)]
@@ -58,6 +61,11 @@ class SchemaCatalogue:
         }
         for event_schema in sorted(events, key=_get_schema_version):
             self.events[event_schema.message].append(event_schema)
+        self.published_events = {
+            event: versions
+            for event, versions in self.events.items()
+            if event not in private_events
+        }
 
         self._check_each_event_has_one_name()
         _check_message_names_are_unique(instances)

@@ -75,10 +75,9 @@ class MessageCodec:
         return sorted({type for type, _ in self._commands} - self.internal_command_types)
 
     def event_types(self) -> list[str]:
-        """Return the public names of the events and outcomes, sorted."""
-        return sorted(
-            {each.type for schemas in self._catalogue.events.values() for each in schemas}
-        )
+        """Return the public names of the published events and outcomes, sorted."""
+        published = self._catalogue.published_events
+        return sorted({each.type for schemas in published.values() for each in schemas})
 
     def command_id_name(self, type: str, version: object = 1) -> str:
         """Return the JSON key of `command_id` in a command, whose schema may have renamed it.

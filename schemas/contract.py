@@ -166,7 +166,7 @@ class MessageContract(NamedTuple):
     Attributes:
         commands: One description for each version of each command that senders may send.
         internal_commands: The same for the commands that only the component itself sends.
-        events: One description for each version of each event.
+        events: One description for each version of each published event.
         parts: The JSON Schemas of recursive nested objects, by the name that `$ref` uses.
     """
 
@@ -188,7 +188,7 @@ def build_message_contract(catalogue: SchemaCatalogue) -> MessageContract:
         descriptions.append(command_converter.describe_message(command_schema))
     events = [
         event_converter.describe_message(schema)
-        for versions in catalogue.events.values()
+        for versions in catalogue.published_events.values()
         for schema in versions
     ]
     parts = command_converter.parts | event_converter.parts

@@ -199,7 +199,8 @@ def build_message_catalogue(
     aggregate_schemas = (entry.schemas for entry in entries)
     task_schemas = map(derive_task_schemas, definition.task_handlers)
     result = SchemaCatalogue(
-        chain(schemas.builtin.BUILTIN_SCHEMAS, *aggregate_schemas, *task_schemas)
+        chain(schemas.builtin.BUILTIN_SCHEMAS, *aggregate_schemas, *task_schemas),
+        private_events={event for entry in entries if not entry.publish for event in entry.events},
     )
     check_aggregate_definitions(entries, result)
     check_reactions(definition.reactions, entries)

@@ -14,6 +14,8 @@ from persistence.stored_messages import OutgoingMessage
 
 # Older releases keep only the outcome. So this key is written even if there are no further events.
 _FURTHER_EVENTS_KEY = "events"
+# Older releases would republish these events if they were under the key above.
+_PRIVATE_EVENTS_KEY = "private_events"
 
 
 class Subject(NamedTuple):
@@ -36,6 +38,7 @@ class Details(NamedTuple):
         planned_at: The time for which that run was planned.
         exchange: For a command that was made of a foreign event, the exchange of that event.
         routing_key: The routing key of that event.
+        private_events: The events of aggregates with `publish=False`. They are never sent.
     """
 
     further_events: Sequence[OutgoingMessage] = ()
@@ -47,6 +50,7 @@ class Details(NamedTuple):
     planned_at: datetime | None = None
     exchange: str | None = None
     routing_key: str | None = None
+    private_events: Sequence[OutgoingMessage] = ()
 
 
 NO_DETAILS = Details()
@@ -72,6 +76,8 @@ def encode_outcome(
     if details is NO_DETAILS:
         return stored
     stored[_FURTHER_EVENTS_KEY] = [event._asdict() for event in details.further_events]
+    if details.private_events:
+        stored[_PRIVATE_EVENTS_KEY] = [event._asdict() for event in details.private_events]
     if details.follow_up_ids:
         stored["follow_up_ids"] = list(map(str, details.follow_up_ids))
     if details.error:
@@ -101,6 +107,7 @@ def decode_details(stored: Mapping[str, Any]) -> Details:
         planned_at=datetime.fromisoformat(planned_at) if planned_at else None,
         exchange=stored.get("exchange"),
         routing_key=stored.get("routing_key"),
+        private_events=list(map(OutgoingMessage.from_stored, stored.get(_PRIVATE_EVENTS_KEY, ()))),
     )
 
 

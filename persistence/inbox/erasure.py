@@ -54,7 +54,8 @@ class _Outcomes(ErasableData):
             search.is_in_routing_key(outcome.get("routing_key") or ""),
         ]
         first = [OutgoingMessage.from_stored(outcome)] if outcome else []
-        for message in (*first, *decode_details(outcome).further_events):
+        details = decode_details(outcome)
+        for message in (*first, *details.further_events, *details.private_events):
             properties = message._asdict()
             finds.append(search.is_in_outgoing_message(properties.pop("body"), properties))
         return any(finds)

@@ -66,12 +66,20 @@ class HistoryRow(NamedTuple):
 
     @property
     def events(self) -> list[OutgoingMessage]:
-        """The messages of its aggregates' events, by the version of the aggregate."""
+        """The messages of all its aggregates' events, by the version of the aggregate."""
+        return _by_version([*self.published_events, *self.details.private_events])
+
+    @property
+    def published_events(self) -> list[OutgoingMessage]:
+        """Those of `events` that the command has put into the outbox."""
         outcome = self.command.outcome
         if outcome is None or subject_of_event(outcome) is None:
             return []
-        messages = [outcome, *self.details.further_events]
-        return sorted(messages, key=lambda message: message.headers[AGGREGATE_VERSION_HEADER])
+        return _by_version([outcome, *self.details.further_events])
+
+
+def _by_version(events: Sequence[OutgoingMessage]) -> list[OutgoingMessage]:
+    return sorted(events, key=lambda event: event.headers[AGGREGATE_VERSION_HEADER])
 
 
 class HistoryReader:

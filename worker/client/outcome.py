@@ -29,8 +29,8 @@ class Outcome:
 
     Attributes:
         result: Whether the command was applied, was rejected, or has failed.
-        type: The public name of the message: that of the command's first event, such as
-            `order.Placed`, or `CommandAccepted`, `CommandRejected` or `CommandFailed`.
+        type: The public name of the message: that of the command's first published event, such
+            as `order.Placed`, or `CommandAccepted`, `CommandRejected` or `CommandFailed`.
         body: The JSON body of the message, in which UUIDs, decimals and times are text. That of a
             rejection or a failure has `code` and `reason`.
         new_version: The version of the aggregate after the command, or None if the message has

@@ -91,10 +91,12 @@ class Aggregate:
         dependencies: A function that takes the unit of work and the settings, and returns keyword
             arguments for the handler's constructor. It is called at the start, and for each batch.
         snapshot: Whether subscribers may request the current views of all these aggregates.
+        publish: Whether its events leave the component. With False, the aggregate is private: only
+            listeners, reactions and the history get its events, whichever handler saves them.
 
     Raises:
         DefinitionError: A class has a mistake, or the classes do not determine the key.
-        SettingsError: A value of the entry has the wrong form.
+        SettingsError: A value of the entry has the wrong form, or a private one has `snapshot`.
         CatalogueError: A field of a message has no form in JSON.
         MappingError: A field of the DTO cannot be stored.
     """
@@ -112,12 +114,14 @@ class Aggregate:
     listeners: Sequence[Callable[[UnitOfWork], Listener]] = ()
     dependencies: Callable[[UnitOfWork, Settings], dict[str, Any]] | None = None
     snapshot: bool = False
+    publish: bool = True
 
     def __post_init__(self) -> None:
         class_checks.check_names_are_not_hidden(
             self.handler, CommandHandler, _NAMES_THAT_THE_WORKER_USES
         )
         self._check_tuple_arguments()
+        self._check_snapshot_is_allowed()
         self._derive_commands_and_root_class()
         self._derive_table_mapping_and_view()
         self._derive_key()
@@ -247,6 +251,13 @@ class Aggregate:
             raise SettingsError(
                 f"AGGREGATES: others of {self.name} must map each field to a kind of aggregate,"
                 ' such as others={"customer_id": "customer"}.'
+            )
+
+    def _check_snapshot_is_allowed(self) -> None:
+        if self.snapshot and not self.publish:
+            raise SettingsError(
+                f"AGGREGATES: {self.name} has publish=False, but snapshot=True would send its state"
+                " to subscribers. Remove one of the two."
             )
 
     def _derive_commands_and_root_class(self) -> None:

@@ -3,6 +3,7 @@
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from types import ModuleType
 from typing import Any
 
@@ -53,6 +54,11 @@ class ComponentDefinition:
     def aggregate_by_command(self) -> dict[type[Command], Aggregate]:
         """The entry of the aggregate that handles each command class."""
         return {command: entry for entry in self.aggregates for command in entry.handler.commands()}
+
+    @cached_property
+    def private_kinds(self) -> frozenset[str]:
+        """The names of the aggregates whose events stay inside the component."""
+        return frozenset(entry.name for entry in self.aggregates if not entry.publish)
 
     @property
     def mappings(self) -> list[Mapping]:

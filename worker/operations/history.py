@@ -401,8 +401,8 @@ def describe_attempts(entry: HistoryEntry) -> str:
 def _summarize_success(entry: HistoryEntry, outcome: OutgoingMessage) -> str:
     if entry.kind is EntryKind.TASK:
         return "succeeded"
-    is_accepted = outcome.type == CommandAccepted.__name__
-    return "had nothing to do" if is_accepted and not entry.schedule else ""
+    is_unchanged = outcome.type == CommandAccepted.__name__ and not entry.events
+    return "had nothing to do" if is_unchanged and not entry.schedule else ""
 
 
 def _versions(row: HistoryRow, subject: Subject) -> list[int]:

@@ -107,6 +107,7 @@ class Republication(AbstractContextManager["Republication"]):
         self._plan = sqlite3.connect("")
         self._returns: list[Route] = []
         self._found_types: set[str] = set()
+        self._now_private_kinds: set[str] = set()
         self.selection = selection
         self.planned = 0
         self.sent = 0
@@ -142,6 +143,8 @@ class Republication(AbstractContextManager["Republication"]):
         if self.forgotten:
             commands = format_count_with_noun(self.forgotten, "command")
             sentences.append(f"Forgotten, and left out: any events of {commands}.")
+        for kind in sorted(self._now_private_kinds):
+            sentences.append(f"Private now, and left out: the events that {kind} has published.")
         if self.incomplete:
             commands = format_count_with_noun(self.incomplete, "command")
             sentences.append(
@@ -166,7 +169,7 @@ class Republication(AbstractContextManager["Republication"]):
             clear_returns(self._component.database, self._component_name, route)
 
     def _add_to_plan(self, row: HistoryRow) -> None:
-        events = row.events
+        events = row.published_events
         self.forgotten += row.is_forgotten
         self.incomplete += row.is_partial and bool(events)
         for position, event in enumerate(events):
@@ -174,15 +177,18 @@ class Republication(AbstractContextManager["Republication"]):
                 continue
             subject = subject_of_event(event)
             assert subject is not None
+            self._found_types.add(event.type)
+            if subject.type in self._component.definition.private_kinds:
+                self._now_private_kinds.add(subject.type)
+                continue
             values = row.id.bytes, position, *subject, event.headers[AGGREGATE_VERSION_HEADER]
             self._plan.execute("INSERT INTO events VALUES (?, ?, ?, ?, ?)", values)
             self.planned += 1
-            self._found_types.add(event.type)
 
     def _read_messages(self, page: Sequence[tuple[bytes, int]]) -> Iterator[OutgoingMessage]:
         """Yield the events of a page, except those that were forgotten or purged since the plan."""
         rows = self._history.find([UUID(bytes=each) for each in {each for each, _ in page}])
-        events_by_command = {row.id.bytes: row.events for row in rows}
+        events_by_command = {row.id.bytes: row.published_events for row in rows}
         for command_id, position in page:
             if events := events_by_command.get(command_id):
                 yield events[position]

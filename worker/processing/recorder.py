@@ -23,6 +23,7 @@ from persistence.aggregates.reference import (
     AGGREGATE_ID_HEADER,
     AGGREGATE_KEY_PROPERTY,
     AGGREGATE_TYPE_HEADER,
+    AGGREGATE_VERSION_HEADER,
 )
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.store import DeadLetter, DeadLetterView
@@ -220,7 +221,8 @@ class Recorder:
         if outcome and item.message.is_stored:
             details = _with_origin_and_failures(details, item)
         if outcome and not _changes_only(subject, outcome, details):
-            changed = map(subject_of_event, [outcome, *details.further_events])
+            events = outcome, *details.further_events, *details.private_events
+            changed = map(subject_of_event, events)
             self._unit.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
         type_ = item.message.type or ""
         self._unit.inbox.record(
@@ -236,8 +238,10 @@ class Recorder:
         outcome_event: Event,
         cause: ReceivedMessage,
         new_version: int | None,
-    ) -> EncodedEvents:
-        """Encode the events that a handler has saved, one of which is its command's outcome."""
+    ) -> EncodedEvents | None:
+        """Encode the events that a command publishes. Return None if none is its outcome."""
+        if type(outcome_event) is CommandAccepted:
+            return None
         encoded = []
         saved_events = []
         for saved in events:  # Comprehensions are slow for one element, which is the usual case.
@@ -259,6 +263,19 @@ class Recorder:
                 if outgoing is not encoded.outcome:
                     further.append(outgoing)
         return further
+
+    def encode_private_event(self, saved: SavedEvent, cause: ReceivedMessage) -> OutgoingMessage:
+        """Return an event for the history alone: in its newest version, and without a trace."""
+        event = saved.event
+        type_, _, body = self._component.codec.encode_versions(event)[-1]
+        correlation_id = cause.correlation_id or str(event.command_id)
+        timestamp = int(event.timestamp.timestamp())
+        headers = {
+            AGGREGATE_TYPE_HEADER: saved.aggregate_type,
+            AGGREGATE_ID_HEADER: str(saved.aggregate_id),
+            AGGREGATE_VERSION_HEADER: saved.aggregate_version,
+        }
+        return OutgoingMessage(type_, body, str(event.event_id), correlation_id, timestamp, headers)
 
     def record_acceptance(
         self, command: Command, message: ReceivedMessage, version: int | None
@@ -369,7 +386,7 @@ def _changes_only(subject: Subject | None, outcome: OutgoingMessage, details: De
     """Tell quickly whether a command has one event, of its own aggregate, as most have."""
     headers = outcome.headers
     changed = headers.get(AGGREGATE_TYPE_HEADER), headers.get(AGGREGATE_ID_HEADER)
-    return changed == subject and not details.further_events
+    return changed == subject and not details.further_events and not details.private_events
 
 
 def _is_safe_to_parse(item: DecodedMessage) -> bool:

@@ -86,7 +86,7 @@ class Observer(Protocol):
     """Learns how a command ends, before that is recorded. An exception rolls the batch back."""
 
     def applied(self, events: list[Event]) -> None:
-        """Take the events that a command's handler has returned."""
+        """Take the events that a command's handler has returned, with its outcome first."""
 
     def refused(self, error: DomainError | Undecodable) -> None:
         """Take the reason why a command is rejected, or becomes a dead letter at once."""
@@ -124,6 +124,7 @@ class Settlement:
         self._now = now
         self._observer = observer
         self._reactions = component.definition.reactions
+        self._private_kinds = component.definition.private_kinds
         self._hung_command_ids = activity.previously_hung_commands
         self._handler_timeouts = activity.handler_timeouts
         self._recorder = Recorder(unit, component)
@@ -221,12 +222,13 @@ class Settlement:
         message = item.message
         follow_ups: Sequence[EncodedFollowUp] = ()
         further_events: Sequence[OutgoingMessage] = ()
+        private_events: Sequence[OutgoingMessage] = ()
+        encoded = None
         try:
             # The command is undone if anything in the block raises.
             with unit.command(partial(self._context_of, item)), self._guard:
-                # The project's handler runs here. Its first event is the command's outcome.
+                # The project's handler runs here. Its first published event is the outcome.
                 returned = self._dispatcher.handle(command)
-                outcome_event = returned[0]
                 version = self._dispatcher.version(command)
                 events = unit.saved_events()
                 if self._settings.shard_keys:
@@ -236,27 +238,47 @@ class Settlement:
                     follow_ups = self._encode_follow_ups(
                         unit.follow_ups, command, message, by_reaction
                     )
-                if type(outcome_event) is CommandAccepted:
+                if type(returned[0]) is CommandAccepted:
                     if events:
                         raise TypeError(
                             "The handler has saved an aggregate, but returned `unchanged()`."
                         )
                     raise _NothingChanged
-                encoded = self._recorder.encode_events(events, outcome_event, message, version)
+                if self._private_kinds and self._has_private(events):
+                    events, private_events = self._set_private_events_aside(events, message)
+                    returned = _with_outcome_first(returned, events, command, message)
+                encoded = self._recorder.encode_events(events, returned[0], message, version)
         except _NothingChanged:
             version = self._dispatcher.version(command)
+        if encoded is None:
             outcome = self._recorder.record_acceptance(command, message, version)
         else:
             outcome = encoded.outcome
             further_events = self._recorder.record_events(encoded)
         details = NO_DETAILS
-        if follow_ups or further_events:
+        if follow_ups or further_events or private_events:
             subject = subject_of_command(self._component, command)
             follow_up_ids = store_follow_ups(unit, self._component, follow_ups, subject)
-            details = Details(further_events, follow_up_ids)
+            details = Details(further_events, follow_up_ids, private_events=private_events)
         if self._observer:
             self._observer.applied(returned)
         return outcome, details
+
+    def _has_private(self, events: Sequence[SavedEvent]) -> bool:
+        return any(saved.aggregate_type in self._private_kinds for saved in events)
+
+    def _set_private_events_aside(
+        self, events: Sequence[SavedEvent], message: ReceivedMessage
+    ) -> tuple[list[SavedEvent], list[OutgoingMessage]]:
+        """Return the events to publish, and the private ones as the history stores them."""
+        published = []
+        private = []
+        for saved in events:
+            if saved.aggregate_type in self._private_kinds:
+                private.append(self._recorder.encode_private_event(saved, message))
+            else:
+                published.append(saved)
+        return published, private
 
     def _context_of(self, item: DecodedMessage) -> CommandContext:
         number = self._current_attempt(item).counted_attempts
@@ -502,6 +524,22 @@ class Settlement:
             self._wait_lists.block(in_list.key)
         if wait.reason == row.reason == Reason.LOCK:
             self.met_long_lock |= place_at(self._now) - in_list.place > LONG_LOCK_MICROSECONDS
+
+
+def _with_outcome_first(
+    returned: Sequence[Event],
+    published: Sequence[SavedEvent],
+    command: Command,
+    message: ReceivedMessage,
+) -> list[Event]:
+    """Put a command's first published event, or else `CommandAccepted`, before the others."""
+    candidates = [saved.event for saved in published]  # Listeners may have saved some of them.
+    candidates = [event for event in returned if event in candidates] or candidates
+    if candidates:
+        outcome = candidates[0]
+    else:
+        outcome = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
+    return [outcome, *(event for event in returned if event is not outcome)]
 
 
 def _error_to_report(decision: Fail) -> BaseException | None:

@@ -140,7 +140,8 @@ class SnapshotSource:
             lock_timeout=SNAPSHOT_DB_LOCK_TIMEOUT_SECONDS,
         )
         self._operations = OperationStore(self._database, settings.component_name)
-        self._aggregates = {aggregate.name: aggregate for aggregate in component.aggregates}
+        # A snapshot that has begun before an aggregate became private stops at that aggregate.
+        self._aggregates = {entry.name: entry for entry in component.aggregates if entry.publish}
         self._logged_errors = LoggedErrors()
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0

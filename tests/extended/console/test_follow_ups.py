@@ -52,7 +52,7 @@ def test_an_obsolete_deadline_is_applied_and_keeps_its_cause_and_aggregate(lendi
     lending.apply_deadlines()
     html = page(client, f"/command?id={deadline['id']}")
     assert '<span class="badge applied">' in html
-    assert "nothing was changed" in html
+    assert "no event was published" in html
     assert f'href="/command?id={cause_id}"' in html
     assert 'href="/aggregate?type=loan&amp;id=0"' in html
 
@@ -80,7 +80,7 @@ def test_a_reader_sees_the_cause_and_the_version_but_not_the_reason(lending):
         assert letter["properties"] is None
         for url in (f"/letters/{letter['id']}", f"/command?id={letter['command_id']}"):
             assert "disputes" not in page(client, url) + client.get(url).text
-        assert "the version is still 1" in page(client, f"/command?id={unchanged_id}")
+        assert "the version is 1" in page(client, f"/command?id={unchanged_id}")
 
 
 def test_the_send_form_neither_offers_nor_takes_an_internal_command(sqlite):

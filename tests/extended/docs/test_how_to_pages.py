@@ -145,7 +145,9 @@ def test_the_index_can_change_the_parcel_in_the_same_command(tmp_path: Path) -> 
     files["shop/component.py"] = (
         files["shop/component.py"]
         .replace(", TrackingHandler", ", DirectTrackingHandler")
-        .replace('TRACKING = Aggregate(name="tracking", handler=TrackingHandler)', entry)
+        .replace(
+            'TRACKING = Aggregate(name="tracking", handler=TrackingHandler, publish=False)', entry
+        )
     )
     files["tests/test_parcel.py"] = """
 def test_direct(wire):

@@ -98,7 +98,7 @@ function describeSuccess(reply) {
 
 function describeApplied(outcome) {
   if (!outcome) return "Applied.";
-  if (outcome.type === "CommandAccepted") return "Applied: there was nothing to change.";
+  if (outcome.type === "CommandAccepted") return "Applied: no event was published.";
   return `Applied: ${outcome.type}, version ${outcome.headers["aggregate-version"]}.`;
 }
 

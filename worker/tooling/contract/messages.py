@@ -231,7 +231,8 @@ def _headers_schema(
 def _aggregate_of_event(message: MessageDescription, component: Component) -> Aggregate | None:
     """Return the aggregate that publishes an event or a snapshot, or None for a built-in event."""
     for aggregate in component.aggregates:
-        if message.message in (*aggregate.handler.events, aggregate.snapshot_class):
+        messages = (*aggregate.handler.events, aggregate.snapshot_class)
+        if aggregate.publish and message.message in messages:
             return aggregate
     return None
 
