@@ -93,7 +93,7 @@ def _oldest_due_task(world: World, name: str) -> Task:
 
 @then(parsers.parse('the outcome is "{name}"'))
 def the_outcome_is(world: World, name: str) -> None:
-    """Assert that the last accepted command's first event has this class name (a BDD step)."""
+    """Assert that the last accepted command's outcome has this class name (a BDD step)."""
     assert not isinstance(world.error, Undecodable), f"The last message is invalid: {world.error}"
     assert type(world.outcomes[-1]).__name__ == name
 
