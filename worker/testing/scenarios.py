@@ -101,8 +101,8 @@ class World:
         id: An id for the aggregate that the fixture `kind` returns. You may assign another.
         other_id: An id of the same type for a second aggregate.
         commands: All commands that `handle`, `client`, `deliver` and `advance` have run, in order.
-        outcomes: The first event of each accepted command, in order. After `unchanged()`, that is
-            a `CommandAccepted`.
+        outcomes: The first published event of each accepted command, in order. If it has none, as
+            after `unchanged()`, that is a `CommandAccepted`.
         error: Why a command, event, task or scheduled run was refused: a `DomainError`, or an
             `Undecodable` if it is invalid. `handle`, `client`, `deliver`, `run_task` and
             `give_up` first set it to None; `advance` never does.
