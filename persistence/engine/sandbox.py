@@ -10,58 +10,106 @@ from unittest.mock import patch
 from weakref import WeakSet
 
 import sqlalchemy as sa
+from sqlalchemy.engine.default import DefaultExecutionContext
 
 from persistence.engine.database import Database
+
+# All constraints that a commit would check, with their schemas.
+_SELECT_DEFERRED_CONSTRAINTS = """
+    SELECT DISTINCT format('%s.%I', connamespace::regnamespace, conname) FROM pg_constraint
+    WHERE condeferred AND has_schema_privilege(connamespace, 'USAGE')
+"""
 
 
 @contextmanager
 def open_sandbox(database: Database) -> Iterator["Sandbox"]:
     """Lead all engines with the database's URL into one transaction, which is rolled back."""
-    connect = sa.Engine.raw_connection
-    initialized = WeakSet([database.engine])
-
-    def connect_inside(engine: sa.Engine) -> sa.PoolProxiedConnection:
-        if engine.url != database.engine.url:
-            return connect(engine)
-        if engine not in initialized:  # A dialect learns about the server from a real connection.
-            connect(engine).close()
-            initialized.add(engine)
-        return pool.connect()
-
-    with closing(connect(database.engine)) as connection:
-        sandbox = Sandbox(connection.driver_connection)
-        pool = sa.NullPool(partial(_NestedConnection, sandbox))
-        if not database.is_postgresql:
-            sandbox.session.execute("BEGIN IMMEDIATE")
-        with patch.object(sa.Engine, "raw_connection", connect_inside):
+    with closing(database.engine.raw_connection()) as connection:
+        if isinstance(connection.driver_connection, _NestedConnection):
+            raise RuntimeError("Calls of `explore` cannot be nested.")  # noqa: TRY004 - no wrong type
+        with (
+            closing(Sandbox(connection.driver_connection)) as sandbox,
+            _leading_engines_into(sandbox, database.engine.url),
+        ):
             yield sandbox
 
 
+@contextmanager
+def _leading_engines_into(sandbox: "Sandbox", url: sa.URL) -> Iterator[None]:
+    pool = sa.NullPool(partial(_NestedConnection, sandbox))
+    connect = sa.Engine.raw_connection
+    create_cursor = DefaultExecutionContext.create_cursor
+    initialized = WeakSet[sa.Engine]()
+
+    def connect_inside(engine: sa.Engine) -> sa.PoolProxiedConnection:
+        if engine.url != url:
+            return connect(engine)
+        if engine not in initialized:  # A dialect learns about the server from a real connection.
+            with patch.object(DefaultExecutionContext, "create_cursor", create_cursor):
+                connect(engine).close()
+            initialized.add(engine)
+        return pool.connect()
+
+    def create_cursor_inside(context: DefaultExecutionContext) -> Any:
+        connection = context.root_connection
+        is_inside = isinstance(connection.connection.dbapi_connection, _NestedConnection)
+        if not is_inside and connection.engine.url == url:
+            raise RuntimeError(
+                "This session or connection was opened before `explore`, so it would not see the"
+                " steps. Close it first, or open another one inside `check`."
+            )
+        return create_cursor(context)
+
+    with (
+        patch.object(sa.Engine, "raw_connection", connect_inside),
+        patch.object(DefaultExecutionContext, "create_cursor", create_cursor_inside),
+    ):
+        yield
+
+
 class Sandbox:
-    """The savepoints of the transaction that `open_sandbox` has begun.
+    """Begins a transaction on a driver's connection, and keeps its savepoints.
 
     Attributes:
-        session: The driver's connection.
         transactions: The savepoints that stand for open transactions, the newest last.
     """
 
     def __init__(self, session: Any) -> None:
-        self.session = session
+        self._session = session
         self.transactions: list[str] = []
         self._numbers = count()
+        self._deferred_constraints: list[str] = []
+        if isinstance(session, sqlite3.Connection):
+            session.execute("BEGIN IMMEDIATE")
+        else:
+            rows = session.execute(_SELECT_DEFERRED_CONSTRAINTS)
+            self._deferred_constraints = [name for (name,) in rows]
+
+    @property
+    def session(self) -> Any:
+        """The driver's connection."""
+        if self._session is None:
+            raise RuntimeError(
+                "This session or connection was opened during `explore`, which has ended. Close it"
+                " before you use it again."
+            )
+        return self._session
+
+    def close(self) -> None:
+        """Let go of the driver's connection, whose pool rolls it back."""
+        self.transactions.clear()
+        self._session = None
 
     @contextmanager
     def undoing(self) -> Iterator[None]:
-        """Undo all that is committed in a block."""
+        """Undo all that is committed in a block. After an exception, only `close` may follow."""
         # The rollback of a transaction that was left open would remove this savepoint.
         self.transactions.clear()
         name = self._set_savepoint()
-        try:
-            yield
-        finally:
-            self.transactions.clear()
-            self.session.execute(f"ROLLBACK TO {name}")
-            self.session.execute(f"RELEASE {name}")
+        yield
+        self.transactions.clear()
+        self.session.execute(f"ROLLBACK TO {name}")
+        self.session.execute(f"RELEASE {name}")
 
     def begin(self) -> str:
         name = self._set_savepoint()
@@ -86,10 +134,12 @@ class Sandbox:
         del self.transactions[self.transactions.index(name) :]
 
     def _check_deferred_constraints(self) -> None:
-        if not isinstance(self.session, sqlite3.Connection):
-            self.session.execute("SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED")
-        elif self.session.execute("PRAGMA foreign_key_check").fetchall():
-            raise sqlite3.IntegrityError("FOREIGN KEY constraint failed")
+        if isinstance(self.session, sqlite3.Connection):
+            if self.session.execute("PRAGMA foreign_key_check").fetchall():
+                raise sqlite3.IntegrityError("FOREIGN KEY constraint failed")
+        elif self._deferred_constraints:
+            names = ", ".join(self._deferred_constraints)
+            self.session.execute(f"SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS {names} DEFERRED")
 
 
 class _NestedConnection:

@@ -1,6 +1,7 @@
 """`world.explore` tries exactly the sequences that production allows, and shows one that fails."""
 
 import sys
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
@@ -10,6 +11,7 @@ from uuid import UUID, uuid4  # noqa: F401 - printed values use it
 
 import pytest
 import sqlalchemy as sa
+from sqlalchemy.orm import Session
 
 from domain import DomainError
 from domain.follow_ups import FollowUp
@@ -230,6 +232,26 @@ def test_the_check_sees_the_tables_of_its_sequence_also_by_an_engine_of_its_own(
     assert world.database.read(sa.select(journal)) == []
 
 
+def test_a_connection_that_would_miss_the_steps_or_outlast_them_is_refused(world):
+    engine = sa.create_engine(world.database.url, poolclass=sa.NullPool)
+    query = sa.select(journal)
+    with Session(engine) as session:
+        session.execute(query).all()
+        assert "was opened before `explore`" in failure(world, lambda: session.execute(query))
+        session.close()
+        assert world.explore(lambda: session.execute(query).all()) == 1
+        with pytest.raises(sa.exc.StatementError, match="was opened during `explore`"):
+            session.execute(query)
+
+
+def test_a_search_goes_on_from_a_moved_clock(memory):
+    start(memory, (remind(memory, "late"), HOUR))
+    memory.move_clock()
+    assert orders(memory, commands=[write(memory, "a")]) == ["late a"]
+    with pytest.raises(LookupError, match="due at a later time"):
+        memory.move_clock()
+
+
 # What fails
 
 
@@ -284,6 +306,7 @@ def test_only_a_public_command_may_be_rejected(memory):
     causes("a", write(memory, "no"))
     causes("b", remind(memory, "no"))
     assert set(orders(memory, commands=[write(memory, "no"), write(memory, "a")])) == {"a"}
+    memory.handle(write(memory, "no"))  # The next rejection has the same exception object.
     for options in (
         {"commands": [write(memory, "b")]},
         {"events": [Told(note_id=memory.id, text="no")]},
@@ -305,8 +328,22 @@ def test_a_deferred_constraint_is_checked_at_each_step(world):
 
     column = "text TEXT REFERENCES sample_journal DEFERRABLE INITIALLY DEFERRED"
     world.execute(sa.text(f"CREATE TABLE orphans ({column})"))
-    SCRIPTS["a"] = write_orphan
-    assert "The last one raises" in failure(world, commands=[write(world, "a")])
+    SCRIPTS["b"] = write_orphan
+    causes("a", remind(world, "b"))
+    text = failure(world, commands=[write(world, "a")])
+    assert (len(steps_in(text)), "The last one raises" in text) == (2, True)
+
+
+@pytest.mark.parametrize("backend", ["postgresql"], indirect=True)
+def test_a_constraint_that_is_only_deferrable_stays_immediate(world):
+    def take(handler, command):
+        with suppress(sa.exc.IntegrityError), handler.unit.session.begin_nested():
+            handler.unit.session.execute(sa.text("INSERT INTO seats VALUES (1)"))
+        return handler.append(command)
+
+    world.execute(sa.text("CREATE TABLE seats (number INTEGER UNIQUE DEFERRABLE)"))
+    SCRIPTS.update(a=take, b=take)
+    assert orders(world, commands=[write(world, "a"), write(world, "b")]) == ["a b", "b a"]
 
 
 def test_a_task_that_is_not_listed_fails(memory):
@@ -330,6 +367,10 @@ def test_a_check_that_would_not_run_is_refused(memory):
         memory.explore(check)
 
 
+def test_a_search_inside_a_search_is_refused(memory):
+    assert "cannot be nested" in failure(memory, lambda: memory.explore(lambda: None))
+
+
 def test_a_waiting_command_of_a_sender_is_refused_instead_of_ignored(memory):
     memory.client.send(write(memory, "a"), deliver_at=memory.now + HOUR)
     with pytest.raises(ValueError, match="is still waiting"):
@@ -348,6 +389,7 @@ def test_a_process_that_never_ends_fails_with_advice(memory, delay):
 def test_within_bounds_the_clock(memory):
     start(memory, (remind(memory, "start"), HOUR))
     assert orders(memory, within=2 * HOUR) == ["start start"]
+    assert "shorten `within`" in failure(memory, within=51 * HOUR)
 
 
 def test_the_limit_is_exact(memory):
@@ -397,6 +439,17 @@ def test_a_value_is_printed_as_one_line_that_evaluates_to_it(value):
     source = SourceWriter(datetime(2030, 1, 1, microsecond=5, tzinfo=UTC), {}).write(Holder(value))
     assert "\n" not in source
     assert eval(source) == Holder(value)
+
+
+def test_a_literal_id_gets_a_remark_and_that_of_a_follow_up_an_expression(memory):
+    generated_id = uuid4()
+    start(memory, (Remind(note_id=generated_id, text="late"), HOUR))
+    text = failure(memory, lambda: False, commands=[Write(note_id=generated_id, text="a")])
+    assert ("note_id=world.follow_ups[0].command.note_id" in text, "random" in text) == (
+        True,
+        False,
+    )
+    assert "random" in failure(memory, lambda: False, commands=[Write(note_id=uuid4(), text="a")])
 
 
 def test_random_ids_and_times_are_printed_as_expressions(memory):

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
-from inspect import iscoroutinefunction
+from inspect import iscoroutine
 from traceback import format_exception_only
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -14,14 +14,15 @@ from domain.messages import Command
 from persistence.engine.sandbox import Sandbox, open_sandbox
 from worker.testing.backends import reading_settings_once
 from worker.testing.process_steps import (
+    Messages,
     NextSteps,
-    Progress,
     Step,
     TaskResults,
     UnlistedTask,
     read_messages,
 )
 from worker.testing.restoring import restoring
+from worker.testing.source import UUID_PATTERN
 
 if TYPE_CHECKING:
     from worker.testing.scenarios import World
@@ -59,8 +60,6 @@ def explore(
 ) -> int:
     """Do what `World.explore` describes."""
     __tracebackhide__ = True
-    if not callable(check) or iscoroutinefunction(check):
-        raise TypeError("`check` must be a function without arguments, and not `async`.")
     if not isinstance(within, timedelta | None):
         raise TypeError(f"`within` must be a timedelta, not {type(within).__name__}.")
     timeline = world.facade.timeline
@@ -76,7 +75,7 @@ def explore(
         reading_settings_once(),
     ):
         search = _Search(world, sandbox, check, results, limit, until)
-        search.visit(Progress(read_messages(world, commands, events)), ())
+        search.visit(read_messages(world, commands, events), ())
     if search.failure:
         is_cut_short = search.sequence_count > limit
         remark = "\nThe search has reached its `limit`, so it may miss a shorter one."
@@ -86,7 +85,7 @@ def explore(
         raise AssertionError(
             f"The process has more than {limit:,} sequences, so not all were tried. Narrow the"
             " search: pass fewer `commands`, `events` or `results`, take the first steps before"
-            " `explore`, or bound the clock by `within=timedelta(...)`. Or raise `limit`."
+            " `explore`, or set or shorten `within`, which bounds the clock. Or raise `limit`."
         )
     return search.sequence_count
 
@@ -125,11 +124,11 @@ class _Search:
             return self.sequence_count > self._limit
         return self.sequence_count + self._min_untried_count > self._limit
 
-    def visit(self, progress: Progress, lines: Lines) -> None:
+    def visit(self, messages: Messages, lines: Lines) -> None:
         """Try all sequences that begin with the steps in `lines`, which have been taken."""
         __tracebackhide__ = True
         try:
-            steps = NextSteps(self._world, progress).find(self._results, self._until)
+            steps = NextSteps(self._world, messages).find(self._results, self._until)
         except UnlistedTask as error:
             self._fail(lines, f"After them, {error}")
             return
@@ -151,15 +150,13 @@ class _Search:
 
     def _take(self, step: Step, lines: Lines) -> None:
         __tracebackhide__ = True
-        earlier_error = self._world.error
         try:
-            step.take()
+            refusal = _refusal_of(self._world, step)
         except _ERRORS_OF_PROJECT as error:
             self._fail(lines, f"The last one raises {_describe(error)}", error)
             return
-        refusal = None if self._world.error is earlier_error else self._world.error
         if refusal is None or (step.may_be_rejected and isinstance(refusal, DomainError)):
-            self.visit(step.progress, lines)
+            self.visit(step.messages, lines)
             return
         reason = f"The last one would leave a dead letter: {_describe(refusal)}"
         self._fail(lines, reason, refusal, assertion=("assert world.error is None",))
@@ -170,6 +167,9 @@ class _Search:
         except _ERRORS_OF_PROJECT as error:
             self._fail(lines, f"After them, `check` raises {_describe(error)}", error)
             return
+        if iscoroutine(verdict):
+            verdict.close()
+            raise TypeError("`check` must be a plain function, not `async`.")
         if verdict is False:
             self._fail(lines, "After them, `check` returns False.")
         else:
@@ -180,8 +180,22 @@ class _Search:
     ) -> None:
         source = _indent(lines + assertion or ("# none",))
         text = f"A shortest sequence that fails has these steps:\n\n{source}\n\n{reason}"
+        if any(UUID_PATTERN.search(line.partition("  # ")[0]) for line in lines):
+            text += "\nIf an id in these steps is random in your test, replace it by its variable."
         self.failure = _Failure(len(lines), text, cause)
         self.sequence_count += 1
+
+
+def _refusal_of(world: "World", step: Step) -> Exception | None:
+    """Take a step, and return the error that it has stored. Some steps leave the earlier one."""
+    __tracebackhide__ = True
+    earlier_error = world.error
+    world.error = untouched = Exception()
+    step.take()
+    if world.error is not untouched:
+        return world.error
+    world.error = earlier_error
+    return None
 
 
 @contextmanager
@@ -204,8 +218,8 @@ def _describe(error: BaseException) -> str:
 
 def _endless_error(lines: Lines) -> AssertionError:
     return AssertionError(
-        f"A sequence has more than {MAX_STEPS} steps, so the process seems never to end. If it"
-        " repeats with a delay, bound the clock by `within=timedelta(...)`. If it repeats at once,"
-        " let a handler or a function of `results` end it. Its last steps:\n\n"
+        f"A sequence has more than {MAX_STEPS} steps, so the process may never end. If it repeats"
+        " with a delay, set or shorten `within`, which bounds the clock. If it repeats at once, let"
+        " a handler or a function of `results` end it. Its last steps:\n\n"
         + _indent(lines[-_SHOWN_STEPS_OF_ENDLESS_PROCESS:])
     )

@@ -48,16 +48,7 @@ class Message:
     command: Command | None
 
 
-class Progress(NamedTuple):
-    """What the database does not tell about a sequence.
-
-    Attributes:
-        messages: Those that have not arrived yet.
-        older_ids: The follow-ups that were waiting when the clock last moved.
-    """
-
-    messages: tuple[Message, ...]
-    older_ids: frozenset[UUID] = frozenset()
+Messages = tuple[Message, ...]
 
 
 class Step(NamedTuple):
@@ -66,21 +57,21 @@ class Step(NamedTuple):
     Attributes:
         source: The call as a line of Python.
         take: Makes the call.
-        progress: The progress after it.
+        messages: Those that have not arrived after it.
         may_be_rejected: Whether a sender would hear of a rejection.
         min_sequences: At least so many sequences go on with this step.
     """
 
     source: str
     take: Callable[[], None]
-    progress: Progress
+    messages: Messages
     may_be_rejected: bool = False
     min_sequences: int = 1
 
 
 def read_messages(
     world: "World", commands: Iterable[Command], events: Iterable[object]
-) -> tuple[Message, ...]:
+) -> Messages:
     """Find the command of each message, and raise what `handle` or `deliver` would for misuse."""
     messages = [Message("handle", (each,), world.facade.encode(each).command) for each in commands]
     for given in events:
@@ -97,16 +88,18 @@ class NextSteps:
 
     Args:
         world: The scenario.
-        progress: The progress of the sequence that has led to this state.
+        messages: Those that have not arrived yet.
     """
 
-    def __init__(self, world: "World", progress: Progress) -> None:
+    def __init__(self, world: "World", messages: Messages) -> None:
         self._world = world
-        self._progress = progress
+        self._messages = messages
         self._timeline = world.facade.timeline
         self._waiting = world.follow_ups
         self._tasks = due_tasks(self._waiting, world.now)
-        self._writer = SourceWriter(world.now, _known_values(world, self._tasks))
+        known = _ids_of(world)
+        self._comment_writer = SourceWriter(world.now, known)
+        self._writer = SourceWriter(world.now, known | self._known_commands())
 
     def find(self, results: TaskResults, until: datetime) -> list[Step]:
         """Return the steps. The clock comes last, and does not move beyond `until`.
@@ -124,6 +117,18 @@ class NextSteps:
         steps = [step._replace(min_sequences=min_sequences) for step in steps]
         return [*steps, *self._clock_moves(until)]
 
+    def _known_commands(self) -> dict[str, object]:
+        commands_by_pattern: dict[str, Sequence[Command]] = {
+            "world.tasks[{}]": self._tasks,
+            "world.commands[{}]": self._world.commands,
+            "world.follow_ups[{}].command": [each.command for each in self._waiting],
+        }
+        return {
+            pattern.format(index): command
+            for pattern, commands in commands_by_pattern.items()
+            for index, command in enumerate(commands)
+        }
+
     def _first_follow_up_of_each_aggregate(self) -> dict[UUID, WaitingFollowUp]:
         heads: dict[UUID, WaitingFollowUp] = {}
         for each in self._waiting:
@@ -138,48 +143,46 @@ class NextSteps:
     def _apply(self, follow_up: WaitingFollowUp) -> Step:
         command = follow_up.command
         index = self._waiting.index(follow_up)
-        comment = self._writer.write(command)
+        comment = self._comment_writer.write(command)
         source = f"world.handle(world.follow_ups[{index}].command)  # {comment}"
         return Step(
-            source, partial(self._world.handle, command), self._progress, _is_public(command)
+            source, partial(self._world.handle, command), self._messages, _is_public(command)
         )
 
     def _runs(self) -> Iterator[Step]:
         for run in self._timeline.next_runs:
             if run.planned_at <= self._world.now:
                 take = partial(self._world.run_schedule, run.schedule)
-                yield Step(f"world.run_schedule({run.schedule!r})", take, self._progress)
+                yield Step(f"world.run_schedule({run.schedule!r})", take, self._messages)
 
     def _arrivals(self, heads: Mapping[UUID, WaitingFollowUp]) -> Iterator[Step]:
         # A message waits behind the due follow-ups of its aggregate. But it overtakes one that a
         # command of its own batch has caused, and a batch has one time.
-        older_ids = self._progress.older_ids
+        older_ids = self._timeline.older_ids
         blocked = {key for key, head in heads.items() if head.command.command_id in older_ids}
-        for message in self._progress.messages:
+        for message in self._messages:
             if message.command and self._aggregate_of(message.command) in blocked:
                 continue
             source = f"world.{message.method}({self._writer.write_all(message.arguments)})"
             take = partial(getattr(self._world, message.method), *message.arguments)
-            others = tuple(each for each in self._progress.messages if each is not message)
-            progress = self._progress._replace(messages=others)
-            yield Step(source, take, progress, _is_public(message.command))
+            others = tuple(each for each in self._messages if each is not message)
+            yield Step(source, take, others, _is_public(message.command))
 
     def _end(self, index: int, result: TaskResult | GiveUp) -> Step:
         task = self._tasks[index]
         comment = type(task).__name__
         if result is GIVE_UP:
             source = f"world.give_up(world.tasks[{index}])  # {comment}"
-            return Step(source, partial(self._world.give_up, task), self._progress)
+            return Step(source, partial(self._world.give_up, task), self._messages)
         arguments = f"world.tasks[{index}], {self._writer.write(result)}"
         source = f"world.complete_task({arguments})  # {comment}"
-        return Step(source, partial(self._world.complete_task, task, result), self._progress)
+        return Step(source, partial(self._world.complete_task, task, result), self._messages)
 
     def _clock_moves(self, until: datetime) -> Iterator[Step]:
         due_at = self._timeline.next_due_time(self._waiting)
         if due_at and due_at <= until:
-            older_ids = frozenset(each.command.command_id for each in self._waiting)
             source = f"world.move_clock()  # by {due_at - self._world.now}"
-            yield Step(source, self._world.move_clock, self._progress._replace(older_ids=older_ids))
+            yield Step(source, self._world.move_clock, self._messages)
 
 
 def _is_public(command: Command | None) -> bool:
@@ -206,10 +209,9 @@ def _results_of(task: Task, results: TaskResults) -> list[TaskResult | GiveUp]:
     return listed
 
 
-def _known_values(world: "World", tasks: Sequence[Task]) -> dict[str, object]:
+def _ids_of(world: "World") -> dict[str, object]:
     known: dict[str, object] = {}
     for name in ("id", "other_id"):
         with suppress(LookupError):  # There is no fixture `kind`.
             known[f"world.{name}"] = getattr(world, name)
-    known |= {f"world.tasks[{index}]": task for index, task in enumerate(tasks)}
-    return known | {f"world.commands[{index}]": each for index, each in enumerate(world.commands)}
+    return known

@@ -10,7 +10,7 @@ from uuid import UUID
 
 from domain.messages import Command
 
-_UUID_PATTERN = re.compile(r"[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}")
+UUID_PATTERN = re.compile(r"[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}")
 _PATTERN_BY_COLLECTION: dict[type, str] = {
     list: "[{}]",
     tuple: "({},)",
@@ -34,7 +34,7 @@ class SourceWriter:
     def write(self, value: Any) -> str:
         if isinstance(value, Enum):
             return _write_enum(value)
-        if isinstance(value, UUID | str) and _UUID_PATTERN.search(str(value)):
+        if isinstance(value, UUID | str) and UUID_PATTERN.search(str(value)):
             return self._find_expression(value) or repr(value)
         if isinstance(value, date | time | timedelta):
             return self._write_time(value)

@@ -55,10 +55,12 @@ class Timeline:
 
     Attributes:
         now: The time of the test. Only `advance` and `move_clock` change it.
+        older_ids: The follow-ups that were waiting when `move_clock` was last called.
     """
 
     def __init__(self, create_component: Callable[[], Component]) -> None:
         self.now = datetime.now(UTC)
+        self.older_ids = frozenset[UUID]()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
         self._lock = RLock()  # A web server under test may send from several threads.
@@ -122,15 +124,21 @@ class Timeline:
 
     def move_clock(self) -> None:
         """Move the clock to the next due time, and apply nothing."""
-        due_at = self.next_due_time(self.waiting)
+        waiting = self.waiting
+        due_at = self.next_due_time(waiting)
         if due_at is None:
             raise LookupError("No follow-up, task or started schedule is due at a later time.")
         self.now = due_at
+        self.older_ids = frozenset(each.command.command_id for each in waiting)
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
         """Undo what a block changes, apart from the database."""
-        with restoring(self, "now"), self._schedule_runs.restoring(), self.event_source.restoring():
+        with (
+            restoring(self, "now", "older_ids"),
+            self._schedule_runs.restoring(),
+            self.event_source.restoring(),
+        ):
             yield
 
     @contextmanager
