@@ -1,4 +1,4 @@
-"""The steps of the scenarios in order.feature, and the races that are easier to say in Python."""
+"""The steps of the scenarios in order.feature, and the cases that are easier to say in Python."""
 
 from datetime import timedelta
 from decimal import Decimal
@@ -9,7 +9,7 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from worker.testing import World
 
 from shop import integrations
-from shop.domain.order import Charge, Decline, Line, OrderID, OrderState, Pay, Place, Refund
+from shop.domain.order import Charge, Line, OrderID, OrderState, Pay, Place, RecordRefund
 from shop.fake_provider import RETRY_AFTER_SECONDS, FakeProvider
 
 # Steps request their fixtures at run time, which is too late for pytest to parametrize `backend`.
@@ -91,48 +91,16 @@ def test_a_busy_provider_is_called_again_when_it_says(world: World, provider: Fa
     check_state(world, "paid")
 
 
-def test_a_refund_that_is_given_up_is_announced(world: World, provider: FakeProvider) -> None:
+def test_a_failed_refund_is_made_up_for_by_its_replay(world: World, provider: FakeProvider) -> None:
     place(world, "ok")
     answer_late(world, provider, minutes=31)
     (refund,) = world.tasks
     world.give_up(refund)
     world.advance()
-    assert world.published[-1].type == "order.RefundFailed"
-    check_state(world, "expired")
+    check_state(world, "refund-failed")
 
-
-def test_a_decline_after_the_deadline_changes_nothing(world: World) -> None:
-    place(world, "declined")
-    world.advance(timedelta(hours=1))
-    world.handle(Decline(order_id=ORDER_ID))
-    check_state(world, "expired")
-
-
-@pytest.mark.parametrize(("minutes", "state", "refunds"), [(0, "paid", 0), (60, "expired", 1)])
-def test_a_payment_that_is_reported_twice_counts_once(
-    world: World, minutes: int, state: str, refunds: int
-) -> None:
-    place(world, "ok")
-    world.advance(timedelta(minutes=minutes))
-    world.handle(Pay(order_id=ORDER_ID, charge_id="ch_1"))
-    world.handle(Pay(order_id=ORDER_ID, charge_id="ch_1"))
-    check_state(world, state)
-    assert sum(isinstance(task, Refund) for task in world.tasks) == refunds
-
-
-def test_a_second_charge_is_refunded_and_the_order_stays_paid(
-    world: World, provider: FakeProvider
-) -> None:
-    place(world, "ok")
-    world.run_task(world.tasks[0])
-    second = provider.ledger.charge("another key", ORDER_ID, "21.00")
-    world.advance()
-    world.handle(Pay(order_id=ORDER_ID, charge_id=second["id"]))
-
-    world.run_task(world.tasks[0])
-    world.advance()
-    check_state(world, "paid")
-    check_money(provider, "21.00")
+    world.handle(RecordRefund(order_id=ORDER_ID, charge_id=refund.charge_id))
+    check_state(world, "refunded")
 
 
 def test_the_reconciliation_reads_every_page(

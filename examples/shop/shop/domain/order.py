@@ -120,6 +120,7 @@ class OrderState(Enum):
     DECLINED = "declined"
     EXPIRED = "expired"
     REFUNDED = "refunded"
+    REFUND_FAILED = "refund-failed"
 
 
 @dataclass(eq=False)
@@ -215,10 +216,16 @@ class Order(AggregateRoot[OrderDTO]):
         return self.RefundRequested(charge_id=charge_id)
 
     def record_refund(self, charge_id: str) -> Refunded:
-        # An order that was charged twice stays paid when the second charge is returned.
-        if self.dto.state in (OrderState.EXPIRED, OrderState.DECLINED):
+        # A paid order stays paid, and one refund does not make up for another that has failed.
+        is_only_charge = self.dto.charge_ids == (charge_id,)
+        if is_only_charge or self.dto.state in (OrderState.EXPIRED, OrderState.DECLINED):
             self.dto.state = OrderState.REFUNDED
         return self.Refunded(charge_id=charge_id)
+
+    def record_failed_refund(self, charge_id: str) -> RefundFailed:
+        if self.dto.state not in (OrderState.PAID, OrderState.SHIPPED):
+            self.dto.state = OrderState.REFUND_FAILED
+        return self.RefundFailed(charge_id=charge_id)
 
     def ship(self) -> Shipped:
         if self.dto.state is not OrderState.PAID:
@@ -277,7 +284,7 @@ class OrderHandler(CommandHandler[Order]):
     @handles(RecordFailedRefund)
     def record_failed_refund(self, command: RecordFailedRefund) -> Change:
         order = self.repository.get(command.order_id)
-        return self.saved(order, Order.RefundFailed(charge_id=command.charge_id))
+        return self.saved(order, order.record_failed_refund(command.charge_id))
 
     @handles(Ship)
     def ship(self, command: Ship) -> Change:
