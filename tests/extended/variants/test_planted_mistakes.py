@@ -175,11 +175,11 @@ class Bank:
 
     def check(self, world: World) -> None:
         accounts = [world.view(SOURCE_ID), world.view(TARGET_ID)]
-        total = sum(account.cents + account.paid_out_cents for account in accounts)
-        assert total == 100, "No money is made or lost."
         for account in accounts:
             assert not (account.is_closed and account.cents), "A closed account has no money."
             assert account.held_cents == account.sent_cents == 0, "Each transfer ends."
+        total = sum(account.cents + account.paid_out_cents for account in accounts)
+        assert total == 100, "No money is made or lost."
 
     def happy_paths(self) -> Iterator[World]:
         credited, cancelled = new_world(), new_world()
@@ -234,6 +234,7 @@ def try_project(search: str) -> dict[str, object]:
     except AssertionError as failure:
         steps = dedent(str(failure).split("\n\n")[1])
         error = describe(failure.__cause__)
+        assert paste(project, search, "") != error, "The check fails alike without any step."
         return report | {"steps": steps, "error": error, "pasted": paste(project, search, steps)}
 
 
