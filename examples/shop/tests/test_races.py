@@ -53,7 +53,8 @@ def check_order(world: World) -> None:
     has_parcel = any(isinstance(each, Ship) for each in world.commands)
 
     endings = [event for event in events if event in ("Paid", "Declined", "Expired")]
-    assert len(endings) == 1, "An order is paid, declined or expired, and only once."
+    assert endings, "No order stays open."
+    assert len(endings) == 1, "An order is paid, declined or expired only once."
     assert is_paid == (state in (OrderState.PAID, OrderState.SHIPPED)), "A paid order stays paid."
     assert has_parcel == (state is OrderState.SHIPPED), "An order with a parcel stays shipped."
     assert has_parcel == events.count("Shipped"), "An order is shipped once."

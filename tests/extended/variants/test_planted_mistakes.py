@@ -53,7 +53,7 @@ MISTAKES = {
         "return self.unchanged()  # Nothing cancels a deadline, so most end here.",
         "pass",
         4,
-        "An order is paid, declined or expired, and only once.",
+        "An order is paid, declined or expired only once.",
     ),
     "a late decline is rejected": Mistake(
         "explore_second_charge",
