@@ -72,6 +72,12 @@ def test_wire_returns_no_private_event(database):
     assert (accepted.type, wire.advance()) == ("CommandAccepted", [])
 
 
+@pytest.mark.parametrize("value", ["false", None])
+def test_publish_is_true_or_false(value):
+    with pytest.raises(SettingsError, match="publish of counter must be True or False"):
+        replace(COUNTER, publish=value)
+
+
 def test_a_private_aggregate_cannot_offer_snapshots():
     with pytest.raises(SettingsError, match="counter has publish=False, but snapshot=True"):
         replace(COUNTER, snapshot=True)

@@ -1,6 +1,6 @@
 """A private counter that numbers public coupons: `AGGREGATES=tests.sample.with_private_events`."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from sqlalchemy import Engine
 
@@ -13,6 +13,7 @@ from domain import (
     Repository,
     handles,
 )
+from schemas import EventSchema, fields
 from worker import Aggregate
 
 
@@ -20,6 +21,7 @@ from worker import Aggregate
 class Count(Command):
     counter_id: int
     note: str = ""
+    votes: dict[str, int] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,6 +56,19 @@ class Counter(AggregateRoot[CounterDTO]):
     @dataclass(frozen=True, kw_only=True)
     class Counted:
         note: str = ""
+        votes: dict[str, int] = field(default_factory=dict)
+
+
+class CountedWithoutVotes(EventSchema):
+    message = Counter.Counted
+
+    counter_id = fields.Integer(required=True)
+    note = fields.Text(required=True)
+
+
+class Counted(EventSchema):
+    message = Counter.Counted
+    version = 2
 
 
 @dataclass
@@ -75,15 +90,15 @@ class Coupon(AggregateRoot[CouponDTO]):
 class CountingHandler(CommandHandler[Counter]):
     @handles(Count)
     def count(self, command: Count) -> Change:
-        return self._counted(command.counter_id, command.note)
+        return self._counted(command.counter_id, note=command.note, votes=command.votes)
 
     @handles(CountInternally)
     def count_internally(self, command: CountInternally) -> Change:
         return self._counted(command.counter_id)
 
-    def _counted(self, counter_id: int, note: str = "") -> Change:
+    def _counted(self, counter_id: int, **values) -> Change:
         counter = self.repository.find(counter_id) or Counter(CounterDTO(counter_id))
-        return self.saved(counter, Counter.Counted(note=note))
+        return self.saved(counter, Counter.Counted(**values))
 
 
 class CouponHandler(CommandHandler[Coupon]):
@@ -131,6 +146,7 @@ COUNTER: Aggregate = Aggregate(
     name="counter",
     handler=CounterHandler,
     publish=False,
+    schemas=(CountedWithoutVotes, Counted),
     others={"coupon_id": "coupon"},
     dependencies=lambda unit_of_work, _: {"coupons": COUPON.repository(unit_of_work)},
 )

@@ -121,7 +121,7 @@ class Aggregate:
             self.handler, CommandHandler, _NAMES_THAT_THE_WORKER_USES
         )
         self._check_tuple_arguments()
-        self._check_snapshot_is_allowed()
+        self._check_publish()
         self._derive_commands_and_root_class()
         self._derive_table_mapping_and_view()
         self._derive_key()
@@ -253,7 +253,9 @@ class Aggregate:
                 ' such as others={"customer_id": "customer"}.'
             )
 
-    def _check_snapshot_is_allowed(self) -> None:
+    def _check_publish(self) -> None:
+        if not isinstance(self.publish, bool):
+            raise SettingsError(f"AGGREGATES: publish of {self.name} must be True or False.")
         if self.snapshot and not self.publish:
             raise SettingsError(
                 f"AGGREGATES: {self.name} has publish=False, but snapshot=True would send its state"

@@ -238,10 +238,8 @@ class Recorder:
         outcome_event: Event,
         cause: ReceivedMessage,
         new_version: int | None,
-    ) -> EncodedEvents | None:
-        """Encode the events that a command publishes. Return None if none is its outcome."""
-        if type(outcome_event) is CommandAccepted:
-            return None
+    ) -> EncodedEvents:
+        """Encode the events that a command publishes, one of which is its outcome."""
         encoded = []
         saved_events = []
         for saved in events:  # Comprehensions are slow for one element, which is the usual case.
@@ -267,10 +265,11 @@ class Recorder:
     def encode_private_event(self, saved: SavedEvent, cause: ReceivedMessage) -> OutgoingMessage:
         """Return an event for the history alone: in its newest version, and without a trace."""
         event = saved.event
-        type_, _, body = self._component.codec.encode_versions(event)[-1]
+        type_, schema_version, body = self._component.codec.encode_versions(event)[-1]
         correlation_id = cause.correlation_id or str(event.command_id)
         timestamp = int(event.timestamp.timestamp())
         headers = {
+            wire.SCHEMA_VERSION_HEADER: schema_version,
             AGGREGATE_TYPE_HEADER: saved.aggregate_type,
             AGGREGATE_ID_HEADER: str(saved.aggregate_id),
             AGGREGATE_VERSION_HEADER: saved.aggregate_version,

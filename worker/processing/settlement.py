@@ -239,15 +239,13 @@ class Settlement:
                         unit.follow_ups, command, message, by_reaction
                     )
                 if type(returned[0]) is CommandAccepted:
-                    if events:
-                        raise TypeError(
-                            "The handler has saved an aggregate, but returned `unchanged()`."
-                        )
+                    _require_nothing_saved(events)
                     raise _NothingChanged
                 if self._private_kinds and self._has_private(events):
                     events, private_events = self._set_private_events_aside(events, message)
                     returned = _with_outcome_first(returned, events, command, message)
-                encoded = self._recorder.encode_events(events, returned[0], message, version)
+                if type(returned[0]) is not CommandAccepted:
+                    encoded = self._recorder.encode_events(events, returned[0], message, version)
         except _NothingChanged:
             version = self._dispatcher.version(command)
         if encoded is None:
@@ -526,6 +524,11 @@ class Settlement:
             self.met_long_lock |= place_at(self._now) - in_list.place > LONG_LOCK_MICROSECONDS
 
 
+def _require_nothing_saved(events: Sequence[SavedEvent]) -> None:
+    if events:
+        raise TypeError("The handler has saved an aggregate, but returned `unchanged()`.")
+
+
 def _with_outcome_first(
     returned: Sequence[Event],
     published: Sequence[SavedEvent],
@@ -533,12 +536,11 @@ def _with_outcome_first(
     message: ReceivedMessage,
 ) -> list[Event]:
     """Put a command's first published event, or else `CommandAccepted`, before the others."""
-    candidates = [saved.event for saved in published]  # Listeners may have saved some of them.
-    candidates = [event for event in returned if event in candidates] or candidates
-    if candidates:
-        outcome = candidates[0]
-    else:
-        outcome = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
+    saved_events = [saved.event for saved in published]
+    of_handler = [event for event in returned if event in saved_events]
+    accepted = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
+    # If the handler has returned none of the saved events, they are those of listeners.
+    outcome = (of_handler or saved_events or [accepted])[0]
     return [outcome, *(event for event in returned if event is not outcome)]
 
 

@@ -504,4 +504,4 @@ def test_the_send_form_shows_a_command_that_changed_nothing_as_applied(
             page.get_by_label("loan_id").fill("7")
             page.get_by_role("button", name="Send 1 command").first.click()
             result = page.locator("[data-result].good")
-            expect(result).to_contain_text("Applied: no event was published.")
+            expect(result).to_contain_text("Applied: there was nothing to change, or to publish.")

@@ -52,7 +52,7 @@ def test_an_obsolete_deadline_is_applied_and_keeps_its_cause_and_aggregate(lendi
     lending.apply_deadlines()
     html = page(client, f"/command?id={deadline['id']}")
     assert '<span class="badge applied">' in html
-    assert "no event was published" in html
+    assert "nothing was changed" in html
     assert f'href="/command?id={cause_id}"' in html
     assert 'href="/aggregate?type=loan&amp;id=0"' in html
 

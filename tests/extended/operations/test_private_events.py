@@ -71,7 +71,9 @@ def test_the_history_has_private_events_whichever_handler_has_saved_them(send, d
     ]
     with console(database, aggregates=None) as client:
         shown = terminal("history", "counter", "1"), page(client, "/aggregate?id=1")
-        assert "no event was published" in page(client, f"/command?id={command_id}")
+        assert "nothing was changed that subscribers hear of" in page(
+            client, f"/command?id={command_id}"
+        )
     for text in shown:
         assert (NAME in text, "nothing to do" in text) == (True, False)
 
@@ -84,6 +86,13 @@ def test_forget_erases_private_events(send, database, words):
     assert str(rows(database, inbox)).count(NAME) == 2
     succeed("forget", *words, "--yes")
     assert NAME not in str(rows(database, inbox))
+
+
+def test_forget_reads_a_private_event_by_its_own_version(send, database):
+    send("counter.Count", counter_id=1, votes={"max_miller": 1})
+    assert "max_miller" in str(rows(database, inbox))
+    succeed("forget", "max", "--yes")
+    assert "max_miller" not in str(rows(database, inbox))
 
 
 def test_private_events_go_with_their_inbox_rows(send, database):
@@ -107,8 +116,11 @@ def test_republish_needs_an_event_to_have_been_public_then_and_now(send, databas
 
     set_publish(True)
     send("counter.Count", counter_id=1)
-    events, _ = republished(database)
-    assert events == [("counter.Counted", 1), ("counter.Counted", 3), ("coupon.Issued", 1)]
+    events, _ = republished(database)  # `Counted` has two schema versions.
+    assert events == [
+        *sorted(2 * [("counter.Counted", 1), ("counter.Counted", 3)]),
+        ("coupon.Issued", 1),
+    ]
 
 
 @pytest.mark.parametrize("database", ["sqlite"], indirect=True)
@@ -128,3 +140,4 @@ def test_the_catalogue_has_no_private_event_and_the_switch_is_breaking(send, set
     result = worker("catalog", "check", str(released))
     assert result.exit_code == 1
     assert "error: counter.Counted version 1: An event is removed." in result.stderr
+    assert "coupon" not in result.stderr

@@ -107,7 +107,7 @@ def test_a_task_that_failed_first_is_shown_with_its_attempts_and_its_last_error(
         for part in ("succeeded", "5 attempts", ERROR, charge["at"][:19].replace("T", " ")):
             assert part in text
     assert "The task succeeded." in command_page
-    assert "no event was published" not in command_page
+    assert "nothing was changed" not in command_page
 
 
 def test_the_last_error_outlasts_a_deferral_and_a_replay(shop):

@@ -98,7 +98,7 @@ function describeSuccess(reply) {
 
 function describeApplied(outcome) {
   if (!outcome) return "Applied.";
-  if (outcome.type === "CommandAccepted") return "Applied: no event was published.";
+  if (outcome.type === "CommandAccepted") return "Applied: there was nothing to change, or to publish.";
   return `Applied: ${outcome.type}, version ${outcome.headers["aggregate-version"]}.`;
 }
 

@@ -231,10 +231,11 @@ def _headers_schema(
 def _aggregate_of_event(message: MessageDescription, component: Component) -> Aggregate | None:
     """Return the aggregate that publishes an event or a snapshot, or None for a built-in event."""
     for aggregate in component.aggregates:
-        messages = (*aggregate.handler.events, aggregate.snapshot_class)
-        if aggregate.publish and message.message in messages:
+        if message.message in (*aggregate.events, aggregate.snapshot_class):
             return aggregate
-    return None
+    # An event whose class is not nested in an aggregate's is known only to its handler.
+    listing = (each for each in component.aggregates if message.message in each.handler.events)
+    return next(listing, None)
 
 
 def _is_snapshot_of_removable_aggregate(
