@@ -96,7 +96,7 @@ class Sandbox:
         return self._session
 
     def close(self) -> None:
-        """Let go of the driver's connection, whose pool rolls it back."""
+        """Stop using the driver's connection. Its pool rolls the transaction back."""
         self.transactions.clear()
         self._session = None
 

@@ -58,7 +58,7 @@ def explore(
     limit: int,
     within: timedelta | None,
 ) -> int:
-    """Do what `World.explore` describes."""
+    """Search a scenario, with the arguments and errors of `World.explore`."""
     __tracebackhide__ = True
     if not isinstance(within, timedelta | None):
         raise TypeError(f"`within` must be a timedelta, not {type(within).__name__}.")

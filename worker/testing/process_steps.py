@@ -72,7 +72,7 @@ class Step(NamedTuple):
 def read_messages(
     world: "World", commands: Iterable[Command], events: Iterable[object]
 ) -> Messages:
-    """Find the command of each message, and raise what `handle` or `deliver` would for misuse."""
+    """Find the command of each message. A wrong argument raises as in `handle` or `deliver`."""
     messages = [Message("handle", (each,), world.facade.encode(each).command) for each in commands]
     for given in events:
         event, body = given if isinstance(given, tuple) else (given, None)
