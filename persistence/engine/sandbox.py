@@ -14,10 +14,9 @@ from sqlalchemy.engine.default import DefaultExecutionContext
 
 from persistence.engine.database import Database
 
-# All constraints that a commit would check, with their schemas.
-_SELECT_DEFERRED_CONSTRAINTS = """
+_SELECT_INITIALLY_IMMEDIATE = """
     SELECT DISTINCT format('%s.%I', connamespace::regnamespace, conname) FROM pg_constraint
-    WHERE condeferred AND has_schema_privilege(connamespace, 'USAGE')
+    WHERE condeferrable AND NOT condeferred AND has_schema_privilege(connamespace, 'USAGE')
 """
 
 
@@ -78,12 +77,12 @@ class Sandbox:
         self._session = session
         self.transactions: list[str] = []
         self._numbers = count()
-        self._deferred_constraints: list[str] = []
+        self._initially_immediate: list[str] = []  # the names of deferrable constraints
         if isinstance(session, sqlite3.Connection):
             session.execute("BEGIN IMMEDIATE")
         else:
-            rows = session.execute(_SELECT_DEFERRED_CONSTRAINTS)
-            self._deferred_constraints = [name for (name,) in rows]
+            rows = session.execute(_SELECT_INITIALLY_IMMEDIATE)
+            self._initially_immediate = [name for (name,) in rows]
 
     @property
     def session(self) -> Any:
@@ -137,9 +136,13 @@ class Sandbox:
         if isinstance(self.session, sqlite3.Connection):
             if self.session.execute("PRAGMA foreign_key_check").fetchall():
                 raise sqlite3.IntegrityError("FOREIGN KEY constraint failed")
-        elif self._deferred_constraints:
-            names = ", ".join(self._deferred_constraints)
-            self.session.execute(f"SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS {names} DEFERRED")
+            return
+        # The first statement checks. The others give each constraint its initial mode back.
+        self.session.execute("SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED")
+        if self._initially_immediate:
+            self.session.execute(
+                f"SET CONSTRAINTS {', '.join(self._initially_immediate)} IMMEDIATE"
+            )
 
 
 class _NestedConnection:

@@ -335,15 +335,21 @@ def test_a_deferred_constraint_is_checked_at_each_step(world):
 
 
 @pytest.mark.parametrize("backend", ["postgresql"], indirect=True)
-def test_a_constraint_that_is_only_deferrable_stays_immediate(world):
+def test_a_constraint_that_is_only_deferrable_is_immediate_until_a_handler_defers_it(world):
     def take(handler, command):
         with suppress(sa.exc.IntegrityError), handler.unit.session.begin_nested():
             handler.unit.session.execute(sa.text("INSERT INTO seats VALUES (1)"))
         return handler.append(command)
 
+    def defer(handler, command):
+        handler.unit.session.execute(sa.text("SET CONSTRAINTS ALL DEFERRED"))
+        return take(handler, command)
+
     world.execute(sa.text("CREATE TABLE seats (number INTEGER UNIQUE DEFERRABLE)"))
-    SCRIPTS.update(a=take, b=take)
+    SCRIPTS.update(a=take, b=take, defer=defer)
     assert orders(world, commands=[write(world, "a"), write(world, "b")]) == ["a b", "b a"]
+    text = failure(world, commands=[write(world, "a"), write(world, "defer")])
+    assert steps_in(text)[-1].endswith("text='defer'))")
 
 
 def test_a_task_that_is_not_listed_fails(memory):
