@@ -133,7 +133,7 @@ class ObjectsMap(IdentityMap[D]):
         self._saved_versions[instance_state(dto)] = version
 
     def _keep_saved_changes(self, dto: D) -> None:
-        """Make sure that a flush writes an aggregate, whatever a project did to the session."""
+        """Attach an aggregate that a project has expunged, and refuse one that it has expired."""
         state = instance_state(dto)
         if state.detached:
             self._session.add(dto)

@@ -25,7 +25,7 @@ def open_sandbox(database: Database) -> Iterator["Sandbox"]:
     """Lead all engines with the database's URL into one transaction, which is rolled back."""
     with closing(database.engine.raw_connection()) as connection:
         if isinstance(connection.driver_connection, _NestedConnection):
-            raise RuntimeError("Calls of `explore` cannot be nested.")  # noqa: TRY004 - no wrong type
+            raise RuntimeError("Calls of `explore` cannot be nested.")  # noqa: TRY004 - not a TypeError
         with (
             closing(Sandbox(connection.driver_connection)) as sandbox,
             _leading_engines_into(sandbox, database.engine.url),

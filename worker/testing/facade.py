@@ -159,7 +159,7 @@ class Facade:
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
-        """Undo what a block changes in the scenario, apart from its database."""
+        """Restore the timeline and the remembered errors after a block, but not the database."""
         with restoring(self, "_error_by_command_id"), self.timeline.restoring():
             yield
 

@@ -1,4 +1,4 @@
-"""Undoes what a block changes in the kit's own objects."""
+"""Restores attributes of the kit's objects after each step of a search."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

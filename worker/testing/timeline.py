@@ -133,7 +133,7 @@ class Timeline:
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
-        """Undo what a block changes, apart from the database."""
+        """Restore the clock, the schedules and the last foreign event after a block."""
         with (
             restoring(self, "now", "older_ids"),
             self._schedule_runs.restoring(),

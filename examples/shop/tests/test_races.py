@@ -43,7 +43,7 @@ def record_refund(task: Refund) -> RecordRefund:
 
 
 def check_order(world: World) -> None:
-    """Check what must hold when nothing is left to do, whatever has happened."""
+    """Check the rules for money and state that hold at the end of every sequence."""
     state = world.view(ORDER_ID).state
     events = [event.type.removeprefix("order.") for event in world.published]
     charged = {each.charge_id for each in world.commands if isinstance(each, Pay)}
@@ -83,7 +83,7 @@ def explore_second_charge(world: World) -> int:
 
 
 def explore_repeated_report(world: World) -> int:
-    """Let the reconciliation report the charge of `Charge`, whose own answer may be lost."""
+    """Let the reconciliation report the same charge as `Charge`, which may lose its answer."""
     return world.explore(
         partial(check_order, world),
         commands=[payment("ch_1")],

@@ -233,7 +233,7 @@ def _aggregate_of_event(message: MessageDescription, component: Component) -> Ag
     for aggregate in component.aggregates:
         if message.message in (*aggregate.events, aggregate.snapshot_class):
             return aggregate
-    # An event whose class is not nested in an aggregate's is known only to its handler.
+    # An event class may be defined outside any aggregate. Then only a handler lists it.
     listing = (each for each in component.aggregates if message.message in each.handler.events)
     return next(listing, None)
 
