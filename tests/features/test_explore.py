@@ -142,6 +142,24 @@ def test_a_command_overtakes_a_follow_up_only_until_the_clock_moves(memory):
     ]
 
 
+@pytest.mark.parametrize("cause", ["now", "a", "b"])
+def test_commands_that_wait_behind_a_follow_up_stay_ahead_of_a_deadline(memory, cause):
+    causes(cause, remind(memory, "next"))
+    start(memory, remind(memory, "now"), (remind(memory, "late"), HOUR))
+    found = orders(memory, commands=[write(memory, "a"), write(memory, "b")])
+    assert found.count("now a b late next") == 1
+
+
+def test_no_command_comes_between_older_follow_ups_with_the_same_time(memory):
+    causes("one", remind(memory, "next"))
+    start(memory, (remind(memory, "one"), HOUR), (remind(memory, "two"), HOUR))
+    assert orders(memory, commands=[write(memory, "a")]) == [
+        "a one two next",
+        "one two a next",
+        "one two next a",
+    ]
+
+
 def test_a_command_overtakes_a_follow_up_of_a_deadline_and_those_of_other_aggregates(memory):
     causes("late", remind(memory, "next"))
     start(memory, (remind(memory, "late"), HOUR))

@@ -75,7 +75,7 @@ def explore(
         reading_settings_once(),
     ):
         search = _Search(world, sandbox, check, results, limit, until)
-        search.visit(read_messages(world, commands, events), ())
+        search.visit(read_messages(world, commands, events), (), None)
     if search.failure:
         is_cut_short = search.sequence_count > limit
         remark = "\nThe search has reached its `limit`, so it may miss a shorter one."
@@ -124,17 +124,21 @@ class _Search:
             return self.sequence_count > self._limit
         return self.sequence_count + self._min_untried_count > self._limit
 
-    def visit(self, messages: Messages, lines: Lines) -> None:
+    def visit(self, messages: Messages, lines: Lines, last: Step | None) -> None:
         """Try all sequences that begin with the steps in `lines`, which have been taken."""
         __tracebackhide__ = True
+        next_steps = NextSteps(self._world, messages)
         try:
-            steps = NextSteps(self._world, messages).find(self._results, self._until)
+            steps = next_steps.find(self._results, self._until)
         except UnlistedTask as error:
             self._fail(lines, f"After them, {error}")
             return
         if not steps:
             self._run_check(lines)
             return
+        if last and last.has_waited and not next_steps.has_new_follow_ups:
+            # So far, this repeats the sequence in which the clock moves after that message.
+            steps = [step for step in steps if step.has_waited]
         self._min_untried_count += sum(step.min_sequences for step in steps)
         for step in steps:
             if self.is_beyond_limit:
@@ -156,7 +160,7 @@ class _Search:
             self._fail(lines, f"The last one raises {_describe(error)}", error)
             return
         if refusal is None or (step.may_be_rejected and isinstance(refusal, DomainError)):
-            self.visit(step.messages, lines)
+            self.visit(step.messages, lines, step)
             return
         reason = f"The last one would leave a dead letter: {_describe(refusal)}"
         self._fail(lines, reason, refusal, assertion=("assert world.error is None",))

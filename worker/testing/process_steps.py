@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
 from functools import partial
+from itertools import pairwise
 from math import factorial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from uuid import UUID
@@ -60,6 +61,7 @@ class Step(NamedTuple):
         messages: Those that have not arrived after it.
         may_be_rejected: Whether a sender would hear of a rejection.
         min_sequences: At least so many sequences go on with this step.
+        has_waited: It applies a message that has arrived before the clock moved.
     """
 
     source: str
@@ -67,6 +69,7 @@ class Step(NamedTuple):
     messages: Messages
     may_be_rejected: bool = False
     min_sequences: int = 1
+    has_waited: bool = False
 
 
 def read_messages(
@@ -97,9 +100,16 @@ class NextSteps:
         self._timeline = world.facade.timeline
         self._waiting = world.follow_ups
         self._tasks = due_tasks(self._waiting, world.now)
+        self._older_ids = {each.command.command_id for each in self._timeline.older}
         known = _ids_of(world)
         self._comment_writer = SourceWriter(world.now, known)
         self._writer = SourceWriter(world.now, known | self._known_commands())
+
+    @property
+    def has_new_follow_ups(self) -> bool:
+        """Whether a command, not a task, waits that was caused since the clock last moved."""
+        commands = (each.command for each in self._waiting if not isinstance(each.command, Task))
+        return any(command.command_id not in self._older_ids for command in commands)
 
     def find(self, results: TaskResults, until: datetime) -> list[Step]:
         """Return the steps. The clock comes last, and does not move beyond `until`.
@@ -115,7 +125,7 @@ class NextSteps:
         # No step makes another impossible, so the remaining choices can follow in every order.
         min_sequences = factorial(max(choice_count - 1, 0))
         steps = [step._replace(min_sequences=min_sequences) for step in steps]
-        return [*steps, *self._clock_moves(until)]
+        return [*steps, *self._waiting_messages(heads), *self._clock_moves(until)]
 
     def _known_commands(self) -> dict[str, object]:
         commands_by_pattern: dict[str, Sequence[Command]] = {
@@ -158,15 +168,38 @@ class NextSteps:
     def _arrivals(self, heads: Mapping[UUID, WaitingFollowUp]) -> Iterator[Step]:
         # A message waits behind the due follow-ups of its aggregate. But it overtakes one that a
         # command of its own batch has caused, and a batch has one time.
-        older_ids = self._timeline.older_ids
-        blocked = {key for key, head in heads.items() if head.command.command_id in older_ids}
         for message in self._messages:
-            if message.command and self._aggregate_of(message.command) in blocked:
-                continue
-            source = f"world.{message.method}({self._writer.write_all(message.arguments)})"
-            take = partial(getattr(self._world, message.method), *message.arguments)
-            others = tuple(each for each in self._messages if each is not message)
-            yield Step(source, take, others, _is_public(message.command))
+            if self._older_head(message, heads) is None:
+                yield self._arrive(message)
+
+    def _waiting_messages(self, heads: Mapping[UUID, WaitingFollowUp]) -> Iterator[Step]:
+        # A message that has waited behind one follow-up is ahead of one that became due later.
+        for message in self._messages:
+            head = self._older_head(message, heads)
+            if head and self._follows_earlier_follow_up(head):
+                yield self._arrive(message)._replace(has_waited=True, min_sequences=0)
+
+    def _older_head(
+        self, message: Message, heads: Mapping[UUID, WaitingFollowUp]
+    ) -> WaitingFollowUp | None:
+        head = heads.get(self._aggregate_of(message.command)) if message.command else None
+        return head if head and head.command.command_id in self._older_ids else None
+
+    def _follows_earlier_follow_up(self, head: WaitingFollowUp) -> bool:
+        """Tell whether the one before it was applied since the clock moved, and was due earlier."""
+        key = self._aggregate_of(head.command)
+        commands = (each for each in self._timeline.older if not isinstance(each.command, Task))
+        line = (each for each in commands if self._aggregate_of(each.command) == key)
+        return any(
+            later.command.command_id == head.command.command_id and earlier.due_at < later.due_at
+            for earlier, later in pairwise(line)
+        )
+
+    def _arrive(self, message: Message) -> Step:
+        source = f"world.{message.method}({self._writer.write_all(message.arguments)})"
+        take = partial(getattr(self._world, message.method), *message.arguments)
+        others = tuple(each for each in self._messages if each is not message)
+        return Step(source, take, others, _is_public(message.command))
 
     def _end(self, index: int, result: TaskResult | GiveUp) -> Step:
         task = self._tasks[index]

@@ -55,12 +55,12 @@ class Timeline:
 
     Attributes:
         now: The time of the test. Only `advance` and `move_clock` change it.
-        older_ids: The follow-ups that were waiting when `move_clock` was last called.
+        older: The follow-ups that were waiting when `move_clock` was last called.
     """
 
     def __init__(self, create_component: Callable[[], Component]) -> None:
         self.now = datetime.now(UTC)
-        self.older_ids = frozenset[UUID]()
+        self.older: tuple[WaitingFollowUp, ...] = ()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
         self._lock = RLock()  # A web server under test may send from several threads.
@@ -129,13 +129,13 @@ class Timeline:
         if due_at is None:
             raise LookupError("No follow-up, task or started schedule is due at a later time.")
         self.now = due_at
-        self.older_ids = frozenset(each.command.command_id for each in waiting)
+        self.older = tuple(waiting)
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
         """Restore the clock, the schedules and the last foreign event after a block."""
         with (
-            restoring(self, "now", "older_ids"),
+            restoring(self, "now", "older"),
             self._schedule_runs.restoring(),
             self.event_source.restoring(),
         ):
