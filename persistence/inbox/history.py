@@ -2,32 +2,25 @@
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.aggregates.reference import AGGREGATE_VERSION_HEADER
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, without_index
 from persistence.inbox.encoding import (
-    NO_DETAILS,
-    Details,
     Subject,
-    decode_details,
-    has_all_events,
-    subject_of_event,
 )
 from persistence.inbox.reader import (
     SELECT_INBOX_ENTRIES,
-    CommandStatus,
-    command_from_inbox_row,
+    HistoryRow,
+    decode_history_row,
     select_newest_first,
 )
 from persistence.inbox.results import APPLIED, RETRYING
 from persistence.inbox.store import IS_LISTED_ENTRY
-from persistence.stored_messages import OutgoingMessage
 from persistence.tables import ENDED_COMMAND_SQL, UNTYPED_COMMAND_SQL, further_subjects, inbox
 
 OUTCOMES_PER_QUERY = 200  # each may be megabytes large
@@ -38,48 +31,6 @@ _listed_times = sa.select(inbox.c.recorded_at).where(IS_LISTED_ENTRY).offset(0).
 SELECT_PERIOD_OF_COMMANDS = sa.select(
     sa.func.min(_listed_times.c.recorded_at), sa.func.max(_listed_times.c.recorded_at)
 )
-
-
-class HistoryRow(NamedTuple):
-    """A command with all that the inbox keeps of it.
-
-    Attributes:
-        command: Its state and outcome.
-        subject: The aggregate that it belongs to, if any.
-        details: What is kept beside its outcome.
-        is_partial: Whether an older release has ended it, and so kept no details but its origin.
-    """
-
-    command: CommandStatus
-    subject: Subject | None
-    details: Details = NO_DETAILS
-    is_partial: bool = False
-
-    @property
-    def id(self) -> UUID:
-        assert isinstance(self.command.id, UUID)
-        return self.command.id
-
-    @property
-    def is_forgotten(self) -> bool:
-        return self.command.state != "waiting" and self.command.outcome is None
-
-    @property
-    def events(self) -> list[OutgoingMessage]:
-        """The messages of all its aggregates' events, by the version of the aggregate."""
-        return _by_version([*self.published_events, *self.details.private_events])
-
-    @property
-    def published_events(self) -> list[OutgoingMessage]:
-        """Those of `events` that the command has put into the outbox."""
-        outcome = self.command.outcome
-        if outcome is None or subject_of_event(outcome) is None:
-            return []
-        return _by_version([outcome, *self.details.further_events])
-
-
-def _by_version(events: Sequence[OutgoingMessage]) -> list[OutgoingMessage]:
-    return sorted(events, key=lambda event: event.headers[AGGREGATE_VERSION_HEADER])
 
 
 class HistoryReader:
@@ -173,17 +124,4 @@ class HistoryReader:
         return SELECT_INBOX_ENTRIES.where(is_listed).offset(0)
 
     def _fetch(self, query: sa.Select[Any]) -> list[HistoryRow]:
-        return [_history_row(row) for row in self._database.read_by_index(query)]
-
-
-def _history_row(row: Any) -> HistoryRow:
-    command = command_from_inbox_row(row)
-    subject = None if row.subject_id is None else Subject(row.subject_type, row.subject_id)
-    if row.status == RETRYING:
-        return HistoryRow(command, subject)
-    if not row.outcome:  # The `forget` of older releases leaves the subject.
-        return HistoryRow(command, None)
-    if subject is None and command.aggregate_type and command.aggregate_id is not None:
-        subject = Subject(command.aggregate_type, str(command.aggregate_id))
-    details = decode_details(row.outcome)
-    return HistoryRow(command, subject, details, is_partial=not has_all_events(row.outcome))
+        return [decode_history_row(row) for row in self._database.read_by_index(query)]

@@ -7,16 +7,23 @@ from uuid import UUID
 
 from sqlalchemy import ColumnElement, Select, Subquery, func, or_, select
 
-from domain.ids import AggregateId
 from domain.messages import CommandRejected
 from persistence.aggregates.reference import (
     AGGREGATE_ID_HEADER,
     AGGREGATE_TYPE_HEADER,
+    AGGREGATE_VERSION_HEADER,
     AggregateReference,
 )
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
-from persistence.inbox.encoding import decode_details
+from persistence.inbox.encoding import (
+    NO_DETAILS,
+    Details,
+    Subject,
+    decode_details,
+    has_all_events,
+    subject_of_event,
+)
 from persistence.inbox.results import RETRYING
 from persistence.inbox.store import IS_LISTED_ENTRY, InboxEntry
 from persistence.stored_messages import OutgoingMessage
@@ -24,6 +31,7 @@ from persistence.tables import inbox
 
 # A search reads only this many of the latest commands, because no index helps it.
 MAX_SEARCHED_ROWS = 20_000
+WAITING = "waiting"  # The inbox stores this state as `retrying`.
 
 SELECT_INBOX_ENTRIES = select(
     inbox.c.command_id,
@@ -37,42 +45,55 @@ SELECT_INBOX_ENTRIES = select(
 )
 
 
-class CommandStatus(NamedTuple):
-    """The state of a command, as the inbox records it.
+class HistoryRow(NamedTuple):
+    """A command with all that the inbox keeps of it.
 
     Attributes:
-        id: The `command_id`, or the search text if no command was found.
-        state: `applied`, `rejected`, `failed`, `waiting` or `unknown`.
+        id: The `command_id`.
+        state: `applied`, `rejected`, `failed` or `waiting`.
         at: When the command reached this state.
         attempt: The number of the attempt that ended the command, or that it waits for.
-        outcome: The outcome of a command that has ended, unless `worker forget` erased it.
-        aggregate_id: The id of the command's aggregate. The inbox has it as text.
-        aggregate_type: The kind of that aggregate.
-        cause_id: For a follow-up, the id of the command that has caused it.
-        schedule: For a run of a schedule, the name of that schedule.
-        planned_at: The time for which that run was planned.
-        exchange: For a command that was made of a subscribed event, the exchange of that event.
-        routing_key: The routing key of that event.
-        waiting: The description of a waiting command, for display.
+        subject: The aggregate whose history has it, if any.
+        outcome: The outcome of a command that has ended, unless `worker forget` erased it. Without
+            one, the further attributes are unknown.
         type: The command's type, unless an older release has recorded the command.
-        error: The error of the last failed attempt of a command that has ended.
+        aggregate_type: The kind of the aggregate that its outcome names.
+        aggregate_id: The id of that aggregate, as text.
+        details: What is kept beside its outcome.
+        is_partial: Whether an older release has ended it, and so kept no details but its origin.
     """
 
-    id: UUID | str
-    state: str = "unknown"
-    at: datetime | None = None
-    attempt: int | None = None
+    id: UUID
+    state: str
+    at: datetime
+    attempt: int | None
+    subject: Subject | None = None
     outcome: OutgoingMessage | None = None
-    aggregate_id: AggregateId | None = None
-    aggregate_type: str | None = None
-    cause_id: UUID | None = None
-    schedule: str | None = None
-    planned_at: datetime | None = None
-    exchange: str | None = None
-    routing_key: str | None = None
-    waiting: dict[str, Any] | None = None
     type: str | None = None
-    error: str | None = None
+    aggregate_type: str | None = None
+    aggregate_id: str | None = None
+    details: Details = NO_DETAILS
+    is_partial: bool = False
+
+    @property
+    def is_forgotten(self) -> bool:
+        return self.state != WAITING and self.outcome is None
+
+    @property
+    def events(self) -> list[OutgoingMessage]:
+        """The messages of all its aggregates' events, by the version of the aggregate."""
+        return _by_version([*self.published_events, *self.details.private_events])
+
+    @property
+    def published_events(self) -> list[OutgoingMessage]:
+        """Those of `events` that the command has put into the outbox."""
+        if self.outcome is None or subject_of_event(self.outcome) is None:
+            return []
+        return _by_version([self.outcome, *self.details.further_events])
+
+
+def _by_version(events: Sequence[OutgoingMessage]) -> list[OutgoingMessage]:
+    return sorted(events, key=lambda event: event.headers[AGGREGATE_VERSION_HEADER])
 
 
 class CommandReader:
@@ -86,18 +107,18 @@ class CommandReader:
         self._searched = self._latest.limit(MAX_SEARCHED_ROWS).subquery()
         self._aggregate_id = self._searched.c.outcome[("headers", AGGREGATE_ID_HEADER)].as_string()
 
-    def find(self, command_id: UUID) -> CommandStatus | None:
+    def find(self, command_id: UUID) -> HistoryRow | None:
         """Return the command with this id, or None if the inbox does not have it."""
         query = SELECT_INBOX_ENTRIES.where(
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
-        return next(iter(self._fetch_command_statuses(query)), None)
+        return next(iter(self._fetch(query)), None)
 
-    def find_many(self, command_ids: Sequence[UUID]) -> list[CommandStatus]:
+    def find_many(self, command_ids: Sequence[UUID]) -> list[HistoryRow]:
         """Return those of these commands that the inbox has, in no special order."""
         is_listed = IS_LISTED_ENTRY.params(component=self._component_name, ids=command_ids)
         query = SELECT_INBOX_ENTRIES.where(is_listed)
-        return self._fetch_command_statuses(query)
+        return self._fetch(query)
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
         """Return the inbox entry of a command without its outcome, or None if there is none."""
@@ -107,13 +128,11 @@ class CommandReader:
         rows = self._database.read_by_index(query)
         return InboxEntry(*rows[0]) if rows else None
 
-    def newest(self, limit: int) -> list[CommandStatus]:
+    def newest(self, limit: int) -> list[HistoryRow]:
         """Return the latest commands, the newest first."""
-        return self._fetch_command_statuses(
-            select_newest_first(self._latest.limit(limit).subquery())
-        )
+        return self._fetch(select_newest_first(self._latest.limit(limit).subquery()))
 
-    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[CommandStatus]:
+    def search_outcomes(self, limit: int, text: str, *, is_id: bool) -> list[HistoryRow]:
         """Find recent commands whose outcome has this aggregate id, correlation id or body text.
 
         If the text is a UUID (`is_id`), only the bodies of rejections are searched.
@@ -129,12 +148,10 @@ class CommandReader:
             outcome["correlation_id"].as_string() == text,
             is_in_body,
         )
-        return self._fetch_command_statuses(
-            select_newest_first(self._searched).where(is_match).limit(limit)
-        )
+        return self._fetch(select_newest_first(self._searched).where(is_match).limit(limit))
 
-    def _fetch_command_statuses(self, query: Select[Any]) -> list[CommandStatus]:
-        return [command_from_inbox_row(row) for row in self._database.read_by_index(query)]
+    def _fetch(self, query: Select[Any]) -> list[HistoryRow]:
+        return [decode_history_row(row) for row in self._database.read_by_index(query)]
 
 
 def is_outcome_of(
@@ -165,23 +182,25 @@ def select_newest_first(entries: Subquery) -> Select[Any]:
     )
 
 
-def command_from_inbox_row(row: Any) -> CommandStatus:
+def decode_history_row(row: Any) -> HistoryRow:
     """Convert a row of `SELECT_INBOX_ENTRIES`."""
-    state = "waiting" if row.status == RETRYING else row.status
-    command = CommandStatus(row.command_id, state, row.recorded_at, row.attempt)
-    if not row.outcome:
+    subject = None if row.subject_id is None else Subject(row.subject_type, row.subject_id)
+    command = HistoryRow(row.command_id, row.status, row.recorded_at, row.attempt)
+    if row.status == RETRYING:
+        return command._replace(state=WAITING, subject=subject)
+    if not row.outcome:  # The `forget` of older releases leaves the subject.
         return command
     headers = row.outcome["headers"]
-    details = decode_details(row.outcome)
+    aggregate_type = row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER))
+    aggregate_id = row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER))
+    if subject is None and aggregate_type and aggregate_id is not None:
+        subject = Subject(aggregate_type, str(aggregate_id))
     return command._replace(
+        subject=subject,
         outcome=OutgoingMessage.from_stored(row.outcome),
-        aggregate_id=row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER)),
-        aggregate_type=row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER)),
-        cause_id=details.cause_id,
-        schedule=details.schedule,
-        planned_at=details.planned_at,
-        exchange=details.exchange,
-        routing_key=details.routing_key,
         type=row.type or None,
-        error=details.error,
+        aggregate_type=aggregate_type,
+        aggregate_id=aggregate_id,
+        details=decode_details(row.outcome),
+        is_partial=not has_all_events(row.outcome),
     )

@@ -48,6 +48,7 @@ from persistence.waiting.counts import (
     count_waiting_commands,
     read_failing_commands,
     read_overdue_seconds,
+    total_by_state,
 )
 from persistence.waiting.kinds import Reason
 from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
@@ -182,10 +183,13 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
     unsent = read_outbox_status(database, component_name)
     letters, not_on_hold = count_dead_letters(database, component_name)
     tasks = read_task_status(database, component_name)
-    zeros = {reason.value: 0 for reason in Reason}
-    waiting = zeros | commands.by_reason
+    waiting = Counter({reason.value: 0 for reason in Reason})
+    waiting_bytes = waiting.copy()
+    for each in commands.counts:
+        waiting[each.reason] += each.commands
+        waiting_bytes[each.reason] += each.body_bytes
+    retry_count = waiting.total() - waiting[Reason.DATE]
     waiting[Reason.TASK] = sum(status.total for status in tasks)
-    waiting_bytes = zeros | commands.bytes_by_reason
     waiting_bytes[Reason.TASK] = sum(status.body_bytes for status in tasks)
     return Backlog(
         at=database.now(),
@@ -198,7 +202,7 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
         waiting=waiting,
         waiting_bytes=waiting_bytes,
         is_estimate=commands.is_estimate or any(status.is_estimate for status in tasks),
-        retries=commands.by_reason.total() - waiting[Reason.DATE],
+        retries=retry_count,
         overdue=read_overdue_seconds(database, component_name),
         tasks=tasks,
         dead_letters=letters,
@@ -242,7 +246,7 @@ def read_work_status(
     first_command_at, last_command_at = read_inbox_time_span(database, component_name)
     return WorkStatus(
         **vars(backlog),
-        commands={state: commands.by_state[state] for state in WaitState},
+        commands=dict.fromkeys(WaitState, 0) | total_by_state(commands.counts),
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,

@@ -44,11 +44,15 @@ class Part(NamedTuple):
         condition: Selects the rows. Add others by `where`.
         time: The expression for their due time.
         weight: The number of rows that each one stands for. Only a sample has more than 1.
+        limit: If given, no more rows are counted.
+        order: Decides which rows these are.
     """
 
     condition: Condition
     time: sa.ColumnElement[Any]
     weight: int = 1
+    limit: sa.ColumnElement[int] | int | None = None
+    order: sa.ColumnElement[Any] | None = None
 
     def where(self, *conditions: Condition) -> "Part":
         """Keep the rows that meet these conditions too. The part is still read by its own index."""
@@ -57,14 +61,31 @@ class Part(NamedTuple):
         # No planner looks into `IS TRUE`, so it cannot choose another index for these.
         return self._replace(condition=self.condition & sa.and_(*conditions).is_(sa.true()))
 
-    def select_counted(self, *columns: Any) -> sa.Subquery:
-        """Build a subquery for as many of its rows as a count may read."""
-        return sa.select(*columns).where(self.condition).limit(queries.MAX_COUNTED_ROWS).subquery()
+    def capped(self) -> "Part":
+        """Keep as many of its rows as a count of the backlog may read."""
+        return self._replace(limit=queries.MAX_COUNTED_ROWS)
+
+    def earliest(self, row_count: int) -> "Part":
+        """Keep so many of its rows, by their due time."""
+        limit = limit_hidden_from_planner("limit").params(limit=row_count)
+        return self._replace(limit=limit, order=self.time)
+
+    def select(self, *columns: Any) -> sa.Subquery:
+        """Build a subquery for these columns of its rows."""
+        query = sa.select(*columns).where(self.condition).order_by(self.order).limit(self.limit)
+        # The offset keeps the database from computing the columns again for each use.
+        return query.offset(0).subquery()
 
 
 def undated_part(component_name: str) -> Part:
     """Return the commands that wait for a lock, for their turn or for another attempt."""
     return Part(_is_own(component_name) & IS_UNDATED, retries.c.due_at)
+
+
+def due_deadlines_part(component_name: str, now: datetime) -> Part:
+    """Return the deadlines of all types whose time has come, by the index of due times."""
+    is_due = (retries.c.due_at <= now) & (retries.c.reason == Reason.DATE)
+    return Part(_is_own(component_name) & is_due, retries.c.due_at)
 
 
 def part_of_rows(component_name: str, has_listed_id: Condition) -> Part:

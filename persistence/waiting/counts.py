@@ -1,9 +1,12 @@
-"""Counts the waiting commands by reason, state and failure, without reading all deadlines."""
+"""Counts the waiting commands and tasks, without reading all that are planned or due.
+
+All counts by state, reason, type or cause come from `count_rows`.
+"""
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
@@ -11,17 +14,17 @@ from persistence.engine.database import Database
 from persistence.engine.queries import (
     MAX_ROWS_PARAMETER,
     count_parameters,
-    limit_hidden_from_planner,
     select_filtered_by_component,
 )
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
-from persistence.waiting.agendas import Part, read_agendas, undated_part
+from persistence.waiting.agendas import Part, due_deadlines_part, read_agendas, undated_part
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_UNDATED, LIST_KEY, MESSAGE_TYPE
 from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.states import (
     IS_FAILING_COMMAND,
+    IS_FAILING_TASK,
     WaitState,
     overdue_seconds,
     start_of_wait,
@@ -30,6 +33,7 @@ from persistence.waiting.states import (
 from persistence.waiting.wait_lists import NOW_BIND_PARAMETER
 
 MAX_MEASURED_DEADLINES = 10_000  # The size of the bodies of further due ones is extrapolated.
+MAX_GROUPS = 10_000  # Each wording of an error is a group, so only the largest ones are read.
 
 SELECT_AWAITED_DEADLINE_OR_TASK = sa.select(retries.c.id).where(
     awaits_attempt(retries), retries.c.reason.in_((Reason.DATE, Reason.TASK))
@@ -52,76 +56,121 @@ _due_rows = (
     .subquery()
 )
 _SELECT_DUE_DEADLINE_COUNT = sa.select(sa.func.count() - _due_undated_count).select_from(_due_rows)
-_measured_deadlines = (
-    select_filtered_by_component(retries, sa.func.length(retries.c.body).label("body_size"))
-    .where(_HAS_PASSED, retries.c.reason == Reason.DATE)
-    .order_by(retries.c.due_at)
-    .limit(limit_hidden_from_planner("limit"))
-    .subquery()
-)
-_SELECT_MEAN_DUE_DEADLINE_SIZE = sa.select(sa.func.avg(_measured_deadlines.c.body_size))
 _SELECT_FIRST_DUE_TIME = select_filtered_by_component(retries, sa.func.min(retries.c.due_at))
 _SELECT_EARLIEST_WAIT = select_filtered_by_component(
     retries, sa.func.min(awaited_since(retries)), sa.func.min(ATTEMPT_TIMES)
 ).where(IS_UNDATED)
 
 
-class WaitingCounts(NamedTuple):
-    """The commands that wait for a consumer.
+def count_rows(
+    database: Database,
+    part: Part,
+    *,
+    by: Sequence[sa.Label[Any]],
+    totals: Sequence[sa.Label[Any]],
+    minima: Sequence[sa.Label[Any]],
+) -> Sequence[Any]:
+    """Group a part's rows, the largest group first. A sample's rows count with their weight.
+
+    Each result has the number of `commands`, the values of `by`, the sums of `totals`, and the
+    lowest values of `minima`, under their labels.
+    """
+    columns = part.select(*by, *totals, *minima).c
+    keys = [columns[each.name] for each in by]
+    commands = (sa.func.count() * part.weight).label("commands")
+    query = sa.select(commands, *keys)
+    for each in totals:
+        total = sa.func.sum(sa.cast(columns[each.name], sa.Integer)) * part.weight
+        query = query.add_columns(total.label(each.name))
+    for each in minima:
+        query = query.add_columns(sa.func.min(columns[each.name]).label(each.name))
+    query = query.group_by(*keys).order_by(commands.desc(), *keys)
+    return database.read_by_index(query.limit(MAX_GROUPS))
+
+
+class StateCount(NamedTuple):
+    """The waiting commands with one reason and one state, or such tasks of one type.
 
     Attributes:
-        by_reason: Their number, by the reason for waiting.
-        bytes_by_reason: The size of their bodies.
-        by_state: Their number in each state.
-        is_estimate: Whether the number of planned ones is estimated.
+        failing: The number of tasks whose latest attempt has failed.
+        failing_since: The earliest first attempt among these.
     """
 
-    by_reason: Counter[str]
-    bytes_by_reason: Counter[str]
-    by_state: Counter[WaitState]
-    is_estimate: bool = False
+    task_type: str | None
+    reason: str
+    state: WaitState
+    commands: int
+    body_bytes: int
+    failing: int
+    failing_since: datetime | None
 
-    def add(self, reason: str, state: WaitState, count: int, body_bytes: int) -> None:
-        self.by_reason[reason] += count
-        self.by_state[state] += count
-        self.bytes_by_reason[reason] += body_bytes
+
+def count_states(database: Database, parts: Iterable[Part], now: datetime) -> list[StateCount]:
+    """Count the rows of these parts in each state."""
+    keys = retries.c.task_type.label("type"), retries.c.reason.label("reason")
+    state = state_at(now).label("state")
+    totals = sa.func.length(retries.c.body).label("bytes"), IS_FAILING_TASK.label("failing")
+    since = sa.case((IS_FAILING_TASK, retries.c.task_began_at)).label("since")
+    return [
+        StateCount(
+            row.type,
+            row.reason,
+            WaitState(row.state),
+            row.commands,
+            row.bytes,
+            row.failing,
+            row.since,
+        )
+        for part in parts
+        for row in count_rows(database, part, by=[*keys, state], totals=totals, minima=[since])
+    ]
+
+
+def extrapolate(counts: Sequence[StateCount], total: int) -> list[StateCount]:
+    """Scale the numbers and sizes of the first due rows to those of all that are due."""
+    examined = sum(each.commands for each in counts)
+    return [
+        each._replace(
+            commands=each.commands * total // examined,
+            body_bytes=each.body_bytes * total // examined,
+        )
+        for each in counts
+    ]
+
+
+def total_by_state(counts: Iterable[StateCount]) -> Counter[WaitState]:
+    """Add up the commands in each state."""
+    return sum((Counter({each.state: each.commands}) for each in counts), Counter())
+
+
+class WaitingCounts(NamedTuple):
+    """The commands that wait for a consumer, and whether the planned ones are estimated."""
+
+    counts: list[StateCount]
+    is_estimate: bool
 
 
 def count_waiting_commands(database: Database, component_name: str) -> WaitingCounts:
     """Count the commands that wait for a consumer. `read_task_status` counts the tasks."""
     now = database.now()
     agendas = list(read_agendas(database, component_name, Reason.DATE, now))
-    parts = [part for agenda in agendas for part in agenda.upcoming + agenda.sample]
-    counts = _count_parts(database, [undated_part(component_name), *parts], now)
+    parts = [undated_part(component_name)]
+    parts += (part for agenda in agendas for part in agenda.upcoming + agenda.sample)
+    counts = count_states(database, map(Part.capped, parts), now)
     if agendas:
-        _add_due_deadlines(counts, database, component_name, now)
-    return counts._replace(is_estimate=any(agenda.is_long for agenda in agendas))
+        counts += _count_due_deadlines(database, component_name, now)
+    return WaitingCounts(counts, is_estimate=any(agenda.is_long for agenda in agendas))
 
 
-def _count_parts(database: Database, parts: Iterable[Part], now: datetime) -> WaitingCounts:
-    counts = WaitingCounts(Counter(), Counter(), Counter())
-    for part in parts:
-        body_size = sa.func.length(retries.c.body).label("body_size")
-        rows = part.select_counted(retries.c.reason, state_at(now).label("state"), body_size)
-        query = sa.select(
-            rows.c.reason, rows.c.state, sa.func.count(), sa.func.sum(rows.c.body_size)
-        )
-        for reason, state, count, body_bytes in database.read_by_index(
-            query.group_by(rows.c.reason, rows.c.state)
-        ):
-            counts.add(reason, WaitState(state), count * part.weight, int(body_bytes) * part.weight)
-    return counts
-
-
-def _add_due_deadlines(
-    counts: WaitingCounts, database: Database, component_name: str, now: datetime
-) -> None:
+def _count_due_deadlines(
+    database: Database, component_name: str, now: datetime
+) -> list[StateCount]:
     parameters = count_parameters(component_name) | {"now": now}
-    ((count,),) = database.read_by_index(_SELECT_DUE_DEADLINE_COUNT, parameters)
-    if count > 0:
-        parameters["limit"] = min(count, MAX_MEASURED_DEADLINES)
-        ((mean_size,),) = database.read_by_index(_SELECT_MEAN_DUE_DEADLINE_SIZE, parameters)
-        counts.add(Reason.DATE, WaitState.DUE, count, round(count * (mean_size or 0)))
+    ((total,),) = database.read_by_index(_SELECT_DUE_DEADLINE_COUNT, parameters)
+    if total <= 0:
+        return []
+    first = due_deadlines_part(component_name, now).earliest(min(total, MAX_MEASURED_DEADLINES))
+    return extrapolate(count_states(database, [first], now), total)
 
 
 def read_overdue_seconds(database: Database, component_name: str) -> float | None:

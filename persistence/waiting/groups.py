@@ -6,13 +6,14 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, case, func, select
+from sqlalchemy import ColumnElement, Label, case
 
 from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.joins import awaited_since
 from persistence.tables import retries
 from persistence.waiting.agendas import Agenda, Part
+from persistence.waiting.counts import MAX_GROUPS, count_rows
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_FOLLOW_UP, MESSAGE_TYPE, NEXT_TIME
 from persistence.waiting.kinds import Reason
 from persistence.waiting.states import (
@@ -23,7 +24,6 @@ from persistence.waiting.states import (
     state_at,
 )
 
-MAX_GROUPED_ERRORS = 10_000  # only this many of the most frequent errors are grouped into causes
 POISON_MESSAGE_ERROR = "its handler hangs or crashes the consumer"
 # The stored error is the same for a poison message and for the commands that were queued behind it.
 SHOWN_ERROR = case((IS_POISON_MESSAGE, POISON_MESSAGE_ERROR), else_=retries.c.error).label("error")
@@ -87,44 +87,25 @@ def read_groups(
 
 def _read_wordings(database: Database, part: Part, now: datetime) -> Iterator[WaitingCommandGroup]:
     """Yield a group for each cause, and for each wording of its error."""
-    commands = select(
-        retries.c.command_id,
-        case((IS_FOLLOW_UP, retries.c.command_id)).label("follow_up_id"),
-        case((now >= NEXT_TIME, retries.c.command_id)).label("due_id"),
-        case((state_at(now) == WaitState.PAUSED, retries.c.command_id)).label("paused_id"),
-        awaited_since(retries).label("recorded_at"),
-        ATTEMPT_TIMES.label("attempt_times"),
-        *cause_columns(now),
+    totals = (
+        IS_FOLLOW_UP.label("follow_ups"),
+        (now >= NEXT_TIME).label("reached"),
+        (state_at(now) == WaitState.PAUSED).label("paused"),
     )
-    # The offset keeps the database from computing these columns again for each use.
-    columns = commands.where(part.condition).offset(0).subquery().c
-    cause = (columns.type, columns.reason, columns.error, columns.progress)
-    command_count = func.count(columns.command_id.distinct())
-    follow_up_count = func.count(columns.follow_up_id.distinct())
-    due_count = func.count(columns.due_id.distinct())
-    paused_count = func.count(columns.paused_id.distinct())
-    earliest_times = (func.min(columns.recorded_at), func.min(columns.attempt_times))
-    query = (
-        select(*cause, command_count, follow_up_count, due_count, paused_count, *earliest_times)
-        .group_by(*cause)
-        .order_by(command_count.desc(), columns.error)
-        .limit(MAX_GROUPED_ERRORS)
-    )
-    for row in database.read_by_index(query):
-        message_type, reason, error, progress, rows, follow_ups, due, paused, *times = row
-        count = rows * part.weight
+    times = awaited_since(retries).label("recorded_at"), ATTEMPT_TIMES.label("attempt_times")
+    for row in count_rows(database, part, by=cause_columns(now), totals=totals, minima=times):
         yield WaitingCommandGroup(
-            id=hash_cause(message_type, reason, error, progress),
-            type=message_type,
-            reason=reason,
-            error=error,
-            commands=count,
-            since=start_of_wait(*times),
-            follow_ups=follow_ups * part.weight,
-            due=due - paused,
-            paused=paused,
-            failed=count if progress == _Progress.FAILED else 0,
-            planned=count if progress == _Progress.PLANNED else 0,
+            id=hash_cause(row.error, row.type, row.reason, row.progress),
+            type=row.type,
+            reason=row.reason,
+            error=row.error,
+            commands=row.commands,
+            since=start_of_wait(row.recorded_at, row.attempt_times),
+            follow_ups=row.follow_ups,
+            due=row.reached - row.paused,
+            paused=row.paused,
+            failed=row.commands if row.progress == _Progress.FAILED else 0,
+            planned=row.commands if row.progress == _Progress.PLANNED else 0,
         )
 
 
@@ -153,19 +134,14 @@ def _progress_at(now: datetime) -> ColumnElement[str]:
     )
 
 
-def cause_columns(now: datetime) -> tuple[ColumnElement[Any], ...]:
+def cause_columns(now: datetime) -> tuple[Label[Any], ...]:
     """Return the columns whose values are the arguments of `hash_cause`."""
-    message_type = MESSAGE_TYPE.label("type")
-    return (
-        message_type,
-        retries.c.reason,
-        SHOWN_ERROR,
-        _progress_at(now).label("progress"),
-    )
+    progress = _progress_at(now).label("progress")
+    return SHOWN_ERROR, MESSAGE_TYPE.label("type"), retries.c.reason.label("reason"), progress
 
 
-@lru_cache(MAX_GROUPED_ERRORS)
-def hash_cause(message_type: str | None, reason: str, error: str | None, progress: str) -> str:
+@lru_cache(MAX_GROUPS)
+def hash_cause(error: str | None, message_type: str | None, reason: str, progress: str) -> str:
     """Return the hash that waiting commands with the same cause share."""
     has_date = reason in (Reason.DATE, Reason.TASK)
     if has_date and not error and progress != _Progress.PLANNED:
@@ -175,9 +151,9 @@ def hash_cause(message_type: str | None, reason: str, error: str | None, progres
 
 def group_of_pending_tasks(task_type: str) -> str:
     """Return the id of the group of those tasks of a type whose first attempt is due or running."""
-    return hash_cause(task_type, Reason.TASK, None, _Progress.PENDING.value)
+    return hash_cause(None, task_type, Reason.TASK, _Progress.PENDING.value)
 
 
 def group_of_planned(agenda: Agenda) -> str:
     """Return the id of the group of an agenda's planned commands."""
-    return hash_cause(agenda.type or None, agenda.reason, None, _Progress.PLANNED.value)
+    return hash_cause(None, agenda.type or None, agenda.reason, _Progress.PLANNED.value)

@@ -1,6 +1,5 @@
 """Lists, searches and groups waiting commands, for operators."""
 
-from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -31,6 +30,7 @@ from persistence.waiting.agendas import (
     read_agendas,
     undated_part,
 )
+from persistence.waiting.counts import StateCount, count_states
 from persistence.waiting.encoding import (
     ATTEMPT_TIMES,
     HAS_DUE_TIME,
@@ -77,25 +77,22 @@ _BODY_IF_SMALL_SQL_EXPRESSION = case(
 
 
 class WaitingCommandView(NamedTuple):
-    """A waiting command, for display. The field names are keys of the JSON output.
+    """A waiting command, as operators read it from the table.
 
     Attributes:
         id: The `command_id`.
         attempt: The number of the attempt that the command waits for.
         reason: Why it waits: for a lock, a retry, its date, its turn in a wait list, or a
             task process.
-        sent: Always 0. The JSON output keeps this key for the programs that read it.
         due_at: When the command is due; None while it waits for its turn. For a running task, it
             is the end of the lease, when the task is due again unless a result is recorded.
         since: When it began to wait: the time of its first attempt, if one has failed.
         error: The error of the previous attempt, if that one failed.
         command: The body and the properties of the message.
-        is_running: Whether it is a task that a process has claimed, and whose lease has not ended.
         may_have_run: Whether it is a task that was ever claimed or replayed.
         blocked_by: The first command of its wait list, if it has to wait for that one.
         unfinished_starts: For a poison message, how often it was started without a result; else 0.
         has_failed: Whether it has failed, and waits for another attempt.
-        is_planned: Whether it only waits for a date that has not come.
         wait_state: The state under which it is counted.
         overdue: The seconds since `due_at`, if that has passed and it is not paused.
     """
@@ -103,17 +100,14 @@ class WaitingCommandView(NamedTuple):
     id: UUID
     attempt: int
     reason: str
-    sent: int
     due_at: datetime | None
     since: datetime
     error: str | None
     command: StoredCommand
-    is_running: bool = False
     may_have_run: bool = False
     blocked_by: UUID | None = None
     unfinished_starts: int = 0
     has_failed: bool = False
-    is_planned: bool = False
     wait_state: WaitState = WaitState.DUE
     overdue: float = 0.0
 
@@ -209,20 +203,12 @@ class WaitingCommands:
 
     def count(self) -> int:
         """Count the waiting commands. The number of planned ones may be an estimate."""
-        return sum(counts.total() for counts in self.count_by_state().values())
+        return sum(each.commands for each in self.count_by_state())
 
-    def count_by_state(self) -> dict[str | None, Counter[WaitState]]:
-        """Count the tasks of each type, and under None all other commands, as `count` does."""
+    def count_by_state(self) -> list[StateCount]:
+        """Count the commands, and the tasks of each type, in each state, as `count` does."""
         now = self.database.now()
-        counts: dict[str | None, Counter[WaitState]] = defaultdict(Counter)
-        for part in self._counted(self._sources(now), now):
-            columns = retries.c.task_type, retries.c.command_id, state_at(now).label("state")
-            rows = select(*columns).where(part.condition).subquery()
-            groups = rows.c.task_type, rows.c.state
-            query = select(*groups, func.count(rows.c.command_id.distinct())).group_by(*groups)
-            for task_type, name, count in self.database.read_by_index(query):
-                counts[task_type][WaitState(name)] += count * part.weight
-        return dict(counts)
+        return count_states(self.database, self._counted(self._sources(now), now), now)
 
     def causes(self) -> list[WaitingCommandGroup]:
         """Group the waiting commands by cause: problems first, and then by their number."""
@@ -448,17 +434,14 @@ class WaitingCommands:
                 id=row.command_id,
                 attempt=row.attempt,
                 reason=row.reason,
-                sent=0,
                 due_at=row.next_at,
                 since=start_of_wait(row.recorded_at, row.attempt_times),
                 error=row.error,
                 command=StoredCommand(row.listed_body, row.properties),
-                is_running=row.state == WaitState.RUNNING,
                 may_have_run=row.may_have_run,
                 blocked_by=None if first_id == row.command_id else first_id,
                 unfinished_starts=row.starts,
                 has_failed=bool(row.has_failed),
-                is_planned=row.state == WaitState.PLANNED,
                 wait_state=WaitState(row.state),
                 overdue=0.0 if is_paused else overdue_seconds(row.next_at, now),
             )

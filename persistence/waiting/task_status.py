@@ -1,18 +1,18 @@
 """Count a component's tasks by type and state, for the metrics, `doctor` and the console."""
 
-from dataclasses import dataclass, replace
+from collections.abc import Iterable
+from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
 
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.queries import limit_hidden_from_planner
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
 from persistence.waiting.agendas import Agenda, Part, read_agendas
+from persistence.waiting.counts import count_states, extrapolate, total_by_state
 from persistence.waiting.kinds import Reason
-from persistence.waiting.states import IS_FAILING_TASK, WaitState, overdue_seconds, state_at
+from persistence.waiting.states import WaitState, overdue_seconds
 from persistence.waiting.task_pauses import paused_time, read_paused_types, read_pauses
 
 # An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
@@ -77,81 +77,54 @@ def read_task_status(database: Database, component_name: str) -> list[TaskTypeSt
     Raises:
         PersistenceError: The database cannot be read.
     """
-    agendas = read_agendas(database, component_name, Reason.TASK, database.now())
-    statuses = map(_read_status_of_type, agendas)
-    # The last task of a type may just have ended.
-    status_by_type = {status.type: status for status in statuses if status.total}
-    for task_type, paused_at in read_paused_types(database, component_name).items():
-        status = status_by_type.get(task_type, TaskTypeStatus(task_type))
-        status_by_type[task_type] = replace(
-            status, due=0, overdue=0.0, due_period=0.0, paused=status.due, paused_at=paused_at
-        )
+    paused_at_by_type = read_paused_types(database, component_name)
+    status_by_type = {
+        task_type: TaskTypeStatus(task_type, paused_at=paused_at)
+        for task_type, paused_at in paused_at_by_type.items()
+    }
+    for agenda in read_agendas(database, component_name, Reason.TASK, database.now()):
+        status = _read_status_of_type(agenda, paused_at_by_type.get(agenda.type))
+        if status.total:  # The last task of a type may just have ended.
+            status_by_type[agenda.type] = status
     return [status_by_type[task_type] for task_type in sorted(status_by_type)]
 
 
-def _read_status_of_type(agenda: Agenda) -> TaskTypeStatus:
-    """Count the tasks of one type as if it were not paused."""
-    database = agenda.database
-    due_time = agenda.due.select_counted(retries.c.task_due_at).c.task_due_at
+def _read_status_of_type(agenda: Agenda, paused_at: datetime | None) -> TaskTypeStatus:
+    database, now = agenda.database, agenda.now
+    due_time = agenda.due.capped().select(retries.c.task_due_at).c.task_due_at
     count_due = sa.select(sa.func.count(), sa.func.min(due_time), sa.func.max(due_time))
-    ((due, first_due_at, last_due_at),) = database.read_by_index(count_due)
+    ((due_count, first_due_at, last_due_at),) = database.read_by_index(count_due)
 
-    tasks = _select_examined_tasks(agenda)
-    parameters = {"limit": MAX_EXAMINED_DUE_TASKS}
-    rows = database.read_by_index(_select_figures_by_state(tasks), parameters)
-    counts = {WaitState(row.state): int(row.tasks) for row in rows} | {WaitState.DUE: due}
-    failing = sum(row.failing for row in rows)
-    select_errors = sa.select(tasks.c.error).where(tasks.c.is_failing).limit(ERROR_SAMPLE_SIZE)
-    error_rows = database.read_by_index(select_errors, parameters) if failing else []
-    failing_since = min(filter(None, (row.failing_since for row in rows)), default=None)
+    first_due = agenda.due.earliest(MAX_EXAMINED_DUE_TASKS)
+    not_due = [part.capped() for part in agenda.upcoming + agenda.sample]
+    counts = extrapolate(count_states(database, [first_due], now), due_count)
+    counts += count_states(database, not_due, now)
+    by_state = total_by_state(counts)
+    is_due = by_state[WaitState.DUE] > 0
+    failing = sum(each.failing for each in counts)
+    failing_since = min(filter(None, (each.failing_since for each in counts)), default=None)
     pauses = read_pauses(database, agenda.component_name, agenda.type) if failing_since else []
     return TaskTypeStatus(
         type=agenda.type,
-        total=sum(counts.values()),
-        due=due,
-        running=counts.get(WaitState.RUNNING, 0),
-        retrying=counts.get(WaitState.RETRYING, 0),
-        scheduled=counts.get(WaitState.PLANNED, 0),
-        overdue=overdue_seconds(first_due_at, agenda.now),
-        due_period=(last_due_at - first_due_at).total_seconds() if due else 0.0,
+        total=by_state.total(),
+        due=by_state[WaitState.DUE],
+        running=by_state[WaitState.RUNNING],
+        retrying=by_state[WaitState.RETRYING],
+        scheduled=by_state[WaitState.PLANNED],
+        paused=by_state[WaitState.PAUSED],
+        overdue=overdue_seconds(first_due_at, now) if is_due else 0.0,
+        due_period=(last_due_at - first_due_at).total_seconds() if is_due else 0.0,
         failing=failing,
         failing_since=failing_since,
-        paused_seconds=paused_time(pauses, failing_since or agenda.now, agenda.now).total_seconds(),
-        error=most_frequent_error([row.error for row in error_rows]),
-        body_bytes=sum(int(row.bytes) * counts[row.state] // int(row.tasks) for row in rows),
+        paused_at=paused_at,
+        paused_seconds=paused_time(pauses, failing_since or now, now).total_seconds(),
+        error=_read_most_frequent_error(database, [first_due, *not_due]) if failing else None,
+        body_bytes=sum(each.body_bytes for each in counts),
         is_estimate=agenda.is_long,
     )
 
 
-def _select_examined_tasks(agenda: Agenda) -> sa.Subquery:
-    """Build a subquery for the first due tasks, and for all that stand for those that are not."""
-
-    def columns(part: Part, state: sa.ColumnElement[str]) -> tuple[Any, ...]:
-        return (
-            state.label("state"),
-            IS_FAILING_TASK.label("is_failing"),
-            retries.c.error,
-            retries.c.task_began_at,
-            sa.func.length(retries.c.body).label("body_size"),
-            sa.literal(part.weight).label("weight"),
-        )
-
-    due = sa.select(*columns(agenda.due, sa.literal(WaitState.DUE.value)))
-    due = due.where(agenda.due.condition)
-    first_due = due.order_by(retries.c.task_due_at).limit(limit_hidden_from_planner("limit"))
-    not_due = [
-        part.select_counted(*columns(part, state_at(agenda.now)))
-        for part in agenda.upcoming + agenda.sample
-    ]
-    return sa.union_all(*map(sa.select, [first_due.subquery(), *not_due])).subquery()
-
-
-def _select_figures_by_state(tasks: sa.Subquery) -> sa.Select[Any]:
-    failing_since = sa.case((tasks.c.is_failing, tasks.c.task_began_at))
-    return sa.select(
-        tasks.c.state,
-        sa.func.sum(tasks.c.weight).label("tasks"),
-        sa.func.sum(sa.cast(tasks.c.body_size, sa.BigInteger) * tasks.c.weight).label("bytes"),
-        sa.func.count().filter(tasks.c.is_failing).label("failing"),
-        sa.func.min(failing_since).label("failing_since"),
-    ).group_by(tasks.c.state)
+def _read_most_frequent_error(database: Database, parts: Iterable[Part]) -> str | None:
+    tasks = sa.union_all(*(sa.select(part.select(retries.c.error)) for part in parts)).subquery()
+    query = sa.select(tasks).where(tasks.c.error.is_not(None)).limit(ERROR_SAMPLE_SIZE)
+    return most_frequent_error([error for (error,) in database.read_by_index(query)])

@@ -13,7 +13,8 @@ import pytest
 from domain.messages import CommandAccepted
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
-from persistence.inbox.history import HistoryReader, HistoryRow
+from persistence.inbox.history import HistoryReader
+from persistence.inbox.reader import HistoryRow
 from tests.chaos.order_runs import TIMEOUT_SECONDS, ProcessGroup
 from tests.sample import with_refunds
 from tests.sample.with_refunds import (
@@ -122,17 +123,17 @@ def read_sequence(history: HistoryReader, order_id: int) -> str:
     rows = history.ended_commands(Subject(ORDER.name, str(order_id)), limit=100)
     steps = []
     for row in sorted(rows, key=time_of_outcome):
-        owner, name = str(row.command.type).split(".")
+        owner, name = str(row.type).split(".")
         if owner == ORDER.name:  # Tasks are no commands of `world`.
-            is_unchanged = row.command.state == "applied" and not row.events
-            steps.append(describe(name, "unchanged" if is_unchanged else row.command.state))
+            is_unchanged = row.state == "applied" and not row.events
+            steps.append(describe(name, "unchanged" if is_unchanged else row.state))
     return ", ".join(steps)
 
 
 def time_of_outcome(row: HistoryRow) -> datetime:
     """Return when the outcome was created. A row's own time is that of its whole batch."""
-    assert row.command.outcome
-    return datetime.fromisoformat(json.loads(row.command.outcome.body)["timestamp"])
+    assert row.outcome
+    return datetime.fromisoformat(json.loads(row.outcome.body)["timestamp"])
 
 
 def describe(name: str, outcome: str) -> str:

@@ -27,14 +27,17 @@ from worker.cli.shared_options import (
 )
 from worker.operations import json_lines, letters
 from worker.operations.actions import OperatorActions
-from worker.operations.report_items import LISTED_DEAD_LETTER_FIELDS
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import escape_line, pretty_json
 from worker.runtime.units import format_count_with_noun
 
 PURGE_PROGRESS_INTERVAL_SECONDS = 5.0
 _DEAD_LETTER_LIST_COLUMNS = (
-    *LISTED_DEAD_LETTER_FIELDS,
+    "id",
+    "died_at",
+    "kind",
+    "reason",
+    "type",
     "exchange",
     "routing_key",
     "schedule",

@@ -9,7 +9,7 @@ from domain.exceptions import NotFound
 from persistence.aggregates.reference import AggregateReference
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
-from worker.cli.aggregate_report import print_aggregate_state, print_aggregate_work
+from worker.cli.aggregate_report import print_aggregate_report
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.component import Component
@@ -53,9 +53,8 @@ def _print_report(component: Component, aggregate: AggregateReference) -> None:
         check_migrations_applied(database)
         report = build_aggregate_report(component, database, aggregate)
     audit_message_content_access(aggregate=str(aggregate.id), aggregate_type=aggregate.type)
-    print_aggregate_state(report)
-    print_aggregate_work(report)
-    if report["view"] is None:
+    print_aggregate_report(report)
+    if report.view is None:
         printing.note_other_shards(component.settings)
         raise click.exceptions.Exit(1)
 

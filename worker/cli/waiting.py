@@ -13,7 +13,7 @@ from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from worker.cli import printing
-from worker.cli.aggregate_report import print_section
+from worker.cli.aggregate_report import print_line
 from worker.cli.resources import (
     load_settings_and_logging,
     open_operator_actions,
@@ -27,6 +27,9 @@ from worker.cli.shared_options import (
 from worker.composition import compose
 from worker.operations import tasks, waiting
 from worker.operations.actions import OperatorActions
+from worker.operations.command_json import waiting_json
+from worker.operations.command_view import CommandView
+from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun, format_estimate
@@ -79,9 +82,8 @@ def list_waiting_commands(
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
         audit_message_content_access(commands=ids_with_error)
-    items = [waiting.describe_waiting_command(component, row) for row in rows]
-    if printing.is_human_output():
-        items = [_waiting_command_for_terminal(item) for item in items]
+    to_item = _waiting_command_for_terminal if printing.is_human_output() else waiting_json
+    items = [to_item(describe_waiting_command(component, row)) for row in rows]
     printing.print_items_as_table_or_json(items, _WAITING_COMMAND_LIST_COLUMNS, empty_text)
 
 
@@ -99,17 +101,15 @@ def _explain_empty_list(selected: WaitingCommands) -> str:
     )
 
 
-def _waiting_command_for_terminal(item: dict[str, Any]) -> dict[str, Any]:
-    aggregate_id = item["aggregate_id"]
+def _waiting_command_for_terminal(command: CommandView) -> dict[str, Any]:
+    aggregate_id = command.aggregate_id
     # As text, because a table omits a column that has only zeros.
     id_text = None if aggregate_id is None else str(aggregate_id)
-    due_at = "running" if item["is_running"] else item["due_at"] or item["explanation"]
-    if item["wait_state"] is WaitState.PAUSED:
-        due_at = "paused"
+    due = command.summary if command.due_label == WaitState.BLOCKED else command.due_label
     # A UUID would leave no room for the error, so it is among the last columns.
     id_column = "aggregate_id" if isinstance(aggregate_id, UUID) else "aggregate"
     id_cells = {"aggregate": None, "aggregate_id": None, id_column: id_text}
-    return {**item, "due_at": due_at, **id_cells}
+    return {**waiting_json(command), "due_at": due, **id_cells}
 
 
 def list_waiting_causes(
@@ -136,8 +136,12 @@ def list_waiting_causes(
         return
     items = [_group_for_terminal(cause) for cause in causes]
     printing.print_items_as_table_or_json(items, _WAIT_CAUSE_LIST_COLUMNS, empty_text)
-    errors = [(f"{cause.id}  {cause.type or ''}", cause.error) for cause in causes if cause.error]
-    print_section("Errors", errors)
+    if any(cause.error for cause in causes):
+        printing.console.print("\nErrors", style="bold")
+    for cause in causes:
+        if cause.error:
+            print_line(f"{cause.id}  {cause.type or ''}", indent=2)
+            print_line(cause.error, indent=4)
 
 
 def _group_for_terminal(group: WaitingCommandGroup) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from persistence.config.masking import mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.task_status import TaskTypeStatus
+from worker.operations.command_view import CommandView
 from worker.operations.doctor.findings import CheckFinding
 from worker.operations.history import History
 from worker.operations.letters import describe_dead_letter
@@ -78,20 +79,26 @@ class Redactor:
         hidden = () if self.may_see_bodies else REDACTED_AUDIT_PARAMETERS
         return {name: value for name, value in parameters.items() if name not in hidden}
 
+    def redact_command(self, command: CommandView) -> CommandView:
+        """Return a command without the bodies, headers and errors that the user may not see."""
+        if self.may_see_bodies:
+            return command
+        return replace(
+            command,
+            # The error of an ended one may be of any kind, and so begin with a sender's text.
+            error=self.redact_reason(command.error) if command.wait else None,
+            other_error=None,
+            reason=None,
+            headers={},
+            outcome=command.outcome and redact_event(command.outcome),
+            events=[replace(event, body=None) for event in command.events],
+        )
+
     def redact_history(self, history: History) -> History:
-        """Return a timeline without the bodies, headers and errors that the user may not see."""
+        """Return a timeline with redacted commands. It does not even name the class of an error."""
         if self.may_see_bodies:
             return history
-        entries = [
-            replace(
-                entry,
-                error=None,  # It may be of any kind, and so begin with a sender's text.
-                reason=None,
-                headers={},
-                events=[replace(event, body=None) for event in entry.events],
-            )
-            for entry in history.entries
-        ]
+        entries = [replace(self.redact_command(entry), error=None) for entry in history.entries]
         return replace(history, entries=entries)
 
     def redact_dead_letter(self, letter: DeadLetterView) -> dict[str, Any]:

@@ -3,16 +3,15 @@
 import json
 import re
 from datetime import UTC, datetime
-from urllib.parse import urlencode
 from uuid import UUID
 
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from persistence.fingerprint import innermost_project_frame
+from worker.operations.command_view import aggregate_page_url, describe_outcome
 from worker.operations.doctor.processes import describe_consumer_states
 from worker.operations.doctor.stalls import describe_lock_holders
-from worker.operations.history import describe_attempts
 from worker.runtime.showing import (
     escape_multiline,
     format_with_secrets_masked,
@@ -30,13 +29,6 @@ def add_proxy_prefix_to_links(path_prefix: str, html: str) -> str:
     if not path_prefix:
         return html
     return re.sub(r'( (?:href|src|action|formaction)=")/', rf"\g<1>{path_prefix}/", html)
-
-
-def aggregate_page_url(aggregate_type: str | None, aggregate_id: AggregateId) -> str:
-    """Return the address of an aggregate's page. Without a type, that page looks for one."""
-    query = {"type": aggregate_type} if aggregate_type else {}
-    query["id"] = str(aggregate_id)
-    return f"/aggregate?{urlencode(query)}"
 
 
 def abbreviate_uuid(aggregate_id: AggregateId) -> str:
@@ -92,12 +84,12 @@ JINJA_ENVIRONMENT.globals["aggregate_url"] = aggregate_page_url
 JINJA_ENVIRONMENT.filters.update(
     {
         "abbreviate_uuid": abbreviate_uuid,
-        "attempts": describe_attempts,
         "consumer_states": describe_consumer_states,
         "count_of": format_count_with_noun,
         "duration": format_duration,
         "json_text": json_text,
         "lock_holders": describe_lock_holders,
+        "outcome": describe_outcome,
         "pretty_json": pretty_json,
         "printable": format_with_secrets_masked,
         "split_at_project_frame": split_at_project_frame,

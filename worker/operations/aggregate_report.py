@@ -1,17 +1,21 @@
 """Report what became of one aggregate: its state, and its unfinished and failed work."""
 
-from dataclasses import fields, replace
+from collections.abc import Iterator
+from dataclasses import dataclass, fields, replace
 from functools import partial
 from itertools import islice
 from typing import Any
 from uuid import UUID
 
 from domain.exceptions import NotFound
+from domain.ids import AggregateId
 from persistence.aggregates.reference import AggregateReference
+from persistence.config.project import cli_program_name
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.engine.errors import LockTimeout, StatementTimeout
+from persistence.inbox.encoding import Subject
 from persistence.inbox.reader import CommandReader
 from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import ROLE_TASKS
@@ -21,17 +25,95 @@ from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
+from worker.operations.command_json import Json, running_json, status_json, waiting_json
+from worker.operations.command_view import CommandView
 from worker.operations.mentions import is_about_aggregate, is_task_naming
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
-    describe_command_status,
+    LetterSummary,
+    describe_waiting_command,
     read_ended_commands,
     summarize_dead_letter,
 )
 from worker.operations.running_commands import RunningCommands
-from worker.operations.waiting import describe_waiting_command
 
 MAX_LOCK_HOLDERS_SHOWN = 3
+
+
+@dataclass(frozen=True, kw_only=True)
+class AggregateReport:
+    """An aggregate's state and work. The field names are keys of the JSON output.
+
+    Attributes:
+        view: The fields of its state; None if it does not exist, or if `is_view_unreadable`.
+        running: Its commands whose handlers are slow or have timed out.
+        waiting: The next ones of its `waiting_count` waiting commands.
+        lock_holders: A sentence for each session that may hold the lock for which they wait.
+        tasks: The unfinished tasks that name it.
+        letters: Its dead letters, and those that name it.
+        commands: Its latest ended commands and tasks, the newest first.
+    """
+
+    type: str
+    id: AggregateId
+    view: dict[str, Any] | None
+    is_view_unreadable: bool
+    running: list[CommandView]
+    waiting: list[CommandView]
+    waiting_count: int
+    lock_holders: list[str]
+    tasks: list[CommandView]
+    has_unsearched_tasks: bool
+    lacks_task_process: bool
+    letters: list[LetterSummary]
+    commands: list[CommandView]
+
+    @property
+    def subject(self) -> Subject:
+        return Subject(self.type, str(self.id))
+
+    @property
+    def is_known(self) -> bool:
+        """Whether it shows that its id is that of an aggregate of its kind."""
+        # A UUID is matched in any field of a task or a dead letter, so these do not tell its kind.
+        is_named = not isinstance(self.id, UUID) and (self.tasks or self.letters)
+        return bool(self.view or self.running or self.waiting or self.commands or is_named)
+
+    @property
+    def missing_view_notice(self) -> str:
+        if self.is_view_unreadable:
+            return "The state is unknown: the query timed out. Its table may be locked."
+        return f"There is no {self.type} with this id."
+
+    @property
+    def unfinished_by_heading(self) -> dict[str, list[CommandView]]:
+        dated = [each for each in self.waiting if each.wait and each.wait.reason == Reason.DATE]
+        return {
+            "Waiting commands": [each for each in self.waiting if each not in dated],
+            "Deadlines and dated commands": dated,
+            "Tasks": self.tasks,
+        }
+
+    def warnings(self) -> Iterator[str]:
+        """Yield the reasons why its work does not go on."""
+        yield from self.lock_holders
+        if self.lacks_task_process:
+            yield f"No task process is running. Start `{cli_program_name()} tasks`."
+
+    def omissions(self) -> Iterator[str]:
+        """Yield a sentence for each list of unfinished work that may be incomplete."""
+        if self.waiting_count > len(self.waiting):
+            yield f"Shown: {len(self.waiting)} of {self.waiting_count:,} waiting commands."
+        if self.has_unsearched_tasks:
+            yield "Too many tasks are planned to search them all. A planned one may be missing."
+
+    def to_json(self) -> Json:
+        return vars(self) | {
+            "running": [running_json(each) for each in self.running],
+            "waiting": [waiting_json(each) for each in self.waiting],
+            "tasks": [waiting_json(each) for each in self.tasks],
+            "commands": [status_json(each) for each in self.commands],
+        }
 
 
 def build_aggregate_report(
@@ -39,7 +121,7 @@ def build_aggregate_report(
     database: Database,
     aggregate: AggregateReference,
     searched_letters: DeadLetterSelection = ALL_DEAD_LETTERS,
-) -> dict[str, Any]:
+) -> AggregateReport:
     """Report an aggregate's state, its commands, and the tasks and dead letters that name it.
 
     The report contains the content of messages. The caller checks roles and writes the audit log.
@@ -56,7 +138,7 @@ def build_aggregate_report(
     all_waiting = WaitingCommands(database, component_name)
     tasks = _read_tasks(component, all_waiting, aggregate)
     commands = CommandReader(database, component_name)
-    ended = read_ended_commands(database, component_name, [aggregate])
+    ended = read_ended_commands(component, database, [aggregate])
     reported = RunningCommands(database, component_name)
 
     view = None
@@ -66,44 +148,25 @@ def build_aggregate_report(
     except (LockTimeout, StatementTimeout):  # The rest of the report may name the lock.
         is_view_unreadable = True
 
-    return {
-        "type": aggregate.type,
-        "id": aggregate.id,
-        "view": view,
-        "is_view_unreadable": is_view_unreadable,
-        "running": [
+    return AggregateReport(
+        type=aggregate.type,
+        id=aggregate.id,
+        view=view,
+        is_view_unreadable=is_view_unreadable,
+        running=[
             command
             for command in reported.of_aggregate(aggregate)
-            if command["is_running"] or commands.inbox_entry(command["id"]) is None
+            if command.is_running or commands.inbox_entry(UUID(str(command.id))) is None
         ],
-        "waiting": [describe_waiting_command(component, row) for row in waiting],
-        "waiting_count": wait_list.count(),
-        "lock_holders": _describe_lock_holders(database, aggregate, waiting),
-        "tasks": [describe_waiting_command(component, row) for row in tasks],
-        "has_unsearched_tasks": all_waiting.has_unsearched_tasks(),
-        "lacks_task_process": bool(tasks) and not reported.has_live_process(ROLE_TASKS),
-        "letters": _read_dead_letters(component, database, aggregate, searched_letters),
-        "commands": [describe_command_status(component, command) for command in ended],
-    }
-
-
-def is_known_aggregate(report: dict[str, Any]) -> bool:
-    """Return whether a report shows that its id is that of an aggregate of its kind."""
-    evidence = ["view", "running", "waiting", "commands"]
-    # A UUID is matched in any field of a task or a dead letter, so these do not tell its kind.
-    if not isinstance(report["id"], UUID):
-        evidence += ["tasks", "letters"]
-    return any(report[name] for name in evidence)
-
-
-def group_unfinished_commands(report: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
-    """Return the waiting commands of a report by the headings under which they are shown."""
-    waiting = report["waiting"]
-    return {
-        "Waiting commands": [item for item in waiting if item["reason"] != Reason.DATE],
-        "Deadlines and dated commands": [item for item in waiting if item["reason"] == Reason.DATE],
-        "Tasks": report["tasks"],
-    }
+        waiting=[describe_waiting_command(component, row) for row in waiting],
+        waiting_count=wait_list.count(),
+        lock_holders=_describe_lock_holders(database, aggregate, waiting),
+        tasks=[describe_waiting_command(component, row) for row in tasks],
+        has_unsearched_tasks=all_waiting.has_unsearched_tasks(),
+        lacks_task_process=bool(tasks) and not reported.has_live_process(ROLE_TASKS),
+        letters=_read_dead_letters(component, database, aggregate, searched_letters),
+        commands=ended,
+    )
 
 
 def read_view_fields(component: Component, aggregate: AggregateReference) -> dict[str, Any] | None:
@@ -157,7 +220,7 @@ def _read_dead_letters(
     database: Database,
     aggregate: AggregateReference,
     searched_letters: DeadLetterSelection,
-) -> list[dict[str, Any]]:
+) -> list[LetterSummary]:
     selection = restrict_to_aggregate(
         searched_letters, component, str(aggregate.id), aggregate.type
     )

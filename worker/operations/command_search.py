@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 from uuid import UUID
 
@@ -15,16 +16,19 @@ from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import (
     MAX_SEARCHED_ROWS,
     CommandReader,
-    CommandStatus,
+    HistoryRow,
 )
 from persistence.inbox.results import FAILED
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup
+from worker.operations.command_view import CommandView
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
+    describe_recorded_command,
+    describe_waiting_command,
     read_ended_commands,
-    status_of_waiting_command,
+    subject_of,
 )
 
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
@@ -33,7 +37,7 @@ _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.I
 class SearchResult(NamedTuple):
     """The commands and the dead letters that a search has found."""
 
-    commands: list[CommandStatus]
+    commands: list[CommandView]
     letters: list[DeadLetterView]
 
 
@@ -71,10 +75,12 @@ def _search_by_aggregate(
     id_by_type = {aggregate.type: aggregate.id for aggregate in aggregates}
     commands = []
     for row in waiting.due_next(MAX_ITEMS_PER_REPORT_LIST):
-        status = status_of_waiting_command(component, row)
+        command = describe_waiting_command(component, row)
         # A large body is not read, but the wait list tells the id.
-        commands.append(status._replace(aggregate_id=id_by_type.get(status.aggregate_type or "")))
-    commands += read_ended_commands(database, component_name, aggregates)
+        aggregate_id = id_by_type.get(command.aggregate_type or "")
+        subject = subject_of(command.aggregate_type, aggregate_id)
+        commands.append(replace(command, aggregate_id=aggregate_id, subject=subject))
+    commands += read_ended_commands(component, database, aggregates)
     reader = DeadLetterReader(database, component_name)
     recent = select_recent_dead_letters(reader)
     selection = aggregate_lookup.restrict_to_aggregate(recent, component, id_text, aggregate_type)
@@ -92,10 +98,9 @@ def _search_by_text(component: Component, database: Database, id_or_text: str) -
         if not _is_letter_of_similar_id(component, letter, text)
     ]
     waiting = WaitingCommands(database, component_name)
-    commands = [
-        *_search_waiting_commands(component, waiting, text, uuid),
-        *_search_ended_commands(CommandReader(database, component_name), letters, text, uuid),
-    ]
+    commands = list(_search_waiting_commands(component, waiting, text, uuid))
+    for row in _search_ended_commands(CommandReader(database, component_name), letters, text, uuid):
+        commands.append(describe_recorded_command(component, database, row))
     return SearchResult(commands, letters)
 
 
@@ -148,17 +153,17 @@ def _search_dead_letters(
 
 def _search_waiting_commands(
     component: Component, waiting_commands: WaitingCommands, text: str, uuid: UUID | None
-) -> Iterator[CommandStatus]:
+) -> Iterator[CommandView]:
     """Yield the waiting commands that have this correlation id, aggregate id or text."""
     for candidate in waiting_commands.search(text, MAX_ITEMS_PER_REPORT_LIST):
         if text == candidate.command.properties.get("correlation_id"):
-            yield status_of_waiting_command(component, candidate)
+            yield describe_waiting_command(component, candidate)
             continue
         # Read one body at a time, because each may be a megabyte large.
         with_body = waiting_commands.find(candidate.id)
         if with_body is None:
             continue
-        match = status_of_waiting_command(component, with_body)
+        match = describe_waiting_command(component, with_body)
         if uuid:
             # A body can also contain the ids of other aggregates.
             if uuid == match.aggregate_id:
@@ -171,7 +176,7 @@ def _search_waiting_commands(
 
 def _search_ended_commands(
     commands: CommandReader, letters: Sequence[DeadLetterView], text: str, uuid: UUID | None
-) -> list[CommandStatus]:
+) -> list[HistoryRow]:
     """Find finished commands whose outcome contains a text, or that left these dead letters."""
     matches = {}
     for command in commands.search_outcomes(MAX_ITEMS_PER_REPORT_LIST, text, is_id=bool(uuid)):
@@ -181,10 +186,10 @@ def _search_ended_commands(
         failed = commands.find(command_id) if command_id else None
         if failed and failed.state == FAILED:
             matches[failed.id] = failed
-    return sorted(matches.values(), key=lambda command: command.at or 0, reverse=True)
+    return sorted(matches.values(), key=lambda command: command.at, reverse=True)
 
 
-def _outcome_contains_text(command: CommandStatus, text: str) -> bool:
+def _outcome_contains_text(command: HistoryRow, text: str) -> bool:
     """Return whether the command's outcome has the text as correlation id or in its body."""
     outcome = command.outcome
     if outcome is None:

@@ -1,14 +1,15 @@
 """Report the state of a command, or the results of a search if no command has the id."""
 
-from typing import Any
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.inbox.reader import (
     MAX_SEARCHED_ROWS,
+    WAITING,
     CommandReader,
-    CommandStatus,
 )
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
@@ -18,20 +19,105 @@ from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
 from worker.operations import aggregate_lookup
-from worker.operations.aggregate_report import build_aggregate_report, is_known_aggregate
+from worker.operations.aggregate_report import AggregateReport, build_aggregate_report
+from worker.operations.command_json import Json, running_json, status_json
 from worker.operations.command_search import parse_uuid, search_commands, select_recent_dead_letters
+from worker.operations.command_view import CommandView
 from worker.operations.events import describe_message
 from worker.operations.incoming import is_incoming
 from worker.operations.report_items import (
     MAX_ITEMS_PER_REPORT_LIST,
-    describe_command_status,
-    status_of_waiting_command,
+    LetterSummary,
+    describe_recorded_command,
+    describe_waiting_command,
     summarize_dead_letter,
 )
 from worker.operations.running_commands import RunningCommands
 from worker.settings import Settings
 
-INCOMING_EXPLANATION = "It was sent in a transaction, and no consumer has taken it yet."
+
+@dataclass(frozen=True)
+class CommandReport:
+    """The command with an id, or the results of a search. The field names are keys of the JSON.
+
+    Attributes:
+        command: The command as it is recorded. Its keys stand at the top level of the JSON.
+        running: The same command, if a process reports that its handler is slow or has timed out.
+        is_incoming: Whether it was sent in a transaction, and has not been taken.
+        unsent_events: Its events in the outbox, as `describe_message` returns them.
+        dead_letters: Its dead letters, or those that the search has found.
+        commands: The commands that the search has found.
+        aggregates: A report on each aggregate that has the searched id.
+    """
+
+    command: CommandView
+    running: CommandView | None = None
+    is_incoming: bool = False
+    unsent_events: Sequence[Json] = ()
+    dead_letters: Sequence[LetterSummary] = ()
+    commands: Sequence[CommandView] = ()
+    aggregates: Sequence[AggregateReport] = ()
+
+    @property
+    def is_command_known(self) -> bool:
+        return bool(self.command.at or self.running or self.is_incoming)
+
+    @property
+    def has_search_results(self) -> bool:
+        has_matches = self.aggregates or self.commands or self.dead_letters
+        return bool(has_matches) and not self.is_command_known
+
+    @property
+    def is_unfinished(self) -> bool:
+        is_waiting = self.command.wait or self.command.state == WAITING
+        return bool(is_waiting or self.running or self.is_incoming)
+
+    @property
+    def current(self) -> CommandView:
+        """The command in its present state, which the inbox may not know."""
+        if self.running and not self.command.at:
+            return self.running
+        if self.running and self.running.is_running:
+            return replace(self.command, state=self.running.state, summary=self.running.summary)
+        if self.is_incoming:
+            summary = "It was sent in a transaction, and no consumer has taken it yet."
+            return replace(self.command, state="not taken yet", summary=summary)
+        return self.command
+
+    @property
+    def other_commands(self) -> list[CommandView]:
+        """Those of `commands` that no aggregate's report lists."""
+        lists = [(*each.waiting, *each.tasks, *each.commands) for each in self.aggregates]
+        listed_ids = {command.id for commands in lists for command in commands}
+        return [command for command in self.commands if command.id not in listed_ids]
+
+    @property
+    def other_letters(self) -> list[LetterSummary]:
+        """Those of `dead_letters` that no aggregate's report lists."""
+        listed = [letter for each in self.aggregates for letter in each.letters]
+        return [letter for letter in self.dead_letters if letter not in listed]
+
+    @property
+    def audit_parameters(self) -> dict[str, object]:
+        """The ids of the commands and aggregates whose content it shows."""
+        parameters: dict[str, object] = {}
+        if command_ids := [each.id for each in (self.command, *self.commands) if each.at]:
+            parameters["commands"] = command_ids
+        if self.aggregates:
+            parameters["aggregate"] = str(self.aggregates[0].id)
+        if len(self.aggregates) == 1:
+            parameters["aggregate_type"] = self.aggregates[0].type
+        return parameters
+
+    def to_json(self) -> Json:
+        return status_json(self.command) | {
+            "running": self.running and running_json(self.running),
+            "is_incoming": self.is_incoming,
+            "unsent_events": self.unsent_events,
+            "dead_letters": self.dead_letters,
+            "commands": [status_json(each) for each in self.commands],
+            "aggregates": [each.to_json() for each in self.aggregates],
+        }
 
 
 def build_command_status_report(
@@ -39,7 +125,7 @@ def build_command_status_report(
     read_database: Database,
     id_or_text: str,
     aggregate_type: str | None = None,
-) -> dict[str, Any]:
+) -> CommandReport:
     """Report the `state` of the command with this id, with its outcome, events and dead letters.
 
     If there is no such command, the argument is taken for an aggregate id, a correlation id or any
@@ -54,49 +140,50 @@ def build_command_status_report(
         report = look_up_command(component, read_database, id_or_text)
     else:
         report = _empty_report(component, id_or_text)
-    if report["at"] or report["running"] or report["is_incoming"] or report["dead_letters"]:
+    if report.is_command_known or report.dead_letters:
         return report
 
     commands, letters = search_commands(component, read_database, id_or_text, aggregate_type)
-    return report | {
-        "commands": [describe_command_status(component, command) for command in commands],
-        "dead_letters": [summarize_dead_letter(letter) for letter in letters],
-        "aggregates": _report_aggregates(component, read_database, id_or_text, aggregate_type),
-    }
+    return replace(
+        report,
+        commands=commands,
+        dead_letters=[summarize_dead_letter(letter) for letter in letters],
+        aggregates=_report_aggregates(component, read_database, id_or_text, aggregate_type),
+    )
 
 
-def look_up_command(component: Component, database: Database, id_text: str) -> dict[str, Any]:
+def look_up_command(component: Component, database: Database, id_text: str) -> CommandReport:
     """Report the command with this id, without searching the content of any message."""
     report = _empty_report(component, id_text)
     command_id = parse_uuid(id_text)
     if command_id is None:
         return report
 
-    component_name = component.settings.component_name
-    commands = CommandReader(database, component_name)
-    letters = DeadLetterReader(database, component_name).newest(
-        DeadLetterSelection(command=command_id), MAX_ITEMS_PER_REPORT_LIST
-    )
-    report["dead_letters"] = [summarize_dead_letter(letter) for letter in letters]
-    command = commands.find(command_id)
-    if command:
+    scope = database, component.settings.component_name
+    selection = DeadLetterSelection(command=command_id)
+    letters = DeadLetterReader(*scope).newest(selection, MAX_ITEMS_PER_REPORT_LIST)
+    command = report.command
+    events = []
+    if row := CommandReader(*scope).find(command_id):
         cause = {CAUSATION_HEADER: str(command_id)}
-        events = find_unsent_events(database, component_name, cause, MAX_ITEMS_PER_REPORT_LIST)
-        report["unsent_events"] = [describe_message(event) for event in events]
-        if waiting := WaitingCommands(database, component_name).find(command_id):
-            command = status_of_waiting_command(component, waiting)
+        events = find_unsent_events(*scope, cause, MAX_ITEMS_PER_REPORT_LIST)
+        if waiting := WaitingCommands(*scope).find(command_id):
+            command = describe_waiting_command(component, waiting)
+        else:
+            command = describe_recorded_command(component, database, row)
     elif letters and letters[0].kind == SENDER_NOT_ALLOWED_ERROR_CODE:
         # The inbox does not record a command that its sender was not allowed to send.
-        command = CommandStatus(command_id, FAILED, letters[0].died_at, attempt=1)
+        command = CommandView(id=command_id, state=FAILED, at=letters[0].died_at, attempt=1)
 
     # The last report of a process that has exited still names the command after it has ended.
-    if command is None or command.waiting:
-        report["running"] = RunningCommands(database, component_name).find(command_id)
-    if command:
-        report |= describe_command_status(component, command)
-    else:
-        report["is_incoming"] = is_incoming(component, database, command_id)
-    return report
+    may_be_running = command.wait or not command.at
+    return CommandReport(
+        command,
+        running=RunningCommands(*scope).find(command_id) if may_be_running else None,
+        is_incoming=not command.at and is_incoming(component, database, command_id),
+        unsent_events=[describe_message(event) for event in events],
+        dead_letters=[summarize_dead_letter(letter) for letter in letters],
+    )
 
 
 def explain_unknown_command_id(settings: Settings) -> str:
@@ -114,49 +201,13 @@ def explain_unknown_command_id(settings: Settings) -> str:
     return explanation
 
 
-def unreported_matches(report: dict[str, Any]) -> dict[str, list[dict[str, Any]]]:
-    """Return the `commands` and `dead_letters` of a search that its aggregates do not list."""
-    listed_ids = {
-        item["id"]
-        for aggregate in report["aggregates"]
-        for section in ("waiting", "tasks", "commands", "letters")
-        for item in aggregate[section]
-    }
-    return {
-        section: [item for item in report[section] if item["id"] not in listed_ids]
-        for section in ("commands", "dead_letters")
-    }
-
-
-def audit_parameters(report: dict[str, Any]) -> dict[str, Any]:
-    """Return the ids of the commands and aggregates whose content a report shows."""
-    parameters: dict[str, Any] = {}
-    if command_ids := [item["id"] for item in (report, *report["commands"]) if item["at"]]:
-        parameters["commands"] = command_ids
-    aggregates = report["aggregates"]
-    if aggregates:
-        parameters["aggregate"] = str(aggregates[0]["id"])
-    if len(aggregates) == 1:
-        parameters["aggregate_type"] = aggregates[0]["type"]
-    return parameters
-
-
-def _empty_report(component: Component, text: str) -> dict[str, Any]:
-    unknown_command = CommandStatus(_searched_id(component, text))
-    return {
-        **describe_command_status(component, unknown_command),
-        "running": None,
-        "is_incoming": False,
-        "unsent_events": [],
-        "dead_letters": [],
-        "commands": [],
-        "aggregates": [],
-    }
+def _empty_report(component: Component, text: str) -> CommandReport:
+    return CommandReport(CommandView(id=_searched_id(component, text)))
 
 
 def _report_aggregates(
     component: Component, database: Database, text: str, aggregate_type: str | None
-) -> list[dict[str, Any]]:
+) -> list[AggregateReport]:
     """Return a report on each known aggregate that has this id."""
     reader = DeadLetterReader(database, component.settings.component_name)
     recent_letters = select_recent_dead_letters(reader)
@@ -164,7 +215,7 @@ def _report_aggregates(
         build_aggregate_report(component, database, aggregate, recent_letters)
         for aggregate in aggregate_lookup.possible_aggregates(component, text, aggregate_type)
     ]
-    return [report for report in reports if is_known_aggregate(report)]
+    return [report for report in reports if report.is_known]
 
 
 def _searched_id(component: Component, text: str) -> str:

@@ -17,7 +17,7 @@ from schemas.builtin import BUILTIN_SCHEMAS
 from schemas.outlines import field_names_of_schema, outline_of_schema
 from worker.component import Component
 from worker.definition.task_handler import derive_task_schemas
-from worker.operations.waiting import describe_waiting_command
+from worker.operations.report_items import describe_waiting_command
 from worker.processing.headers import read_schema_version
 from worker.processing.incoming import CORRELATION_ID_HEADER, DATABASE_SENDER
 from worker.processing.matching import Matcher, choose_version
@@ -76,7 +76,6 @@ def count_commands_by_aggregate(
     # The inbox lacks the subjects of the commands that an older release has stored.
     for batch in waiting.batches([each for each in command_ids if each not in subjects]):
         for row in waiting.find_many(batch):
-            command = describe_waiting_command(component, row)
-            if command["aggregate_id"] is not None:
-                counts[Subject(command["aggregate_type"], str(command["aggregate_id"]))] += 1
+            if subject := describe_waiting_command(component, row).subject:
+                counts[subject] += 1
     return counts

@@ -4,131 +4,43 @@ It reads only by indexes. The result has the content of messages, so the caller 
 writes the audit log.
 """
 
-import json
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import UTC, datetime
-from enum import StrEnum
-from typing import Any
 from uuid import UUID
 
 from domain.ids import AggregateId
-from domain.messages import CommandAccepted
 from persistence.aggregates.reference import (
     AGGREGATE_ID_HEADER,
     AGGREGATE_TYPE_HEADER,
     AGGREGATE_VERSION_HEADER,
     AggregateReference,
 )
-from persistence.config.masking import mask_secrets
-from persistence.dead_letters.reader import DeadLetterReader
-from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject, subject_of_event
-from persistence.inbox.history import HistoryReader, HistoryRow
-from persistence.inbox.reader import CommandStatus
-from persistence.inbox.results import APPLIED, FAILED, REJECTED
+from persistence.inbox.history import HistoryReader
+from persistence.inbox.reader import WAITING, HistoryRow
 from persistence.outbox.reader import find_unsent_events
 from persistence.stored_messages import OutgoingMessage
-from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt
-from persistence.waiting.reader import WaitingCommands, WaitingCommandView
+from persistence.waiting.reader import WaitingCommands
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import (
     NEW_AGGREGATE_VERSION_HEADER,
-    message_from_stored_command,
-    select_correlation_headers,
 )
 from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
-from worker.operations.events import summarise_event_body
-from worker.operations.report_items import is_task_type, status_of_waiting_command
+from worker.operations.command_json import Json, entry_json
+from worker.operations.command_view import CommandView
+from worker.operations.report_items import (
+    describe_recorded_command,
+    describe_waiting_command,
+    subject_of,
+)
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.units import format_utc_time
 
 DEFAULT_HISTORY_LIMIT = 100
 MAX_DEPTH = 4  # A command may schedule its successor for ever.
-
-
-class EntryKind(StrEnum):
-    """The kind of an entry in a timeline."""
-
-    COMMAND = "command"
-    TASK = "task"
-    FOREIGN_EVENT = "foreign event"
-    SCHEDULE_RUN = "schedule run"
-
-
-@dataclass(frozen=True)
-class HistoryEvent:
-    """An event that a command has saved. The field names are keys of the JSON output."""
-
-    type: str
-    event_id: str
-    aggregate_type: str
-    aggregate_id: str
-    version: int
-    body: dict[str, Any] | None
-    is_waiting: bool  # in the outbox
-
-    def summarise(self) -> list[tuple[str, str]]:
-        """Return the name and the text of each field that is specific to this event."""
-        headers = {
-            AGGREGATE_TYPE_HEADER: self.aggregate_type,
-            AGGREGATE_ID_HEADER: self.aggregate_id,
-        }
-        return summarise_event_body(self.body, headers)
-
-
-@dataclass(frozen=True, kw_only=True)
-class HistoryEntry:
-    """One command or task of a timeline. The field names are keys of the JSON output.
-
-    Attributes:
-        id: The `command_id`.
-        type: Its type. None if an older release has not kept it.
-        kind: What it is.
-        state: `applied`, `rejected` or `failed`; or its `WaitState`, such as `planned`.
-        summary: What became of it, or what it waits for. It never quotes a message.
-        at: When it ended, or began to wait.
-        due_at: The time of its next attempt, if it has one.
-        attempt: The number of the attempt that ended it, or that it waits for.
-        failed_at: The times of its first and its latest failed attempts.
-        error: The error of its last failed attempt.
-        reason: The code and the reason of a rejection.
-        events: The events that it has saved.
-        dead_letter: The id of its dead letter, if that is still stored.
-        aggregate_type: The kind of its own aggregate, which a follow-up need not share.
-        aggregate_id: The id of that aggregate, as text.
-        cause_id: For a follow-up, the command that has caused it.
-        exchange: For a foreign event, where it was published.
-        routing_key: Its routing key there.
-        schedule: For a run of a schedule, the name of that schedule.
-        headers: Its headers that `CORRELATION_HEADERS` names, such as `user-id`.
-        depth: How many of its causes stand above it in the timeline, up to `MAX_DEPTH`.
-    """
-
-    id: UUID
-    type: str | None
-    kind: EntryKind
-    state: str
-    summary: str = ""
-    at: datetime
-    due_at: datetime | None = None
-    attempt: int
-    failed_at: Sequence[datetime] = ()
-    error: str | None = None
-    reason: str | None = None
-    events: Sequence[HistoryEvent] = ()
-    dead_letter: int | None = None
-    aggregate_type: str | None
-    aggregate_id: str | None
-    cause_id: UUID | None
-    exchange: str | None
-    routing_key: str | None
-    schedule: str | None
-    headers: Mapping[str, str | int] = field(default_factory=dict)
-    depth: int = 0
 
 
 @dataclass(frozen=True)
@@ -144,7 +56,7 @@ class History:
 
     type: str | None
     id: AggregateId | None
-    entries: list[HistoryEntry]
+    entries: list[CommandView]
     notes: list[str] = field(default_factory=list)
 
     @property
@@ -154,10 +66,12 @@ class History:
             return {"commands": [str(entry.id) for entry in self.entries]}
         return {"aggregate": str(self.id), "aggregate_type": self.type}
 
-    def is_own(self, item: HistoryEntry | HistoryEvent) -> bool:
-        """Tell whether an entry or an event belongs to no other aggregate than this one."""
-        owner = item.aggregate_type, item.aggregate_id
-        return item.aggregate_id is None or owner == (self.type, str(self.id))
+    @property
+    def subject(self) -> Subject | None:
+        return subject_of(self.type, self.id)
+
+    def to_json(self) -> Json:
+        return vars(self) | {"entries": [entry_json(entry) for entry in self.entries]}
 
 
 class Historian:
@@ -212,11 +126,11 @@ class Historian:
             return History(None, None, _arrange(self._describe(rows, set())), notes)
         return self.of_aggregate(aggregate, including=rows)
 
-    def _aggregate_of(self, entry: HistoryEntry) -> AggregateReference | None:
+    def _aggregate_of(self, entry: CommandView) -> AggregateReference | None:
         """Return the aggregate of an entry, if this release knows its kind."""
-        if entry.aggregate_id is None or entry.aggregate_type is None:
+        if entry.subject is None:
             return None
-        aggregates = possible_aggregates(self._component, entry.aggregate_id, entry.aggregate_type)
+        aggregates = possible_aggregates(self._component, entry.subject.id, entry.subject.type)
         return next(iter(aggregates), None)
 
     def of_aggregate(
@@ -231,7 +145,7 @@ class Historian:
         waiting_ids = {*latest_waiting_ids, *(row.id for row in wait_list[: self._limit])}
         rows = [*ended[: self._limit][::-1], *self._inbox.find(list(waiting_ids)), *including]
         rows, notes = self._with_follow_ups(rows)
-        rows.sort(key=lambda row: (row.command.at, _version_after(row, subject)))
+        rows.sort(key=lambda row: (row.at, _version_after(row, subject)))
 
         if len(wait_list) > self._limit:
             notes.append(f"Only the next {self._limit:,} waiting commands are shown.")
@@ -269,8 +183,8 @@ class Historian:
 
     def _explain_older_releases(self, ended: list[HistoryRow], subject: Subject) -> Iterator[str]:
         last_time = self._inbox.last_time_without_subjects()
-        created_at = [row.command.at for row in ended if 1 in _versions(row, subject)]
-        if last_time and not any(time and time > last_time for time in created_at):
+        created_at = [row.at for row in ended if 1 in _versions(row, subject)]
+        if last_time and not any(time > last_time for time in created_at):
             yield (
                 f"This history may be incomplete: until {format_utc_time(last_time)} UTC, an older"
                 " release has recorded commands without their aggregates."
@@ -281,128 +195,19 @@ class Historian:
                 " Some of its tasks may be missing."
             )
 
-    def _describe(self, rows: Sequence[HistoryRow], unsent_ids: set[str]) -> list[HistoryEntry]:
-        waiting_ids = [row.id for row in rows if row.command.state == "waiting"]
+    def _describe(self, rows: Sequence[HistoryRow], unsent_ids: set[str]) -> list[CommandView]:
+        database, _ = self._scope
+        waiting_ids = [row.id for row in rows if row.state == WAITING]
         waiting = {view.id: view for view in self._waiting.find_many(waiting_ids)}
         entries = []
         for row in rows:
-            if row.command.outcome:
-                entries.append(self._describe_ended(row, row.command.outcome, unsent_ids))
+            if row.outcome:
+                entry = describe_recorded_command(self._component, database, row, unsent_ids)
+                entries.append(entry)
             elif row.id in waiting:
-                entries.append(self._describe_waiting(row, waiting[row.id]))
+                entry = describe_waiting_command(self._component, waiting[row.id])
+                entries.append(replace(entry, subject=row.subject or entry.subject))
         return entries
-
-    def _describe_ended(
-        self, row: HistoryRow, outcome: OutgoingMessage, unsent_ids: set[str]
-    ) -> HistoryEntry:
-        command = row.command
-        report = {} if row.events else json.loads(outcome.body)  # such as `CommandRejected`
-        command = command._replace(type=command.type or report.get("command_type"))
-        entry = replace(
-            self._begin_entry(command, row.subject),
-            failed_at=_parse_times(row.details.failed_at),
-            error=row.details.error and mask_secrets(row.details.error),
-            events=describe_events(row.events, unsent_ids),
-            headers=self._correlation_headers(outcome.headers),
-        )
-        if command.state == REJECTED:
-            return replace(entry, reason=mask_secrets(f"{report['code']}: {report['reason']}"))
-        if command.state == FAILED:
-            return self._describe_failure(entry, report)
-        return replace(entry, summary=_summarize_success(entry, outcome))
-
-    def _describe_failure(self, entry: HistoryEntry, report: dict[str, Any]) -> HistoryEntry:
-        letters = DeadLetterReader(*self._scope).newest(DeadLetterSelection(command=entry.id), 1)
-        return replace(
-            entry,
-            summary=f"became a dead letter of the kind {report['code']}",
-            error=entry.error or mask_secrets(letters[0].reason if letters else report["reason"]),
-            dead_letter=letters[0].id if letters else None,
-        )
-
-    def _describe_waiting(self, row: HistoryRow, view: WaitingCommandView) -> HistoryEntry:
-        command = status_of_waiting_command(self._component, view)
-        assert command.waiting is not None
-        message = message_from_stored_command(view.command)
-        subject = row.subject
-        if subject is None and command.aggregate_type and command.aggregate_id is not None:
-            subject = Subject(command.aggregate_type, str(command.aggregate_id))
-        return replace(
-            self._begin_entry(command, subject),
-            state=view.wait_state,
-            summary=command.waiting["explanation"],
-            due_at=None if view.is_running else view.due_at,
-            failed_at=_parse_times(decode_attempt(message.headers, view.attempt).history),
-            error=view.error or message.headers.get(EARLIER_ERROR_HEADER),
-            headers=self._correlation_headers(message.headers),
-        )
-
-    def _correlation_headers(self, headers: dict[str, Any]) -> dict[str, str | int]:
-        return select_correlation_headers(headers, self._component.settings.correlation_headers)
-
-    def _begin_entry(self, command: CommandStatus, subject: Subject | None) -> HistoryEntry:
-        assert isinstance(command.id, UUID)
-        assert command.at is not None
-        return HistoryEntry(
-            id=command.id,
-            type=command.type,
-            kind=self._kind_of(command),
-            state=command.state,
-            at=command.at,
-            attempt=command.attempt or 1,
-            aggregate_type=subject.type if subject else None,
-            aggregate_id=subject.id if subject else None,
-            cause_id=command.cause_id,
-            exchange=command.exchange,
-            routing_key=command.routing_key,
-            schedule=command.schedule,
-        )
-
-    def _kind_of(self, command: CommandStatus) -> EntryKind:
-        if is_task_type(self._component, command.type):
-            return EntryKind.TASK
-        if command.exchange is not None:
-            return EntryKind.FOREIGN_EVENT
-        return EntryKind.SCHEDULE_RUN if command.schedule else EntryKind.COMMAND
-
-
-def describe_events(
-    messages: Sequence[OutgoingMessage], unsent_ids: set[str]
-) -> list[HistoryEvent]:
-    """Describe each event once, although it may have a message for each published version."""
-    events = {}
-    for message in messages:
-        events[message.message_id] = HistoryEvent(
-            type=message.type,
-            event_id=message.message_id,
-            aggregate_type=message.headers[AGGREGATE_TYPE_HEADER],
-            aggregate_id=message.headers[AGGREGATE_ID_HEADER],
-            version=message.headers[AGGREGATE_VERSION_HEADER],
-            body=json.loads(message.body),
-            is_waiting=message.message_id in unsent_ids,
-        )
-    return list(events.values())
-
-
-def describe_attempts(entry: HistoryEntry) -> str:
-    """Return a phrase with the attempts of an entry; an empty one if none has failed."""
-    is_repeated_task = entry.kind is EntryKind.TASK and entry.attempt > 1
-    if not (is_repeated_task or (entry.error and entry.attempt > 1)):
-        return ""
-    has_ended = entry.state in (APPLIED, REJECTED, FAILED)
-    count = f"{entry.attempt} attempts" if has_ended else f"attempt {entry.attempt}"
-    # The first and the latest times are kept, and a replay begins them again.
-    times = [format_utc_time(time) for time in entry.failed_at]
-    if len(times) > 1:
-        return f"{count}; failures from {times[0]} to {times[-1]}"
-    return f"{count}; failed at {times[0]}" if times else count
-
-
-def _summarize_success(entry: HistoryEntry, outcome: OutgoingMessage) -> str:
-    if entry.kind is EntryKind.TASK:
-        return "succeeded"
-    is_unchanged = outcome.type == CommandAccepted.__name__ and not entry.events
-    return "had nothing to do" if is_unchanged and not entry.schedule else ""
 
 
 def _versions(row: HistoryRow, subject: Subject) -> list[int]:
@@ -415,22 +220,15 @@ def _version_after(row: HistoryRow, subject: Subject) -> tuple[float, bool]:
     """Return the sort key among the commands of one batch, which share their time."""
     if versions := _versions(row, subject):
         return max(versions), False
-    headers = row.command.outcome.headers if row.command.outcome else {}
+    headers = row.outcome.headers if row.outcome else {}
     return headers.get(NEW_AGGREGATE_VERSION_HEADER, float("inf")), True
 
 
-def _parse_times(texts: Sequence[str]) -> list[datetime]:
-    try:
-        return [datetime.fromisoformat(text).astimezone(UTC) for text in texts]
-    except ValueError:  # An exported dead letter can have been edited.
-        return []
-
-
-def _arrange(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+def _arrange(entries: Sequence[CommandView]) -> list[CommandView]:
     """Sort the entries by their due time or end, and put each follow-up under its cause."""
     known_ids = {entry.id for entry in entries}
-    by_cause: dict[UUID | None, list[HistoryEntry]] = defaultdict(list)
-    for entry in sorted(entries, key=lambda entry: entry.due_at or entry.at):
+    by_cause: dict[UUID | str | None, list[CommandView]] = defaultdict(list)
+    for entry in sorted(entries, key=lambda entry: entry.due_at or entry.at or 0):
         by_cause[entry.cause_id if entry.cause_id in known_ids else None].append(entry)
     arranged = []
     pending = by_cause[None][::-1]

@@ -1,79 +1,217 @@
-"""Describe the commands and dead letters that reports and search results list."""
+"""Builds the commands and dead letters that lists, reports and timelines show."""
 
-from collections.abc import Sequence
-from typing import Any
+import json
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+from typing import TypedDict
+from uuid import UUID
 
-from persistence.aggregates.reference import AggregateReference
+from domain.ids import AggregateId
+from domain.messages import CommandAccepted, RunSchedule
+from persistence.aggregates.reference import (
+    AGGREGATE_ID_HEADER,
+    AGGREGATE_TYPE_HEADER,
+    AGGREGATE_VERSION_HEADER,
+    AggregateReference,
+)
+from persistence.config.masking import mask_secrets
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
 from persistence.inbox.history import HistoryReader
-from persistence.inbox.reader import CommandStatus
+from persistence.inbox.reader import HistoryRow
+from persistence.inbox.results import FAILED, REJECTED
+from persistence.stored_messages import OutgoingMessage
+from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt
+from persistence.waiting.kinds import FromSchedule
 from persistence.waiting.reader import WaitingCommandView
+from worker.amqp.wire import message_from_stored_command, select_correlation_headers
 from worker.component import Component
 from worker.operations import aggregate_lookup
+from worker.operations.command_view import CommandView, EntryKind, HistoryEvent
 from worker.operations.events import describe_message
+from worker.operations.foreign_events import event_origin_fields
 from worker.operations.letters import cause_of_dead_letter
-from worker.operations.waiting import describe_waiting_command
+from worker.operations.mentions import only_aggregate_named_by_task
+from worker.operations.waiting import explain_wait
+from worker.processing.inspection import (
+    aggregate_id_in_body,
+    aggregate_of_message_type,
+    inspect_message,
+)
 
 # The maximum length of each list in a report: dead letters, events, commands.
 MAX_ITEMS_PER_REPORT_LIST = 50
-# The fields of a listed dead letter.
-LISTED_DEAD_LETTER_FIELDS = (
-    "id",
-    "died_at",
-    "kind",
-    "reason",
-    "type",
-)
 
 
-def summarize_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
-    """Return the fields that a list shows of a dead letter."""
-    summary = {name: getattr(letter, name) for name in LISTED_DEAD_LETTER_FIELDS}
-    return summary | {"cause_id": cause_of_dead_letter(letter)}
+class LetterSummary(TypedDict):
+    """The fields that a list shows of a dead letter. They are keys of the JSON output."""
+
+    id: int
+    died_at: datetime
+    kind: str
+    reason: str
+    type: str | None
+    cause_id: UUID | None
 
 
-def status_of_waiting_command(component: Component, row: WaitingCommandView) -> CommandStatus:
-    """Return the status of a waiting command, with its type and the reason why it waits."""
-    described = describe_waiting_command(component, row)
-    return CommandStatus(
-        row.id,
-        "waiting",
-        row.since,
-        row.attempt,
-        aggregate_id=described["aggregate_id"],
-        aggregate_type=described["aggregate_type"],
-        cause_id=described["cause_id"],
-        schedule=described["schedule"],
-        planned_at=described["planned_at"],
-        exchange=described["exchange"],
-        routing_key=described["routing_key"],
-        waiting=described,
-        type=described["type"],
+def summarize_dead_letter(letter: DeadLetterView) -> LetterSummary:
+    return LetterSummary(
+        id=letter.id,
+        died_at=letter.died_at,
+        kind=letter.kind,
+        reason=letter.reason,
+        type=letter.type,
+        cause_id=cause_of_dead_letter(letter),
     )
 
 
-def describe_command_status(component: Component, command: CommandStatus) -> dict[str, Any]:
-    """Return a command's state and outcome as a dict for display."""
-    outcome = describe_message(command.outcome) if command.outcome else None
-    aggregate_id = command.aggregate_id
-    if isinstance(aggregate_id, str) and command.aggregate_type:
-        # The inbox has every id as text, but an integer id is a number in JSON.
-        known = aggregate_lookup.possible_aggregates(
-            component, aggregate_id, command.aggregate_type
+def describe_waiting_command(component: Component, row: WaitingCommandView) -> CommandView:
+    """Describe a waiting command, with its type, aggregate and origin."""
+    settings = component.settings
+    message = message_from_stored_command(row.command)
+    decoded = inspect_message(component, message).command
+    aggregate = aggregate_of_message_type(component, message)
+    aggregate_type = aggregate.name if aggregate else None
+    aggregate_id = aggregate_id_in_body(component, message)  # None if a list has omitted the body
+    if row.is_task and (named := only_aggregate_named_by_task(component, row.command)):
+        aggregate_type, aggregate_id = named.type, named.id
+    schedule = message.origin.name if isinstance(message.origin, FromSchedule) else None
+    event_origin = event_origin_fields(message)
+    attempt = decode_attempt(message.headers, row.attempt)
+    number = attempt.counted_attempts
+    # A task is limited by a period, and not by a number of attempts.
+    of_maximum = f"{number} of {max(number, settings.max_attempts)}"
+    return CommandView(
+        id=row.id,
+        state=row.wait_state,
+        summary=explain_wait(row),
+        type=message.type,
+        kind=_kind_of(component, message.type, event_origin["exchange"], schedule),
+        at=row.since,
+        attempt=row.attempt,
+        aggregate_type=aggregate_type,
+        aggregate_id=aggregate_id,
+        subject=subject_of(aggregate_type, aggregate_id),
+        cause_id=message.cause_id,
+        schedule=schedule,
+        planned_at=decoded.planned_at if isinstance(decoded, RunSchedule) else None,
+        exchange=event_origin["exchange"],
+        routing_key=event_origin["routing_key"],
+        headers=select_correlation_headers(message.headers, settings.correlation_headers),
+        failed_at=_parse_times(attempt.history),
+        error=row.error,
+        other_error=message.headers.get(EARLIER_ERROR_HEADER),
+        wait=row,
+        next_attempt=str(row.attempt) if row.is_task else of_maximum,
+        is_internal=message.is_internal,
+    )
+
+
+def describe_recorded_command(
+    component: Component, database: Database, row: HistoryRow, unsent_ids: Collection[str] = ()
+) -> CommandView:
+    """Describe a command by its row in the inbox. `unsent_ids` are the events in the outbox."""
+    command = CommandView(id=row.id, state=row.state, at=row.at, attempt=row.attempt)
+    if row.outcome is None:
+        return command
+    details = row.details
+    report = {} if row.events else json.loads(row.outcome.body)  # such as `CommandRejected`
+    reported_type = report.get("command_type")
+    correlation_headers = component.settings.correlation_headers
+    command = replace(
+        command,
+        type=row.type,
+        reported_type=reported_type,
+        kind=_kind_of(component, row.type or reported_type, details.exchange, details.schedule),
+        aggregate_type=row.aggregate_type,
+        aggregate_id=_typed_aggregate_id(component, row),
+        subject=row.subject,
+        cause_id=details.cause_id,
+        schedule=details.schedule,
+        planned_at=details.planned_at,
+        exchange=details.exchange,
+        routing_key=details.routing_key,
+        headers=select_correlation_headers(row.outcome.headers, correlation_headers),
+        failed_at=_parse_times(details.failed_at),
+        error=details.error,
+        outcome=describe_message(row.outcome),
+        events=describe_events(row.events, unsent_ids),
+    )
+    if row.state == REJECTED:
+        return replace(command, reason=mask_secrets(f"{report['code']}: {report['reason']}"))
+    if row.state == FAILED:
+        reader = DeadLetterReader(database, component.settings.component_name)
+        letters = reader.newest(DeadLetterSelection(command=row.id), 1)
+        return replace(
+            command,
+            summary=f"became a dead letter of the kind {report['code']}",
+            other_error=letters[0].reason if letters else report["reason"],
+            dead_letter=letters[0].id if letters else None,
         )
-        if known and isinstance(known[0].id, int):
-            aggregate_id = known[0].id
-    return {
-        **command._asdict(),
-        "outcome": outcome,
-        "aggregate_id": aggregate_id,
-        "is_task": is_task_type(component, command.type),
-    }
+    return replace(command, summary=_summarize_success(command, row.outcome))
 
 
-def is_task_type(component: Component, message_type: str | None) -> bool:
+def read_ended_commands(
+    component: Component, database: Database, aggregates: Sequence[AggregateReference]
+) -> list[CommandView]:
+    """Return the latest ended commands and tasks of these aggregates, the newest first."""
+    reader = HistoryReader(database, component.settings.component_name)
+    rows = []
+    for aggregate in aggregates:
+        subject = Subject(aggregate.type, str(aggregate.id))
+        rows += reader.ended_commands(subject, MAX_ITEMS_PER_REPORT_LIST)
+    rows.sort(key=lambda row: row.at, reverse=True)
+    latest = rows[:MAX_ITEMS_PER_REPORT_LIST]
+    return [describe_recorded_command(component, database, row) for row in latest]
+
+
+def describe_events(
+    messages: Sequence[OutgoingMessage], unsent_ids: Collection[str]
+) -> list[HistoryEvent]:
+    """Describe each event once, although it may have a message for each published version."""
+    events = {}
+    for message in messages:
+        events[message.message_id] = HistoryEvent(
+            type=message.type,
+            event_id=message.message_id,
+            aggregate_type=message.headers[AGGREGATE_TYPE_HEADER],
+            aggregate_id=message.headers[AGGREGATE_ID_HEADER],
+            version=message.headers[AGGREGATE_VERSION_HEADER],
+            body=json.loads(message.body),
+            is_waiting=message.message_id in unsent_ids,
+        )
+    return list(events.values())
+
+
+def subject_of(aggregate_type: str | None, aggregate_id: AggregateId | None) -> Subject | None:
+    if aggregate_type is None or aggregate_id is None:
+        return None
+    return Subject(aggregate_type, str(aggregate_id))
+
+
+def _typed_aggregate_id(component: Component, row: HistoryRow) -> AggregateId | None:
+    """Return an integer id as a number, as JSON has it. The inbox has every id as text."""
+    if row.aggregate_id is None or not row.aggregate_type:
+        return row.aggregate_id
+    known = aggregate_lookup.possible_aggregates(component, row.aggregate_id, row.aggregate_type)
+    return known[0].id if known and isinstance(known[0].id, int) else row.aggregate_id
+
+
+def _kind_of(
+    component: Component, message_type: str | None, exchange: str | None, schedule: str | None
+) -> EntryKind:
+    if _is_task_type(component, message_type):
+        return EntryKind.TASK
+    if exchange is not None:
+        return EntryKind.FOREIGN_EVENT
+    return EntryKind.SCHEDULE_RUN if schedule else EntryKind.COMMAND
+
+
+def _is_task_type(component: Component, message_type: str | None) -> bool:
     """Tell whether a type is that of a task, even of one that this release has no longer."""
     if message_type in component.handler_by_task_type:
         return True
@@ -81,16 +219,15 @@ def is_task_type(component: Component, message_type: str | None) -> bool:
     return has_task_prefix and not aggregate_lookup.possible_owners(component, message_type)
 
 
-def read_ended_commands(
-    database: Database, component_name: str, aggregates: Sequence[AggregateReference]
-) -> list[CommandStatus]:
-    """Return the latest ended commands and tasks of these aggregates, the newest first."""
-    reader = HistoryReader(database, component_name)
-    commands = []
-    for aggregate in aggregates:
-        subject = Subject(aggregate.type, str(aggregate.id))
-        commands += [
-            row.command for row in reader.ended_commands(subject, MAX_ITEMS_PER_REPORT_LIST)
-        ]
-    commands.sort(key=lambda command: command.at or 0, reverse=True)
-    return commands[:MAX_ITEMS_PER_REPORT_LIST]
+def _summarize_success(command: CommandView, outcome: OutgoingMessage) -> str:
+    if command.kind is EntryKind.TASK:
+        return "succeeded"
+    is_unchanged = outcome.type == CommandAccepted.__name__ and not command.events
+    return "had nothing to do" if is_unchanged and not command.schedule else ""
+
+
+def _parse_times(texts: Sequence[str]) -> list[datetime]:
+    try:
+        return [datetime.fromisoformat(text).astimezone(UTC) for text in texts]
+    except ValueError:  # An exported dead letter can have been edited.
+        return []

@@ -14,7 +14,8 @@ from persistence.aggregates.reference import AGGREGATE_VERSION_HEADER
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.inbox.encoding import subject_of_event
-from persistence.inbox.history import HistoryReader, HistoryRow
+from persistence.inbox.history import HistoryReader
+from persistence.inbox.reader import HistoryRow
 from persistence.inbox.status import read_inbox_time_span
 from persistence.outbox.reader import REPUBLISHED_HEADER, read_outbox_id_range
 from persistence.outbox.routes import (

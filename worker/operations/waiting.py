@@ -1,30 +1,19 @@
-"""Describe and cancel waiting commands, which are stored to be applied later."""
+"""Explain and cancel waiting commands, which are stored to be applied later."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from difflib import get_close_matches
-from typing import Any
 from uuid import UUID
 
 from domain.exceptions import DomainError
-from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
-from persistence.waiting.encoding import decode_attempt
 from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.kinds import FromSchedule, Reason
+from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
-from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.operations.foreign_events import event_origin_fields
-from worker.operations.mentions import only_aggregate_named_by_task
 from worker.processing.builtin import BuiltinHandlers
-from worker.processing.inspection import (
-    aggregate_id_in_body,
-    aggregate_of_message_type,
-    inspect_message,
-)
 from worker.processing.recorder import Recorder
 from worker.runtime.units import format_duration, format_estimate
 
@@ -86,7 +75,7 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
     """Return a phrase that says why a command waits. It never quotes a message or an error."""
     if row.blocked_by:
         return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
-    if row.is_running:
+    if row.wait_state is WaitState.RUNNING:
         return "running in a task process"
     if row.wait_state is WaitState.PAUSED:
         return _PAUSED_TEXT
@@ -111,53 +100,13 @@ def _explain_due_command(seconds: float) -> str:
     return f"overdue by {format_duration(seconds)}, waits for a consumer"
 
 
-def _describe_next_attempt(
-    row: WaitingCommandView, message: ReceivedMessage, max_attempts: int
-) -> str:
-    """Return the number of the next attempt as `MAX_ATTEMPTS` counts it, as in `4 of 5`."""
-    if row.is_task:  # A task is limited by a period, and not by a number of attempts.
-        return str(row.attempt)
-    number = decode_attempt(message.headers, row.attempt).counted_attempts
-    return f"{number} of {max(number, max_attempts)}"
-
-
-def describe_waiting_command(component: Component, row: WaitingCommandView) -> dict[str, Any]:
-    """Return a waiting command as a dict for display, with its type, aggregate and origin."""
-    values = row._asdict()
-    message = message_from_stored_command(values.pop("command"))
-    origin = message.origin
-    command = inspect_message(component, message).command
-    aggregate = aggregate_of_message_type(component, message)
-    run = command if isinstance(command, RunSchedule) else None
-    aggregate_type = aggregate.name if aggregate else None
-    # This is None if a list has omitted the body.
-    aggregate_id = aggregate_id_in_body(component, message)
-    if row.is_task and (named := only_aggregate_named_by_task(component, row.command)):
-        aggregate_type, aggregate_id = named.type, named.id
-    return {
-        "id": row.id,
-        "type": message.type,
-        "aggregate_type": aggregate_type,
-        "aggregate_id": aggregate_id,
-        **values,
-        "explanation": explain_wait(row),
-        "next_attempt": _describe_next_attempt(row, message, component.settings.max_attempts),
-        "cause_id": message.cause_id,
-        "is_internal": message.is_internal,
-        "is_task": row.is_task,
-        "schedule": origin.name if isinstance(origin, FromSchedule) else None,
-        "planned_at": run.planned_at if run else None,
-        **event_origin_fields(message),
-    }
-
-
 def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
     """Return a phrase that says why a waiting command could not be rescheduled or cancelled."""
     if row is None:
         return "is not a waiting command"
     if row.blocked_by:
         return f"is blocked by command {row.blocked_by}"
-    if row.is_running:
+    if row.wait_state is WaitState.RUNNING:
         return "is a task that is running, and was not changed"
     if row.reason == Reason.LOCK:
         return "waits for a lock, and cannot be postponed"

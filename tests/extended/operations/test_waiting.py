@@ -29,7 +29,8 @@ from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
 from worker.operations.actions import OperatorActions
 from worker.operations.replaying import replay_dead_letter
-from worker.operations.waiting import cancel_waiting_command, describe_waiting_command
+from worker.operations.report_items import describe_waiting_command
+from worker.operations.waiting import cancel_waiting_command
 from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
 

@@ -15,8 +15,8 @@ from worker.console.state import ConsoleState
 from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.aggregate_lookup import possible_aggregates
 from worker.operations.aggregate_report import (
+    AggregateReport,
     build_aggregate_report,
-    is_known_aggregate,
     type_to_filter_by,
 )
 from worker.operations.history import Historian, History
@@ -38,9 +38,9 @@ def show_aggregate(request: ConsoleRequest) -> Response:
     if candidates:
         aggregate, report = _report_first_known_aggregate(state, candidates)
         history = historian.of_aggregate(aggregate)
-        return _render_aggregate(request, form | report | {"id": id_text}, aggregate, history)
+        return _render_aggregate(request, form, aggregate, report, history)
     if command_id is None:
-        return request.render("aggregate.html", form | {"history": None})
+        return request.render("aggregate.html", form | {"history": None}, timeline=None)
     return _show_history_of_command(request, form, historian.of_command(command_id))
 
 
@@ -56,14 +56,19 @@ def _show_history_of_command(
     if history.type is None or not request.has_role(ROLE_VIEW_MESSAGE_BODIES):
         request.audit_body_access(**history.audit_parameters)
         redacted = request.redactor.redact_history(history)
-        return request.render("aggregate.html", form | {"history": redacted}, report=None)
+        data = form | {"history": redacted.to_json()}
+        return request.render("aggregate.html", data, timeline=redacted, report=None)
     (aggregate,) = possible_aggregates(state.component, str(history.id), history.type)
     report = build_aggregate_report(state.component, state.read_database, aggregate)
-    return _render_aggregate(request, report | form | {"view": report["view"]}, aggregate, history)
+    return _render_aggregate(request, form, aggregate, report, history)
 
 
 def _render_aggregate(
-    request: ConsoleRequest, data: dict[str, Any], aggregate: AggregateReference, history: History
+    request: ConsoleRequest,
+    form: dict[str, Any],
+    aggregate: AggregateReference,
+    report: AggregateReport,
+    history: History,
 ) -> Response:
     request.audit_body_access(**history.audit_parameters)
     filter_fields = {"aggregate": str(aggregate.id)}
@@ -71,27 +76,29 @@ def _render_aggregate(
         filter_fields["aggregate_type"] = type_filter
     # A task or a dead letter may name the aggregate without belonging to it.
     shown_ids = {each for entry in history.entries for each in (entry.id, entry.dead_letter)}
+    data = form | report.to_json() | {"id": form["id"]}
     return request.render(
         "aggregate.html",
-        data | {"history": history, "events": _list_events(history)},
-        report=data,
-        other_tasks=[task for task in data["tasks"] if task["id"] not in shown_ids],
-        other_letters=[letter for letter in data["letters"] if letter["id"] not in shown_ids],
+        data | {"history": history.to_json(), "events": _list_events(history)},
+        report=report,
+        timeline=history,
+        other_tasks=[task for task in report.tasks if task.id not in shown_ids],
+        other_letters=[letter for letter in report.letters if letter["id"] not in shown_ids],
         filter_fields=filter_fields,
     )
 
 
 def _report_first_known_aggregate(
     state: ConsoleState, candidates: Sequence[AggregateReference]
-) -> tuple[AggregateReference, dict[str, Any]]:
+) -> tuple[AggregateReference, AggregateReport]:
     """Report the first aggregate by type name that exists, or else the first that has commands."""
     reports = []
     for candidate in sorted(candidates, key=lambda candidate: candidate.type):
         report = build_aggregate_report(state.component, state.read_database, candidate)
-        if report["view"] is not None:
+        if report.view is not None:
             return candidate, report
         reports.append((candidate, report))
-    known = (pair for pair in reports if is_known_aggregate(pair[1]))
+    known = (pair for pair in reports if pair[1].is_known)
     return next(known, reports[0])
 
 
@@ -109,6 +116,6 @@ def _list_events(history: History) -> list[dict[str, Any]]:
         }
         for entry in history.entries
         for event in entry.events
-        if history.is_own(event)
+        if event.subject == history.subject
     ]
     return sorted(events, key=itemgetter("version"), reverse=True)[:MAX_ITEMS_PER_REPORT_LIST]

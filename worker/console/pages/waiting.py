@@ -1,6 +1,5 @@
 """The page of waiting commands, and the handlers that reschedule or cancel them."""
 
-from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta
@@ -12,18 +11,22 @@ import click
 from starlette.responses import Response
 
 from persistence.processes.reports import list_processes
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.counts import total_by_state
+from persistence.waiting.groups import WaitingCommandGroup
+from persistence.waiting.reader import WaitingCommands, WaitingCommandView
 from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
+from worker.operations.command_json import waiting_json
+from worker.operations.command_view import CommandView
+from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
 from worker.operations.task_control import list_task_types, old_process_warning
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.operations.waiting import (
     OMITTED_PLANNED_NOTICE,
-    describe_waiting_command,
     explain_failed_cancel_or_reschedule,
     explain_group_wait,
     suggest_command_types,
@@ -58,32 +61,31 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     shown_at = state.read_database.now()
     listed = replace(waiting, planned=_parse_planned_field(request))
     rows = listed.due_next(COMMANDS_PER_PAGE, skip=offset)
-    commands = [describe_waiting_command(state.component, row) for row in rows]
     # The page shows no bodies, but an error message may quote one.
-    ids_with_error = [str(command["id"]) for command in commands if command["error"]]
-    request.audit_body_access(commands=ids_with_error)
-    commands = [_row_with_redacted_error(request, command) for command in commands]
+    request.audit_body_access(commands=[str(row.id) for row in rows if row.error])
+    commands = [_describe_for_user(request, row) for row in rows]
     causes = waiting.causes()
     is_partial = listed.may_omit_planned()
     listed_causes = [each for each in causes if listed.planned in (None, bool(each.planned))]
     # From these, the heading, the states and the table of tasks add up.
-    counts_by_task_type = waiting.count_by_state()
-    counts = sum(counts_by_task_type.values(), Counter[WaitState]())
+    state_counts = waiting.count_by_state()
+    counts = total_by_state(state_counts)
     scope = state.read_database, state.component_name
     tasks = [request.redactor.redact_task_status(each) for each in read_task_status(*scope)]
     task_types = list_task_types(state.component, state.read_database, tasks)
     is_steered = any(each.status.paused_at or each.rate_limit for each in task_types)
     data = {
-        "commands": request.sort_rows(commands, SORTABLE_COLUMNS),
+        "commands": request.sort_rows([*map(waiting_json, commands)], SORTABLE_COLUMNS),
         "causes": [
-            _row_with_redacted_error(
-                request, {**cause._asdict(), "explanation": explain_group_wait(cause)}
-            )
-            for cause in listed_causes[:MAX_WAIT_CAUSES_LISTED]
+            _describe_cause(request, cause) for cause in listed_causes[:MAX_WAIT_CAUSES_LISTED]
         ],
         "count": counts.total(),
         "states": {state: counts[state] for state in WaitState},
-        "task_states": {name: dict(each) for name, each in counts_by_task_type.items() if name},
+        "task_states": {
+            name: total_by_state(each for each in state_counts if each.task_type == name)
+            for name in dict.fromkeys(each.task_type for each in state_counts)
+            if name
+        },
         "failed": sum(cause.failed for cause in causes),
         "planned": sum(cause.planned for cause in causes),
         "is_estimate": is_partial or any(cause.is_estimate for cause in causes),
@@ -96,6 +98,7 @@ def list_waiting_commands(request: ConsoleRequest) -> Response:
     return request.render(
         "waiting.html",
         data,
+        command_by_id={command.id: command for command in commands},
         next=next_offset,
         only_failed=only_failed,
         shows_planned=listed.planned,
@@ -112,9 +115,15 @@ def _parse_planned_field(request: ConsoleRequest) -> bool | None:
     return planned if request.wants_json else bool(planned)
 
 
-def _row_with_redacted_error(request: ConsoleRequest, row: dict[str, Any]) -> dict[str, Any]:
-    """Return a copy of a table row with its `error` redacted for the user."""
-    return {**row, "error": request.redactor.redact_reason(row["error"]) or None}
+def _describe_for_user(request: ConsoleRequest, row: WaitingCommandView) -> CommandView:
+    redactor = request.redactor
+    command = redactor.redact_command(describe_waiting_command(request.app_state.component, row))
+    return replace(command, error=redactor.redact_reason(row.error) or None)
+
+
+def _describe_cause(request: ConsoleRequest, cause: WaitingCommandGroup) -> dict[str, Any]:
+    error = request.redactor.redact_reason(cause.error) or None
+    return cause._asdict() | {"error": error, "explanation": explain_group_wait(cause)}
 
 
 def make_commands_due_now(request: ConsoleRequest) -> Response:
