@@ -1,12 +1,9 @@
 """Reads the JSON of another system's events into dataclasses, leniently."""
 
 import dataclasses
-import decimal
 import enum
 import typing
-from datetime import date, datetime
 from typing import Any, Generic, TypeVar, get_args, get_origin
-from uuid import UUID
 
 from marshmallow import EXCLUDE, ValidationError, missing
 
@@ -23,16 +20,11 @@ from schemas.codec import invalid_content_error
 from schemas.envelope import Envelope
 from schemas.fields.base import Field
 from schemas.fields.containers import List
-from schemas.fields.foreign_times import ForeignDate, ForeignTimestamp
 from schemas.fields.foreign_values import (
-    ForeignBoolean,
-    ForeignDecimal,
+    AMBIGUOUS,
     ForeignEnum,
-    ForeignFloat,
-    ForeignInteger,
     ForeignLiteral,
     ForeignMapping,
-    ForeignUuid,
     to_object_if_empty,
 )
 from schemas.fields.parts import (
@@ -43,26 +35,14 @@ from schemas.fields.parts import (
     field_values_are_hashable,
     make_schema_class,
 )
-from schemas.fields.text import Text
-from schemas.json_body import AMBIGUOUS, parse_foreign_json_body
+from schemas.fields.scalar_types import SCALAR_TYPE_NAMES, SCALAR_TYPES
+from schemas.json_body import parse_foreign_json_body
 
 EventT = TypeVar("EventT")
 
-
-_FIELD_CLASS_BY_TYPE: dict[Any, type[Field[Any]]] = {
-    str: Text,
-    int: ForeignInteger,
-    float: ForeignFloat,
-    decimal.Decimal: ForeignDecimal,
-    bool: ForeignBoolean,
-    date: ForeignDate,
-    datetime: ForeignTimestamp,
-    UUID: ForeignUuid,
-}
 _SUPPORTED_TYPES_HINT = (
-    f"use {', '.join(scalar.__name__ for scalar in _FIELD_CLASS_BY_TYPE)}, an Enum, a Literal, a"
-    " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or omit"
-    " a field that you do not need"
+    f"use {SCALAR_TYPE_NAMES}, an Enum, a Literal, a dataclass, tuple[X, ...], list[X], set[X],"
+    " frozenset[X], dict[str, X] or X | None, or omit a field that you do not need"
 )
 
 _EnclosingClasses = tuple[type[Any], ...]
@@ -223,8 +203,8 @@ def _field_for_type(annotation: ParsedAnnotation, enclosing: _EnclosingClasses) 
     if get_origin(annotation.type) is not None:
         return _field_for_container(annotation.type, enclosing, options)
     if isinstance(annotation.type, type):
-        if annotation.type in _FIELD_CLASS_BY_TYPE:
-            return _FIELD_CLASS_BY_TYPE[annotation.type](**options)
+        if annotation.type in SCALAR_TYPES:
+            return SCALAR_TYPES[annotation.type].foreign(**options)
         if issubclass(annotation.type, enum.Enum):
             return ForeignEnum(annotation.type, **options)
         if dataclasses.is_dataclass(annotation.type):

@@ -12,6 +12,7 @@ from uuid import UUID
 import orjson
 
 from schemas.errors import Undecodable, json_nested_too_deeply_error
+from schemas.fields.foreign_values import AMBIGUOUS
 from schemas.fields.json_numbers import parse_json_float, parse_json_float_keeping_digits
 
 # Explanations for bodies in other formats, by their first bytes. The first match is used. No JSON
@@ -32,9 +33,6 @@ _PROBLEM_BY_BODY_PREFIX: dict[bytes | tuple[bytes, ...], str] = {
     b"{'": "is not JSON: it has single quotes, as Python writes objects",
 }
 _JSON_TYPE_NAMES = {list: "array", str: "text (encoded twice?)", bool: "boolean", NoneType: "null"}
-
-# In a foreign event, this stands for the values of a name that occurs twice in one object.
-AMBIGUOUS = object()
 
 
 def to_compact_json(content: dict[str, Any]) -> str:

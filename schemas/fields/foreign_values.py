@@ -20,10 +20,11 @@ from schemas.fields.json_numbers import (
 )
 from schemas.fields.numbers import Boolean, Float, Integer
 from schemas.fields.text import Uuid
-from schemas.json_body import AMBIGUOUS
 
 # On each side of the point. Without a limit, the few bytes of 1E+999999999 would fill the memory.
 MAX_FOREIGN_DECIMAL_DIGITS = 1000
+# In a foreign event, this stands for the values of a name that occurs twice in one object.
+AMBIGUOUS = object()
 
 _MAX_CHOICES_IN_ERROR = 10
 _JSON_TYPE_BY_CHOICE_TYPE: dict[type, str] = {str: "string", int: "integer", bool: "boolean"}

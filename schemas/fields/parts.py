@@ -7,7 +7,6 @@ import decimal
 import enum
 import typing
 from copy import copy
-from datetime import date, datetime
 from typing import Any, ClassVar, TypeVar, get_args, get_origin
 from uuid import UUID
 
@@ -26,8 +25,8 @@ from domain.messages import Command, Event
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set
 from schemas.fields.fast_schema import FastSchema
-from schemas.fields.numbers import Boolean, Decimal, Float, Integer
-from schemas.fields.text import Date, Enum, Literal, Text, Timestamp, Uuid
+from schemas.fields.scalar_types import SCALAR_TYPE_NAMES, SCALAR_TYPES
+from schemas.fields.text import Enum, Literal
 
 S = TypeVar("S", bound="FastSchema")
 
@@ -101,16 +100,6 @@ class Nested(Field[Any]):
 
 
 _STANDARD_FIELD_NAMES = frozenset({*Command.__dataclass_fields__, *Event.__dataclass_fields__})
-_FIELD_CLASS_BY_TYPE: dict[Any, type[Field[Any]]] = {
-    str: Text,
-    int: Integer,
-    float: Float,
-    decimal.Decimal: Decimal,
-    bool: Boolean,
-    date: Date,
-    datetime: Timestamp,
-    UUID: Uuid,
-}
 _EXAMPLE_ANNOTATION_BY_CONTAINER: dict[type[Any], str] = {
     tuple: "tuple[int, ...]",
     list: "list[int]",
@@ -234,8 +223,8 @@ def _field_with_limits(annotation: ParsedAnnotation, options: dict[str, Any]) ->
     arguments = get_args(annotation.type)
     if annotation.type is decimal.Decimal and not {"digits", "places"} <= options.keys():
         raise TypeError("say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance")
-    if annotation.type in _FIELD_CLASS_BY_TYPE:
-        return _FIELD_CLASS_BY_TYPE[annotation.type](**options)
+    if annotation.type in SCALAR_TYPES:
+        return SCALAR_TYPES[annotation.type].own(**options)
     if origin is typing.Literal:
         return Literal(arguments, **options)
     if (origin or annotation.type) in _EXAMPLE_ANNOTATION_BY_CONTAINER:
@@ -246,9 +235,8 @@ def _field_with_limits(annotation: ParsedAnnotation, options: dict[str, Any]) ->
         return Nested(
             make_schema_class(PartSchema, annotation.type, part=annotation.type), **options
         )
-    scalar_types = ", ".join(scalar.__name__ for scalar in _FIELD_CLASS_BY_TYPE)
     raise TypeError(
-        f"use {scalar_types}, an Enum or a Literal of texts, a"
+        f"use {SCALAR_TYPE_NAMES}, an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field"
     )
