@@ -3,11 +3,9 @@
 import re
 from collections.abc import Collection
 from dataclasses import fields
-from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
 from typing import Any, Literal, get_args, get_origin
-from uuid import UUID
 
 import sqlalchemy as sa
 
@@ -17,28 +15,12 @@ from domain.introspection.annotations import (
     qualified_class_name,
     resolve_field_annotation,
 )
-from persistence.columns import (
-    Choice,
-    ExactDecimal,
-    FiniteFloat,
-    LiteralText,
-    Timestamp,
-    ValueObject,
-    metadata,
-)
+from persistence.columns import Choice, ExactDecimal, LiteralText, ValueObject, metadata
 from persistence.columns.decimals import MAX_DECIMAL_DIGITS
+from persistence.columns.scalar_types import SCALAR_TYPES
 from persistence.columns.scalars import exact_text_type
 from persistence.engine.errors import MappingError
 
-_COLUMN_TYPE_BY_FIELD_TYPE: dict[Any, Any] = {
-    str: sa.Text,
-    int: sa.BigInteger,
-    float: FiniteFloat,
-    bool: sa.Boolean,
-    date: sa.Date,
-    datetime: Timestamp,
-    UUID: sa.Uuid,
-}
 _unclaimed_table_names: set[str] = set()
 
 
@@ -112,6 +94,8 @@ def _column_for_field(name: str, kind: ParsedAnnotation) -> sa.Column[Any]:
         column_type = Choice(kind.type)
     elif get_origin(kind.type) is Literal:
         column_type = LiteralText(get_args(kind.type))
+    elif kind.type in SCALAR_TYPES:
+        column_type = SCALAR_TYPES[kind.type].column
     else:
-        column_type = _COLUMN_TYPE_BY_FIELD_TYPE.get(kind.type) or ValueObject(kind.type)
+        column_type = ValueObject(kind.type)
     return sa.Column(name, column_type, nullable=kind.is_optional, primary_key=name == "id")

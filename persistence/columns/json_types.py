@@ -1,14 +1,9 @@
 """Builds the JSON converter for each Python type that a value object may contain."""
 
 import enum
-import math
-import re
-from collections.abc import Callable
 from dataclasses import fields, is_dataclass
-from datetime import date, datetime
-from decimal import Decimal, InvalidOperation
+from decimal import Decimal
 from typing import Any, Literal, get_args, get_origin
-from uuid import UUID
 
 from domain.introspection.annotations import (
     ParsedAnnotation,
@@ -17,25 +12,20 @@ from domain.introspection.annotations import (
     qualified_class_name,
     signature,
 )
-from persistence.columns.decimals import DecimalLimits
 from persistence.columns.json_forms import (
     DataclassJsonConverter,
     DictJsonConverter,
     JsonConverter,
     OptionalJsonConverter,
-    PlainJsonConverter,
     ScalarJsonConverter,
     SequenceJsonConverter,
     SetJsonConverter,
-    StoredTypeMismatch,
-    require_stored_json_type,
 )
+from persistence.columns.scalar_types import SCALAR_TYPES, fixed_precision_decimal_converter
 
-_INTEGER_TEXT_PATTERN = re.compile(r"0|-?[1-9][0-9]*")
-_ISO_DATE_STRING_LENGTH = len("2026-01-31")
 _SUPPORTED_TYPES_DESCRIPTION = (
-    "str, int, bool, float, Decimal, UUID, date, datetime, an Enum or a Literal of texts, X | None,"
-    " tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X], or a dataclass of them"
+    f"{', '.join(scalar.__name__ for scalar in SCALAR_TYPES)}, an Enum or a Literal of texts,"
+    " X | None, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X], or a dataclass of them"
 )
 
 
@@ -57,12 +47,14 @@ def _build_json_converter(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -
 
 def _scalar_json_converter(kind: ParsedAnnotation) -> JsonConverter | None:
     if kind.type is Decimal and {"digits", "places"} <= kind.meta.keys():
-        return _fixed_precision_decimal_converter(kind.meta["digits"], kind.meta["places"])
+        return fixed_precision_decimal_converter(kind.meta["digits"], kind.meta["places"])
     if get_origin(kind.type) is Literal:
         return _literal_json_converter(get_args(kind.type))
     if isinstance(kind.type, type) and issubclass(kind.type, enum.Enum):
         return _enum_json_converter(kind.type)
-    return _JSON_CONVERTER_BY_SCALAR_TYPE.get(kind.type) if isinstance(kind.type, type) else None
+    if isinstance(kind.type, type) and kind.type in SCALAR_TYPES:
+        return SCALAR_TYPES[kind.type].json
+    return None
 
 
 def _composite_json_converter(
@@ -130,98 +122,3 @@ def _literal_json_converter(allowed: tuple[Any, ...]) -> JsonConverter | None:
         return text
 
     return ScalarJsonConverter(str, check, check)
-
-
-def _fixed_precision_decimal_converter(digits: int, places: int) -> JsonConverter:
-    declared = f"Meta(digits={digits}, places={places})"
-    if not 0 <= places <= digits:
-        raise TypeError(f"{declared}: places must be between 0 and digits")
-    limits = DecimalLimits(digits, places)
-
-    def write(number: Decimal) -> str:
-        exact = limits.fit(number)
-        if exact is None:
-            raise ValueError(f"a number does not fit {declared}: round it before it is stored")
-        return str(exact)
-
-    def read(stored: Any) -> Decimal:
-        number = _decimal_from_json(stored)
-        if limits.fit(number) is None:
-            raise StoredTypeMismatch(f"the stored number does not fit {declared}")
-        return number
-
-    return ScalarJsonConverter(Decimal, write, read)
-
-
-# A part may have had another type when it was stored. It is read if the conversion is exact.
-
-
-def _str_from_json(stored: Any) -> str:
-    if type(stored) is not int:
-        require_stored_json_type(stored, str, str)
-    return str(stored)
-
-
-def _int_from_json(stored: Any) -> int:
-    if not (type(stored) is str and _INTEGER_TEXT_PATTERN.fullmatch(stored)):
-        require_stored_json_type(stored, int, int)
-    return int(stored)
-
-
-def _bool_from_json(stored: Any) -> bool:
-    require_stored_json_type(stored, bool, bool)
-    return bool(stored)
-
-
-def _decimal_from_json(stored: Any) -> Decimal:
-    if type(stored) is not int:
-        require_stored_json_type(stored, str, Decimal)
-    try:
-        return Decimal(stored)
-    except InvalidOperation:
-        raise StoredTypeMismatch("the stored text is not a number") from None
-
-
-def _datetime_from_json(text: str) -> datetime:
-    if len(text) <= _ISO_DATE_STRING_LENGTH:  # Python would add midnight.
-        raise StoredTypeMismatch("no time is stored, but the class declares datetime")
-    return datetime.fromisoformat(text)
-
-
-def _json_string_converter(
-    python_type: type, to_text: Callable[[Any], str], from_text: Callable[[str], Any]
-) -> JsonConverter:
-    def read(stored: Any) -> Any:
-        require_stored_json_type(stored, str, python_type)
-        return from_text(stored)
-
-    return ScalarJsonConverter(python_type, to_text, read)
-
-
-class _FloatJsonConverter(JsonConverter):
-    """A JSON converter for finite floats. It also accepts an int that a float holds exactly."""
-
-    def write(self, value: Any) -> float:
-        if type(value) not in (float, int):
-            raise TypeError(f"a {type(value).__name__} stands where a float should")
-        number = float(value)
-        if not math.isfinite(number) or number != value:
-            raise ValueError("a number is not finite, or a float cannot hold it exactly")
-        return number
-
-    def read(self, stored: Any) -> float:
-        if type(stored) is not int:
-            require_stored_json_type(stored, float, float)
-        return self.write(stored)
-
-
-_JSON_CONVERTER_BY_SCALAR_TYPE: dict[type, JsonConverter] = {
-    str: PlainJsonConverter(str, str, _str_from_json),
-    int: PlainJsonConverter(int, int, _int_from_json),
-    bool: PlainJsonConverter(bool, bool, _bool_from_json),
-    float: _FloatJsonConverter(),
-    Decimal: ScalarJsonConverter(Decimal, str, _decimal_from_json),
-    UUID: _json_string_converter(UUID, str, UUID),
-    date: _json_string_converter(date, date.isoformat, date.fromisoformat),
-    datetime: _json_string_converter(datetime, datetime.isoformat, _datetime_from_json),
-}
