@@ -7,6 +7,7 @@ memory and not yet settled.
 `recovery.py` decides what follows a failed batch, and this module carries that out.
 """
 
+from math import inf
 from time import monotonic
 from typing import NoReturn
 from uuid import UUID
@@ -25,7 +26,7 @@ from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.headers import read_schema_version
 from worker.processing.processor import BatchResult, IncomingFirst, Processor
 from worker.processing.recovery import DatabaseState, LockPolicy, LongLocks
-from worker.processing.scheduler import Scheduler, SchedulerObserver
+from worker.processing.scheduler import Scheduler
 from worker.runtime.logger import log
 
 # A new command waits for about so long while waiting ones are due.
@@ -41,9 +42,10 @@ class Batcher:
         component: The component whose commands these are.
         processor: Runs the transactions.
         deliveries: The source of new commands.
-        scheduler: The source of waiting commands.
+        scheduler: The source of waiting commands. It learns what each batch has done to wait lists.
         sizer: Chooses the size of batches of new commands. It outlives the subscription.
         locks: The long locks that were met. They outlive the subscription, too.
+        takes_waiting_commands: False if another batcher takes them from the same scheduler.
 
     Attributes:
         batch_for_dry_run: After an outage, the commands that show by a dry run that it is over.
@@ -54,15 +56,18 @@ class Batcher:
         component: Component,
         processor: Processor,
         deliveries: Deliveries,
-        scheduler: Scheduler | SchedulerObserver,
+        scheduler: Scheduler,
         sizer: BatchSizer,
         locks: LongLocks,
+        *,
+        takes_waiting_commands: bool = True,
     ) -> None:
         settings = component.settings
         self._component = component
         self._processor = processor
         self._deliveries = deliveries
         self._scheduler = scheduler
+        self._takes_waiting_commands = takes_waiting_commands
         self._locks = locks
         self._early_end_seconds = EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT * settings.database_deadline
         self._max_seconds_of_failure = settings.batch_seconds
@@ -89,7 +94,7 @@ class Batcher:
         if self._from_waiting or self._queue_has_work(policy):
             return 0.0
         waits = [
-            self._scheduler.seconds_until_work,
+            self._scheduler.seconds_until_work if self._takes_waiting_commands else inf,
             self._deliveries.seconds_until_poll,
             self._blocked_duplicates.seconds_until_retry,
         ]
@@ -150,7 +155,8 @@ class Batcher:
 
     def _choose_pending(self, policy: LockPolicy) -> PendingCommands | None:
         queue_has_work = self._queue_has_work(policy)
-        waiting_has_work = bool(self._from_waiting) or self._scheduler.seconds_until_work == 0
+        may_be_due = self._takes_waiting_commands and self._scheduler.seconds_until_work == 0
+        waiting_has_work = bool(self._from_waiting) or may_be_due
         if not (queue_has_work and waiting_has_work):
             self._waiting_lead_seconds = 0.0  # Time that one source does not need is not saved up.
             if queue_has_work:

@@ -36,7 +36,7 @@ from worker.processing.ownership import remember_keys
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import ActiveConsumerLocks, LongLocks
 from worker.processing.schedule_planner import SchedulePlanner
-from worker.processing.scheduler import Scheduler, SchedulerObserver
+from worker.processing.scheduler import Scheduler
 from worker.processing.translation import EventTranslator
 from worker.runtime.error_records import report_failed_attempt
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
@@ -423,10 +423,14 @@ class Consumer:
     def _new_event_batcher(self, scheduler: Scheduler, intake: Intake) -> Batcher:
         heartbeat = self._pause.keep_alive_if_due
         deliveries = Deliveries(intake, self._translator, self._health.activity, heartbeat)
-        observer = SchedulerObserver(scheduler)
-        sizer = self._event_sizer
         return Batcher(
-            self._component, self._processor, deliveries, observer, sizer, self._known_locks
+            self._component,
+            self._processor,
+            deliveries,
+            scheduler,
+            self._event_sizer,
+            self._known_locks,
+            takes_waiting_commands=False,
         )
 
     def _new_deliveries(self, intake: Intake) -> Deliveries:

@@ -1,14 +1,16 @@
 """Chooses the waiting commands that go into the next batch.
 
-The scheduler keeps only the first row of each line due. If dated rows become due in a list that has
-a line, or many become due, it gives them places at its end. It takes the lists in the order of
-their due times, a few rows from each. When a list has had its turn, its next row is due from that
-moment, so the list goes to the back: all lists that are ready take turns.
+Each waiting command is a row of a table, and the rows of one aggregate are its wait list.
 
-Lists must empty even while new commands keep joining them. So for each command that joins a ready
-list, the scheduler owes that list two rows, which are applied before more is taken from the queue.
-It never owes a list more rows than that has: follow-ups could otherwise refill the list, and the
-queue would wait for a transaction of each of them.
+- Lists take turns. A batch has a few rows from each of the lists that have been due longest. The
+  next row of such a list is due only from then on, so the list goes to the back.
+- A long list must not hide the others. So its rows get *places*, which are numbers that order them,
+  and only the first is due. The rows with a place are the list's *line*. A *dated* row, such as a
+  deadline, gets a place only when it is due and its list has a line or many due rows.
+- Lists must empty even while new commands keep joining them. So for each command that joins a list
+  that is ready to run, the list is *owed* two rows: they are applied before more is taken from the
+  queue. A list is never owed more rows than it has. Follow-ups could otherwise refill it, and the
+  queue would wait for a transaction of each of them.
 """
 
 from collections import Counter
@@ -38,7 +40,7 @@ LOCKED_ROW_RETRY_SECONDS = 1.0
 
 
 class Scheduler:
-    """Selects the stored waiting commands that are due to run. Reads may raise `PersistenceError`.
+    """Selects the waiting commands that are due to run. Reads may raise `PersistenceError`.
 
     It does not decode them: the batch does that, once it has raised their crash counts.
 
@@ -81,7 +83,7 @@ class Scheduler:
         return bool(self._rows_owed) and not self._is_stopped
 
     def begin(self) -> None:
-        """Initialize the numbering of wait list positions before the first batch. Idempotent."""
+        """Make new places follow the stored ones. Only the first call does anything."""
         if not self._has_begun:
             self._commands.continue_places()
             self._has_begun = True
@@ -94,7 +96,7 @@ class Scheduler:
         self._is_stopped = True
 
     def take_due(self, limit: int) -> list[DecodedMessage]:
-        """Return up to `limit` stored commands that are due, in order for each aggregate."""
+        """Return up to `limit` waiting commands that are due, in order for each aggregate."""
         if not self._is_in_charge():
             self._look_at = monotonic() + POLL_INTERVAL_SECONDS
             return []
@@ -125,7 +127,7 @@ class Scheduler:
         return self._load_messages(choose_rows(due, lines, now), limit)
 
     def take_owed(self, limit: int) -> list[DecodedMessage]:
-        """Return the next commands of wait lists that have just grown, to keep them draining."""
+        """Return up to `limit` of the commands that are owed to wait lists that have grown."""
         if not self._is_in_charge():
             self._rows_owed.clear()
             return []
@@ -150,7 +152,7 @@ class Scheduler:
         return self._load_messages(chosen, limit)
 
     def note_result(self, result: BatchResult) -> None:
-        """Update the schedule with the changes that a committed batch made to wait lists."""
+        """Note what a committed batch has changed: what is due next, locked, or owed."""
         if result.next_due_at:
             seconds = (result.next_due_at - self._database.now()).total_seconds()
             self._look_at = min(self._look_at, monotonic() + seconds)
@@ -212,27 +214,6 @@ class Scheduler:
             for each in fitting
             if (message := each.message or messages.get(each.row.id))
         ]
-
-
-class SchedulerObserver:
-    """Takes the scheduler's place in a second batcher, which runs no waiting commands itself.
-
-    The scheduler still learns what that loop's batches have added to the wait lists.
-    """
-
-    seconds_until_work = inf
-    owes_rows = False
-
-    def __init__(self, scheduler: Scheduler) -> None:
-        self.begin = scheduler.begin
-        self.note_result = scheduler.note_result
-        self.stop = scheduler.stop
-
-    def take_due(self, limit: int) -> list[DecodedMessage]:
-        return []
-
-    def take_owed(self, limit: int) -> list[DecodedMessage]:
-        return []
 
 
 def _dated_rows_placed_per_list(list_count: int) -> int:

@@ -24,7 +24,10 @@ from tests.support.failing_batches import (
 from tests.support.messages import create, update
 from tests.support.retrying import LONG_AGO
 from worker.consumer import batcher
-from worker.consumer.pending import BatchSizer
+from worker.consumer.pending import BatchSizer, Deliveries
+from worker.dispatch import noop_heartbeat
+from worker.processing.decoding import CommandDecoder
+from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
 
 
@@ -214,3 +217,29 @@ def test_a_due_date_comes_before_a_new_command_while_the_queue_has_the_turn(harn
     assert harness.tried[0] == [4]
     assert harness.reasons() == []
     assert "new" in [row["value"] for row in rows(harness.component.database, things)]
+
+
+def test_a_second_batcher_leaves_waiting_commands_to_the_first(harness):
+    thing, component = uuid4(), harness.component
+    harness.deliver(create(thing), headers=IN_AN_HOUR)
+    harness.go_on(fine)
+    harness.make_all_due()
+    decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
+    second = batcher.Batcher(
+        component,
+        Processor(component, harness.activity),
+        Deliveries(harness.intake, decoder, harness.activity, noop_heartbeat),
+        harness.scheduler,
+        harness.sizer,
+        harness.locks,
+        takes_waiting_commands=False,
+    )
+    assert second.seconds_until_work > 0
+    assert not second.step()
+
+    harness.deliver(update(thing, "joins"))
+    assert second.step().counts == {"retrying": 1}
+    assert harness.scheduler.owes_rows
+    assert not second.step()
+
+    assert harness.loop.step().counts == {"applied": 2}
