@@ -67,7 +67,7 @@ class Part(NamedTuple):
 
     def earliest(self, row_count: int) -> "Part":
         """Keep so many of its rows, by their due time."""
-        limit = limit_hidden_from_planner("limit").params(limit=row_count)
+        limit = sa.select(sa.literal(row_count)).scalar_subquery()  # hidden from the planner
         return self._replace(limit=limit, order=self.time)
 
     def select(self, *columns: Any) -> sa.Subquery:

@@ -84,7 +84,7 @@ def test_waiting_commands_are_shown_with_their_types_errors_and_blockers(things)
     faulty.apply([read(UPDATE, first)])
     faulty.apply([read(UPDATE, update(thing))])
     for answer in answers(things, thing):
-        assert f"{UPDATE} waits for a retry" in answer
+        assert re.search(f"{UPDATE}(: retrying,)? waits for a retry", answer)
         assert ERROR in answer
         assert answer.count(f"blocked by command {first['command_id'][:8]}") == 1
         assert "waits for its due time" in answer.rpartition("blocked by command")[2]
@@ -119,7 +119,7 @@ def test_tasks_and_their_dead_letters_are_shown_with_their_own_aggregate(
         assert "no such card" in answer
         assert "the provider is down" not in answer
     for answer in answers(hotel.database, 8, aggregates=None):
-        assert "task.Charge waits for a retry" in answer
+        assert re.search("task.Charge(: retrying,)? waits for a retry", answer)
         assert "the provider is down" in answer
         assert "No task process is running" in answer
         assert "no such card" not in answer

@@ -28,6 +28,7 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import read_due
 from tests.support.waiting import wait_for
 from worker.operations.actions import OperatorActions
+from worker.operations.command_json import waiting_json
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.report_items import describe_waiting_command
 from worker.operations.waiting import cancel_waiting_command
@@ -76,7 +77,7 @@ def test_a_waiting_command_is_described(scenario):
     content = create()
     received = scenario.failed(body=content)
     (row,) = scenario.waiting.due_next(10)
-    seen = SimpleNamespace(**describe_waiting_command(scenario.component, row))
+    seen = SimpleNamespace(**waiting_json(describe_waiting_command(scenario.component, row)))
     expected = (received.command_id, CREATE, UUID(content["thing_id"]), 2, 0)
     assert (seen.id, seen.type, seen.aggregate_id, seen.attempt, seen.sent) == expected
     assert seen.error.startswith("RuntimeError: the handler has a bug (at ")
@@ -88,7 +89,7 @@ def test_what_today_s_schemas_cannot_read_is_described_too(scenario):
     with scenario.database.engine.begin() as connection:
         connection.execute(retries.update().values(body=b"{}"))
     (row,) = scenario.waiting.due_next(10)
-    seen = SimpleNamespace(**describe_waiting_command(scenario.component, row))
+    seen = SimpleNamespace(**waiting_json(describe_waiting_command(scenario.component, row)))
     assert (seen.id, seen.aggregate_id) == (received.command_id, None)
 
 
