@@ -1,6 +1,5 @@
 """A task process's report of its recent attempts, in the column `tasks` of its row."""
 
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, fields
 from datetime import UTC, datetime
@@ -12,9 +11,6 @@ from persistence.tables import processes
 
 RECENT_SECONDS = 60
 
-# A number after a colon is the line at which the error was raised.
-_OVERLOAD_PATTERN = re.compile(r"(?<![\w:./-])429\b|too ?many ?requests|rate.?limit|throttl", re.I)
-
 
 @dataclass(frozen=True)
 class AttemptReport:
@@ -23,7 +19,7 @@ class AttemptReport:
     Attributes:
         succeeded: The attempts a second that have succeeded.
         failed: Those that have raised or timed out.
-        overloaded: Those of the failed ones whose error speaks of too many calls.
+        overloaded: Always 0 in this release's reports. Older releases require the key, and set it.
         deferred: Those that have raised `RetryLater`.
         last_success_at: The Unix time of the latest success, however long ago; None without one.
     """
@@ -41,11 +37,6 @@ class AttemptReport:
 
 
 AttemptReports = Mapping[str, AttemptReport]  # by the type of the task
-
-
-def is_overload_error(error: str) -> bool:
-    """Tell whether an error says that the called system gets too many calls."""
-    return bool(_OVERLOAD_PATTERN.search(error))
 
 
 def add_up(reports: Iterable[AttemptReport]) -> AttemptReport:

@@ -1,9 +1,11 @@
 """Helpers for tests of `worker doctor`, and a RabbitMQ that tests may misconfigure."""
 
 import json
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from typing import Any
+from pathlib import Path
+from typing import Any, TypeVar
 from urllib.request import Request, urlopen
 from uuid import uuid4
 
@@ -14,6 +16,8 @@ from tools.rabbitmq import RabbitMQNode
 from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
+from worker.console.pages import status
+from worker.operations import doctor
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import CheckFinding
 from worker.settings import Settings
@@ -23,6 +27,18 @@ _GUEST = "Basic Z3Vlc3Q6Z3Vlc3Q="
 _SOON = {  # milliseconds
     "quorum_tick_interval": 200,  # until the API tells of a queue
     "dead_letter_worker_publisher_confirm_timeout": 200,  # until a full queue is tried again
+}
+_Finding = TypeVar("_Finding", CheckFinding, dict[str, Any])
+
+
+def codes_in(path: Path) -> set[str]:
+    """Return the string literals of a source file that have the form of a finding's code."""
+    return set(re.findall(r'"([a-z]+(?:-[a-z]+)+)"', path.read_text()))
+
+
+DOCTOR_FOLDER = Path(doctor.__file__).parent
+CODES = {
+    code for path in (*DOCTOR_FOLDER.glob("*.py"), Path(status.__file__)) for code in codes_in(path)
 }
 
 
@@ -107,8 +123,25 @@ def declare_by_hand(who: Settings, **options: Any) -> None:
         getattr(connection.channel(), f"{kind}_declare")(durable=True, **options)
 
 
+def with_code(findings: Iterable[_Finding], code: str, *facts: str) -> list[_Finding]:
+    """Return the findings, or their JSON objects, that have this code and state all these facts."""
+    assert code in CODES, f"The doctor has no code {code!r}."
+    selected = []
+    for finding in findings:
+        values = finding if isinstance(finding, dict) else finding.to_dict()
+        text = f"{values['sentence']} {values['way_out']}"
+        if values["code"] == code and all(fact in text for fact in facts):
+            selected.append(finding)
+    return selected
+
+
+def diagnosed(who: Settings, code: str, *facts: str) -> list[CheckFinding]:
+    """Run the doctor, and return its findings that have this code and state all these facts."""
+    return with_code(examine(who).findings, code, *facts)
+
+
 def problems_mentioning(who: Settings, *words: str) -> list[CheckFinding]:
-    """Return the findings that report a problem and contain all these words."""
+    """Return the findings that report any problem with these names."""
     bad = [f for f in examine(who).findings if f.state != "ok"]
     return [f for f in bad if all(word in f"{f.sentence} {f.remedy}" for word in words)]
 

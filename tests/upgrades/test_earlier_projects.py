@@ -15,6 +15,7 @@ import pytest
 
 from tests.support import interpreter, samples
 from tests.support.changing_shop import edit
+from tests.support.doctor import with_code
 from tests.support.foreign import SentCommand
 from tests.support.project import ROOT, environment
 from tests.support.system import System
@@ -114,7 +115,7 @@ class Project:
             report = self.call("doctor", "--json")
         except CalledProcessError as failure:  # No consumer is running.
             report = failure.stdout
-        return [one for one in json.loads(report)["findings"] if "the parts" in one["sentence"]]
+        return with_code(json.loads(report)["findings"], "parts-unrecorded")
 
     def show(self, order_id: str) -> dict[str, Any]:
         return dict(json.loads(self.call("show", "order", order_id)))

@@ -48,7 +48,7 @@ _TEXT_STYLE_BY_FINDING_STATE = {
 }
 
 
-def doctor(declarations_format: str | None) -> None:
+def doctor(declarations_format: str | None, lists_all: bool) -> None:
     """Run the health checks and exit with their status, or print the required RabbitMQ topology."""
     missing_by_format: dict[str, str] = {}
     try:
@@ -69,7 +69,7 @@ def doctor(declarations_format: str | None) -> None:
     if is_json_requested():
         _print_doctor_report_as_json(report, missing_by_format)
     else:
-        _print_doctor_report_as_text(report, missing_by_format)
+        _print_doctor_report_as_text(report, missing_by_format, lists_all=lists_all)
     sys.exit(report.exit_code)
 
 
@@ -117,31 +117,25 @@ def _print_doctor_report_as_json(report: DoctorReport, missing_by_format: dict[s
     click.echo(json_text({"exit_code": report.exit_code, "findings": findings, "missing": missing}))
 
 
-def _print_doctor_report_as_text(report: DoctorReport, missing_by_format: dict[str, str]) -> None:
-    if printing.console.is_terminal:
-        _print_problems(report)
-    else:
-        _print_findings_lines(report.findings)
+def _print_doctor_report_as_text(
+    report: DoctorReport, missing_by_format: dict[str, str], *, lists_all: bool
+) -> None:
+    for finding in report.findings:
+        if finding.state != FINDING_OK and printing.console.is_terminal:
+            print_problem(finding)
+        elif finding.state != FINDING_OK or lists_all:
+            masked = _mask_secrets(finding)
+            _print_line(finding.state, f"{finding.subject:10} {masked.sentence} {masked.remedy}")
+    if report.passed_subjects and not lists_all:
+        _print_line(FINDING_OK, ", ".join(report.passed_subjects))
     click.echo(report.summary)
     for format_name, text in missing_by_format.items():
         click.echo(f"\nMissing, as `doctor --{format_name}` would print it:\n\n{text}", nl=False)
 
 
-def _print_findings_lines(findings: Sequence[CheckFinding]) -> None:
-    """Print the result of each health check as one line of plain text."""
-    for finding in findings:
-        text = " ".join(map(format_with_secrets_masked, (finding.sentence, finding.remedy)))
-        click.echo(f"{finding.state:8} {finding.subject:10} {text}".rstrip())
-
-
-def _print_problems(report: DoctorReport) -> None:
-    """Print each problem as a paragraph, and then the subjects that have none."""
-    for finding in report.findings:
-        if finding.state != FINDING_OK:
-            print_problem(finding)
-    if report.passed_subjects:
-        state = Text(f"{FINDING_OK:8}", _TEXT_STYLE_BY_FINDING_STATE[FINDING_OK])
-        printing.console.print(state, Text(", ".join(report.passed_subjects)))
+def _print_line(state: str, text: str) -> None:
+    label = Text(f"{state:8}", _TEXT_STYLE_BY_FINDING_STATE[state])
+    printing.console.print(label, Text(text.rstrip()), soft_wrap=True)
 
 
 def print_problem(finding: CheckFinding) -> None:

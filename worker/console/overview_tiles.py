@@ -1,6 +1,10 @@
-"""Builds the figures of the overview from a sample. A value that was not measured is `unknown`."""
+"""Builds the figures of the overview from a sample. A value that was not measured is `unknown`.
+
+The colours come from the doctor's findings alone.
+"""
 
 from collections.abc import Mapping, Sequence
+from fnmatch import fnmatchcase
 from typing import Literal, NamedTuple
 
 from persistence.config.project import cli_program_name
@@ -11,15 +15,13 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.states import WaitState
 from worker.component import Component
 from worker.console.samples import MetricsSample
-from worker.operations.doctor.findings import FINDING_WRONG, Topic
+from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG
 from worker.operations.doctor.processes import describe_consumer_states
-from worker.operations.waiting import describe_state, describe_states
+from worker.operations.waiting import describe_states
 from worker.runtime.units import format_duration, format_estimate
 
 UNKNOWN = "unknown"
-MAX_NORMAL_DELAY_SECONDS = 60
 MIN_MENTIONED_DELAY_SECONDS = 5
-MAX_FAILING_COMMANDS_FOR_WARNING = 10  # With more, the tile is red.
 
 _DATABASE_UNREADABLE = "The database cannot be read."
 _BACKLOG_TITLES = (
@@ -28,6 +30,27 @@ _BACKLOG_TITLES = (
     "Retrying or blocked",
     "Dead letters",
 )
+
+_STALL_CODES = ("handler-hangs", "consumer-*", "takeover-pending")
+_STANDSTILL_CODES = (*_STALL_CODES, "no-consumer", "queue-missing", "broker-unavailable")
+# The codes of the doctor's problems that colour each tile. `*` stands for any text.
+CODES_BY_TITLE = {
+    "Commands per second": (*_STANDSTILL_CODES, "commands-failing"),
+    "Oldest unsent event": ("events-late",),
+    "Retrying or blocked": ("commands-overdue", "commands-failing", "commands-locked"),
+    "Dead letters": ("dead-letters", "dead-letter-cause"),
+    "Tasks": ("*task*",),
+    "Subscribed events": ("*subscription*", "*binding*", "only-*"),
+    "Database": ("database-*", "schema-*", "migration-missing", "incoming-late"),
+    "Broker": ("broker-*", "queue-missing", "exchange-missing", "command-queue-unchecked"),
+    "Consumers": (
+        *_STANDSTILL_CODES,
+        "command-queue-unchecked",
+        "several-active-consumers",
+        "slow-handlers",
+    ),
+    "Relay": ("no-relay", "relay-blocked"),
+}
 
 Colour = Literal["", "good", "warm", "bad"]  # CSS classes: neutral, green, amber and red.
 Findings = Sequence[Mapping[str, str]]  # as the user may see them
@@ -39,8 +62,8 @@ class Tile(NamedTuple):
     title: str
     value: str
     detail: str = ""
-    colour: Colour = ""
     page: str = ""
+    colour: Colour = ""
 
 
 class Figures(NamedTuple):
@@ -58,15 +81,12 @@ def build_unknown_figures() -> Figures:
     )
 
 
-def build_figures(
-    sample: MetricsSample, problems: Mapping[Topic, Findings], component: Component
-) -> Figures:
-    """Build the figures for a recent sample, and for its findings of each topic."""
+def build_figures(sample: MetricsSample, findings: Findings, component: Component) -> Figures:
+    """Build the figures for a recent sample, and for its findings."""
     work = sample.work
-    is_stalled = bool(problems[Topic.STALLED_CONSUMER])
     if work:
         tiles = [
-            _rate_tile(sample.rates, is_stalled),
+            _rate_tile(sample.rates),
             _outbox_tile(work),
             _waiting_tile(work, sample.oldest_waiting),
             _dead_letter_tile(work),
@@ -74,14 +94,34 @@ def build_figures(
     else:
         tiles = [Tile(title, UNKNOWN, _DATABASE_UNREADABLE) for title in _BACKLOG_TITLES]
     if component.handler_by_task or (work and work.tasks):
-        tiles.append(_task_tile(work, problems[Topic.TASKS]))
+        tiles.append(_task_tile(work))
     if component.definition.subscriptions:
-        tiles.append(_subscription_tile(sample, problems[Topic.SUBSCRIPTIONS]))
-    servers = [_database_tile(sample), _broker_tile(sample, is_stalled)]
-    return Figures(tiles, [*servers, _consumer_tile(sample, is_stalled), _relay_tile(work)])
+        tiles.append(_subscription_tile(sample, findings))
+    broker = _broker_tile(sample, is_stalled=bool(_select_problems(findings, _STALL_CODES)))
+    services = [_database_tile(sample), broker, _consumer_tile(sample), _relay_tile(work)]
+    return Figures(
+        tiles=[_add_colour(tile, findings) for tile in tiles],
+        services=[_add_colour(tile, findings) for tile in services],
+    )
 
 
-def _rate_tile(rates: Mapping[str, float], is_stalled: bool) -> Tile:
+def _add_colour(tile: Tile, findings: Findings) -> Tile:
+    """Colour a tile by its worst problem. Without one, only an unknown value is not green."""
+    # An aborted check may have missed a problem of any tile.
+    problems = _select_problems(findings, (*CODES_BY_TITLE[tile.title], "checks-aborted"))
+    if any(problem["state"] == FINDING_WRONG for problem in problems):
+        return tile._replace(colour="bad")
+    if problems:
+        return tile._replace(colour="warm")
+    return tile if tile.value == UNKNOWN else tile._replace(colour="good")
+
+
+def _select_problems(findings: Findings, codes: Sequence[str]) -> Findings:
+    problems = (finding for finding in findings if finding["state"] != FINDING_OK)
+    return [each for each in problems if any(fnmatchcase(each["code"], code) for code in codes)]
+
+
+def _rate_tile(rates: Mapping[str, float]) -> Tile:
     applied, rejected, failed, retrying = (
         rates.get(result, 0.0) for result in ("applied", "rejected", "failed", "retrying")
     )
@@ -90,16 +130,14 @@ def _rate_tile(rates: Mapping[str, float], is_stalled: bool) -> Tile:
         f" retrying {retrying:.1f}. Tasks and deadlines count only when they end."
     )
     total = sum(rate for result, rate in rates.items() if result != "scheduled")
-    colour: Colour = "bad" if is_stalled or retrying > applied + 1 else ""
-    return Tile("Commands per second", f"{total:.1f}", detail, colour)
+    return Tile("Commands per second", f"{total:.1f}", detail)
 
 
 def _outbox_tile(work: WorkStatus) -> Tile:
     age = work.oldest_event
     value = "none" if age is None else format_duration(max(0.0, age))
-    colour = _colour(is_bad=(age or 0) >= MAX_NORMAL_DELAY_SECONDS)
     detail = f"Messages in the outbox: {_format_count(work.outbox)}."
-    return Tile("Oldest unsent event", value, detail, colour)
+    return Tile("Oldest unsent event", value, detail)
 
 
 def _waiting_tile(work: WorkStatus, oldest_seconds: float | None) -> Tile:
@@ -107,18 +145,13 @@ def _waiting_tile(work: WorkStatus, oldest_seconds: float | None) -> Tile:
     if oldest_seconds is not None:
         sentences.append(f"Longest wait: {format_duration(oldest_seconds)}.")
     overdue_seconds = work.overdue or 0
-    is_overdue = overdue_seconds >= MAX_NORMAL_DELAY_SECONDS
     if overdue_seconds >= MIN_MENTIONED_DELAY_SECONDS:
         sentences.append(f"A command is overdue by {format_duration(overdue_seconds)}.")
     if states := describe_states(work.commands, is_estimate=work.is_estimate):
         sentences.append(f"Waiting commands: {states}.")
     sentences.append("Tasks are not counted.")
-    colour = _colour(
-        is_bad=is_overdue or work.failing > MAX_FAILING_COMMANDS_FOR_WARNING,
-        is_warning=bool(work.failing or work.locked),
-    )
     count = _format_count(work.commands[WaitState.RETRYING] + work.commands[WaitState.BLOCKED])
-    return Tile("Retrying or blocked", count, " ".join(sentences), colour, "/waiting")
+    return Tile("Retrying or blocked", count, " ".join(sentences), "/waiting")
 
 
 def _dead_letter_tile(work: WorkStatus) -> Tile:
@@ -128,34 +161,26 @@ def _dead_letter_tile(work: WorkStatus) -> Tile:
         sentences.append(f"Newest: {format_duration(work.newest_dead_letter)} ago.")
     if total > work.alerting:
         sentences.append(f"On hold or cancelled: {total - work.alerting:,}.")
-    colour = _colour(is_bad=bool(work.new_letters), is_warning=bool(work.alerting))
-    return Tile("Dead letters", _format_count(total), " ".join(sentences), colour, "/groups")
+    return Tile("Dead letters", _format_count(total), " ".join(sentences), "/groups")
 
 
-def _task_tile(work: WorkStatus | None, problems: Findings) -> Tile:
+def _task_tile(work: WorkStatus | None) -> Tile:
     if work is None:
         return Tile("Tasks", UNKNOWN, _DATABASE_UNREADABLE)
     counts = work.tasks_by_state
-    failing = sum(status.failing for status in work.tasks)
-    is_late = any((status.overdue or 0) >= MAX_NORMAL_DELAY_SECONDS for status in work.tasks)
-    is_paused = any(status.paused_at for status in work.tasks)
-    colour = _colour(is_bad=bool(problems), is_warning=bool(failing) or is_late or is_paused)
-    states = [WaitState.DUE, WaitState.RUNNING, WaitState.RETRYING, WaitState.PLANNED]
-    if is_paused:
-        states.append(WaitState.PAUSED)
     is_estimate = any(status.is_estimate for status in work.tasks)
-    detail = ", ".join(describe_state(counts, state, is_estimate=is_estimate) for state in states)
+    detail = describe_states(counts, is_estimate=is_estimate)
     total = counts.total()
     value = format_estimate(total, is_estimate=True) if is_estimate else _format_count(total)
-    return Tile("Tasks", value, detail, colour, "/waiting#tasks")
+    return Tile("Tasks", value, detail, "/waiting#tasks")
 
 
 def _database_tile(sample: MetricsSample) -> Tile:
     if sample.is_database_slow:
-        return Tile("Database", "slow", sample.database_error or "", "warm", "/doctor")
+        return Tile("Database", "slow", sample.database_error or "", "/doctor")
     if sample.database_error:
-        return Tile("Database", "unavailable", sample.database_error, "bad")
-    return Tile("Database", "connected", _describe_incoming(sample.work), "good")
+        return Tile("Database", "unavailable", sample.database_error)
+    return Tile("Database", "connected", _describe_incoming(sample.work))
 
 
 def _describe_incoming(work: WorkStatus | None) -> str:
@@ -169,13 +194,13 @@ def _describe_incoming(work: WorkStatus | None) -> str:
 
 def _broker_tile(sample: MetricsSample, is_stalled: bool) -> Tile:
     if sample.broker_error:
-        return Tile("Broker", "unavailable", sample.broker_error, "bad")
+        return Tile("Broker", "unavailable", sample.broker_error)
     if sample.queued is None:
         detail = "The command queue is missing or inaccessible."
-        return Tile("Broker", "connected", detail, "warm", "/doctor")
+        return Tile("Broker", "connected", detail, "/doctor")
     unacknowledged = _describe_unacknowledged(sample, is_stalled)
     detail = f"Ready: {sample.queued:,}. Unacknowledged: {unacknowledged}."
-    return Tile("Broker", "connected", detail, "good")
+    return Tile("Broker", "connected", detail)
 
 
 def _describe_unacknowledged(sample: MetricsSample, is_stalled: bool) -> str:
@@ -192,21 +217,18 @@ def _describe_unacknowledged(sample: MetricsSample, is_stalled: bool) -> str:
     return "0"
 
 
-def _subscription_tile(sample: MetricsSample, problems: Findings) -> Tile:
+def _subscription_tile(sample: MetricsSample, findings: Findings) -> Tile:
+    title = "Subscribed events"
     if sample.queued_events is None:
-        tile = Tile("Subscribed events", UNKNOWN, "The queue cannot be read.", "", "/doctor")
+        value, detail = UNKNOWN, "The queue cannot be read."
     else:
-        count = f"{sample.queued_events:,}"
-        tile = Tile(
-            "Subscribed events", count, "Events that are ready in the queue.", "good", "/doctor"
-        )
-    if not problems:
-        return tile
-    is_wrong = any(problem["state"] == FINDING_WRONG for problem in problems)
-    return tile._replace(detail=problems[0]["sentence"], colour="bad" if is_wrong else "warm")
+        value, detail = f"{sample.queued_events:,}", "Events that are ready in the queue."
+    if problems := _select_problems(findings, CODES_BY_TITLE[title]):
+        detail = problems[0]["sentence"]
+    return Tile(title, value, detail, "/doctor")
 
 
-def _consumer_tile(sample: MetricsSample, is_stalled: bool) -> Tile:
+def _consumer_tile(sample: MetricsSample) -> Tile:
     if sample.work is None:
         return Tile("Consumers", UNKNOWN, _DATABASE_UNREADABLE)
     consumers = _running_processes(sample.work, "consumer")
@@ -221,28 +243,27 @@ def _consumer_tile(sample: MetricsSample, is_stalled: bool) -> Tile:
         detail = describe_consumer_states(consumers)
     else:
         detail = "" if count else _how_to_start()
-    colour = _colour(is_bad=is_stalled or not sample.consumers, is_warning=bool(troubled))
-    return Tile("Consumers", str(count), detail, colour, "/processes")
+    return Tile("Consumers", str(count), detail, "/processes")
 
 
 def _relay_tile(work: WorkStatus | None) -> Tile:
     if work is None:
         return Tile("Relay", UNKNOWN, _DATABASE_UNREADABLE)
     if blocked := work.blocked_relays:
-        return Tile("Relay", "blocked", _describe_trouble(blocked), "bad", "/processes")
+        return Tile("Relay", "blocked", _describe_trouble(blocked), "/processes")
     troubled = [
         each for each in _running_processes(work, "relay") if each.is_active and each.trouble
     ]
-    if work.relay_works and troubled:
-        return Tile("Relay", "running", _describe_trouble(troubled), "warm", "/processes")
     if work.relay_works:
-        return Tile("Relay", "running", "", "good", "/processes")
-    return Tile("Relay", "not running", _how_to_start(), "bad", "/processes")
+        return Tile("Relay", "running", _describe_trouble(troubled), "/processes")
+    return Tile("Relay", "not running", _how_to_start(), "/processes")
 
 
 def _describe_trouble(processes: list[ProcessStatus]) -> str:
     """Name the first process's problem, and all the processes that have it."""
     troubles = [(process.name, process.trouble.label) for process in processes if process.trouble]
+    if not troubles:
+        return ""
     first_trouble = troubles[0][1]
     names = [name for name, trouble in troubles if trouble == first_trouble]
     return f"{', '.join(names)}: {first_trouble}"
@@ -252,12 +273,6 @@ def _running_processes(work: WorkStatus, role: str) -> list[ProcessStatus]:
     return [
         each for each in work.processes if each.role == role and each.state is not ProcessState.GONE
     ]
-
-
-def _colour(*, is_bad: bool, is_warning: bool = False) -> Colour:
-    if is_bad:
-        return "bad"
-    return "warm" if is_warning else "good"
 
 
 def _format_count(count: int) -> str:

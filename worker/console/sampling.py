@@ -10,10 +10,7 @@ from persistence.engine.errors import PersistenceError
 from worker.component import Component
 from worker.console.probes import BrokerProbe, DatabaseProbe
 from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample, SampleHistory
-from worker.operations.doctor.findings import (
-    PROCESSES_CHECK_SUBJECT,
-    CheckFinding,
-)
+from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding
 from worker.operations.doctor.processes import check_readiness_endpoints
 from worker.operations.doctor.report import DoctorReport
 from worker.settings import Settings

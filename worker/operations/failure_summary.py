@@ -22,6 +22,11 @@ def first_line_of_error(error: str) -> str:
     return next(filter(None, lines), "")
 
 
+def error_on_one_line(error: str) -> str:
+    """Return a whole error on one line, without secrets and without a final full stop."""
+    return " ".join(_LINE_BREAK.sub(" ", mask_secrets(error)).split()).rstrip(".")
+
+
 def describe_failing_commands(
     count_by_type: Mapping[str, int],
     blocked: int,

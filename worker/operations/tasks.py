@@ -18,6 +18,7 @@ from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter
 from worker.runtime.units import format_count_with_noun
 
+NO_TASK_PROCESS_NOTICE = "No task process is running."
 REPLAYED_TASK_NOTICE = (
     "This is a task: its work may have been done before. It runs again with the same command_id."
 )
@@ -76,7 +77,7 @@ def why_tasks_cannot_run(
         if task_type in types:
             return f"{task_type} is paused. Run `{program} resume {task_type}`."
     if not is_task_process_running(database, component_name):
-        return f"No task process is running. Start `{program} tasks`."
+        return f"{NO_TASK_PROCESS_NOTICE} Start `{program} tasks`."
     return None
 
 

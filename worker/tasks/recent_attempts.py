@@ -6,12 +6,7 @@ from threading import Lock
 from time import monotonic
 
 from persistence.engine.database import Database
-from persistence.processes.task_reports import (
-    RECENT_SECONDS,
-    AttemptReport,
-    AttemptReports,
-    is_overload_error,
-)
+from persistence.processes.task_reports import RECENT_SECONDS, AttemptReport, AttemptReports
 from worker.tasks.attempt import AttemptResult, Deferred, Succeeded
 
 # The first few attempts of a process must not look like a high rate.
@@ -31,9 +26,8 @@ class RecentAttempts:
         self._lock = Lock()
 
     def add(self, task_type: str, result: AttemptResult) -> None:
-        keys = [(task_type, field) for field in _fields_that_count(result)]
         with self._lock:
-            self._counts_by_second[int(monotonic())].update(keys)
+            self._counts_by_second[int(monotonic())][task_type, _field_that_counts(result)] += 1
         if isinstance(result, Succeeded):
             self._last_success_at[task_type] = self._database.last_known_time().timestamp()
 
@@ -50,7 +44,6 @@ class RecentAttempts:
             name: AttemptReport(
                 succeeded=counts[name, "succeeded"] / seconds,
                 failed=counts[name, "failed"] / seconds,
-                overloaded=counts[name, "overloaded"] / seconds,
                 deferred=counts[name, "deferred"] / seconds,
                 last_success_at=last_success_at,
             )
@@ -58,9 +51,7 @@ class RecentAttempts:
         }
 
 
-def _fields_that_count(result: AttemptResult) -> list[str]:
+def _field_that_counts(result: AttemptResult) -> str:
     if isinstance(result, Succeeded):
-        return ["succeeded"]
-    if isinstance(result, Deferred):
-        return ["deferred"]
-    return ["failed", "overloaded"] if is_overload_error(result.reason) else ["failed"]
+        return "succeeded"
+    return "deferred" if isinstance(result, Deferred) else "failed"

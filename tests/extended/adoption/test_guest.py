@@ -14,6 +14,7 @@ import pytest
 import sqlalchemy as sa
 
 from tests.sample.host import State
+from tests.support.doctor import with_code
 from tests.support.foreign import SentCommand
 from tests.support.host import ROWS, SETTINGS, edit, random_edits, unfriendly_host
 from tests.support.waiting import wait_for
@@ -204,11 +205,12 @@ def test_a_statement_that_the_database_refuses_is_not_called_a_lock(host, guest)
     consumer = guest.work()
     wait_for(lambda: guest.count("guest.retries"), "the waiting command")
 
-    doctor = guest.start("doctor")
+    doctor = guest.start("doctor", "--json")
     doctor.wait(60)
-    report = " ".join(doctor.log().split())
-    assert "lock is blocking" not in report
-    assert 'column "cause" of relation "audit" does not exist' in report
+    findings = json.loads(doctor.log())["findings"]
+    assert with_code(findings, "commands-locked") == with_code(findings, "consumer-locked") == []
+    error = 'column "cause" of relation "audit" does not exist'
+    assert with_code(findings, "commands-failing", error)
     assert "lock" not in guest.call("waiting", "list").replace("blocked", "")
     consumer.wait_for_log("the database refuses a command")
     assert '"cause"' not in consumer.log().replace("\\", "")  # The server's words may quote data.

@@ -37,11 +37,12 @@ def doctor(*options: str) -> Result:
     return worker("doctor", *options)
 
 
-def test_each_finding_is_one_line_with_the_way_out(mock_findings):
+def test_all_lists_each_finding_as_one_line_with_the_way_out(mock_findings):
     mock_findings(
-        BACKLOG_CHECK_SUBJECT.ok("It flows."), BACKLOG_CHECK_SUBJECT.wrong("It stands.", "Push it.")
+        BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."),
+        BACKLOG_CHECK_SUBJECT.wrong("stands", "It stands.", "Push it."),
     )
-    result = doctor()
+    result = doctor("--all")
     assert result.output.splitlines() == [
         "wrong    work       It stands. Push it.",
         "ok       work       It flows.",
@@ -50,13 +51,45 @@ def test_each_finding_is_one_line_with_the_way_out(mock_findings):
     assert result.exit_code == 1
 
 
+def test_a_pipe_gets_each_problem_whole_and_one_line_for_the_rest(mock_findings):
+    facts = "Ready: 3. " * 30
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.wrong("stands", f"It stands. {facts.strip()}", "Push it."),
+        BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."),
+        *[BROKER_CHECK_SUBJECT.ok("answers", "It answers.")] * 2,
+    )
+    assert doctor().output.splitlines() == [
+        f"wrong    work       It stands. {facts}Push it.",
+        "ok       broker",
+        "1 wrong, 3 ok.",
+    ]
+
+
+def test_all_lists_the_passed_checks_on_a_terminal_too(mock_findings, monkeypatch):
+    monkeypatch.setattr(printing.console, "_force_terminal", True)
+    mock_findings(
+        BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."),
+        BACKLOG_CHECK_SUBJECT.wrong("stands", "It stands.", "Push it."),
+    )
+    assert [line.rstrip() for line in unstyle(doctor("--all").output).splitlines()] == [
+        "wrong    work: It stands.",
+        "         What to do: Push it.",
+        "",
+        "ok       work       It flows.",
+        "1 wrong, 1 ok.",
+    ]
+
+
 def test_json_is_one_document(mock_findings):
     mock_findings(
-        BACKLOG_CHECK_SUBJECT.ok("It flows."), BACKLOG_CHECK_SUBJECT.wrong("It stands.", "Push it.")
+        BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."),
+        BACKLOG_CHECK_SUBJECT.wrong("stands", "It stands.", "Push it."),
     )
     report = json.loads(doctor("--json").output)
     assert report["exit_code"] == 1
+    assert [finding["code"] for finding in report["findings"]] == ["stands", "flows"]
     assert report["findings"][0] == {
+        "code": "stands",
         "subject": "work",
         "state": "wrong",
         "sentence": "It stands.",
@@ -70,7 +103,9 @@ def test_json_is_one_document(mock_findings):
 @pytest.mark.parametrize("options", [(), ("--json",)])
 def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, options):
     mock_findings(
-        BACKLOG_CHECK_SUBJECT.wrong(f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret")
+        BACKLOG_CHECK_SUBJECT.wrong(
+            "stands", f"amqp://me:s3cret@host {ESCAPE}\nnext", "password=s3cret"
+        )
     )
     output = doctor(*options).output
     assert "s3cret" not in output
@@ -82,9 +117,9 @@ def test_neither_secrets_nor_what_steers_a_terminal_is_shown(mock_findings, opti
 def test_a_terminal_gets_headline_facts_and_remedy_on_separate_lines(mock_findings, monkeypatch):
     monkeypatch.setattr(printing.console, "_force_terminal", True)
     mock_findings(
-        BACKLOG_CHECK_SUBJECT.wrong(f"[red]It stands {ESCAPE}. Ready: 3.", "Push it."),
-        BACKLOG_CHECK_SUBJECT.ok("It flows."),
-        *[BROKER_CHECK_SUBJECT.ok("It answers.")] * 2,
+        BACKLOG_CHECK_SUBJECT.wrong("stands", f"[red]It stands {ESCAPE}. Ready: 3.", "Push it."),
+        BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."),
+        *[BROKER_CHECK_SUBJECT.ok("flows", "It answers.")] * 2,
     )
     with printing.console.capture() as printed:
         assert doctor().output == "1 wrong, 3 ok.\n"
@@ -102,6 +137,7 @@ def test_a_wrong_setting_is_a_finding(monkeypatch):
     result = doctor("--json")
     (finding,) = json.loads(result.output)["findings"]
     assert (result.exit_code, finding["subject"], finding["state"]) == (1, "settings", "wrong")
+    assert finding["code"] == "invalid-setting"
     assert "BATCH_SIZE" in finding["sentence"]
 
 
@@ -112,7 +148,7 @@ def test_a_management_url_that_is_none_is_refused_by_name(monkeypatch, url):
 
 
 def test_what_is_missing_is_printed_where_we_do_not_declare(mock_findings):
-    mock_findings(BACKLOG_CHECK_SUBJECT.ok("It flows."), missing=2, declare=False)
+    mock_findings(BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."), missing=2, declare=False)
     output = doctor().output
     assert '"name": "tests.events"' in output
     assert "apiVersion: rabbitmq.com/v1beta1" in output
@@ -123,7 +159,7 @@ def test_what_is_missing_is_printed_where_we_do_not_declare(mock_findings):
 
 
 def test_nothing_is_printed_to_import_where_we_declare_ourselves(mock_findings):
-    mock_findings(BACKLOG_CHECK_SUBJECT.ok("It flows."), missing=2)
+    mock_findings(BACKLOG_CHECK_SUBJECT.ok("flows", "It flows."), missing=2)
     assert "definitions" not in doctor().output
 
 

@@ -306,7 +306,7 @@ def test_the_advice_for_events_that_do_not_fit_repairs_their_group(consuming_bil
     for event_id in "abc":
         billing.publish(event_id)
     findings = json.loads(worker("doctor", "--json").stdout)["findings"]
-    (remedy,) = [each["way_out"] for each in findings if "same cause" in each["sentence"]]
+    (remedy,) = [each["way_out"] for each in findings if each["code"] == "dead-letter-cause"]
     assert "Change its dataclass" in remedy
     assert "--edit" not in remedy
 

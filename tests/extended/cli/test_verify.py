@@ -10,6 +10,7 @@ from tests.sample.with_value_objects import CUSTOMER
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.customers import Customers, store
+from worker.composition import compose
 from worker.operations import verification as sampling
 from worker.operations.doctor.database import check_stored_aggregates_can_load
 
@@ -97,8 +98,11 @@ def test_the_doctor_checks_a_page_of_each_kind_even_without_time(customers, monk
     (firm,) = customers.create("firm")
     store(customers.database, "firms.seat", firm, {})
 
-    first, second = check_stored_aggregates_can_load(settings(customers.url), customers.database)
+    first, second = check_stored_aggregates_can_load(
+        compose(settings(customers.url)), customers.database
+    )
 
     assert first.state == second.state == "warning"
+    assert first.code == second.code == "aggregates-mismatch"
     assert "(address.zip) in 4 of 4 aggregates checked" in first.sentence
     assert "firms.seat cannot be loaded" in second.sentence

@@ -11,7 +11,7 @@ import pytest
 
 from tests.support import foreign, pages
 from tests.support.amqp_1 import create, need_amqp_1, send
-from tests.support.doctor import only_finding, problems_mentioning
+from tests.support.doctor import diagnosed, only_finding
 from tests.support.journeys import journeys_of
 from tests.support.system import System, running_system
 from tests.support.waiting import wait_for
@@ -160,7 +160,7 @@ def test_the_doctor_frees_commands_that_lie_behind_an_undeliverable_message(
     who = managed_broker.component(
         system.database_url, component_name=system.name, command_queue=system.queue
     )
-    advice = only_finding(problems_mentioning(who, "dead-letter queue is not empty")).remedy
+    advice = only_finding(diagnosed(who, "dead-letter-queue-not-empty")).remedy
     set_policy, clear_policy = re.findall("`rabbitmqctl (.+?)`", advice)
 
     managed_broker.node.ctl(*shlex.split(set_policy))

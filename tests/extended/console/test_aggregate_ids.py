@@ -95,7 +95,8 @@ def test_waiting_commands_and_lock_reports_name_their_aggregates(lending, client
     assert len(waiting) == len(IDS)
     assert {(item["aggregate_type"], item["aggregate_id"]) for item in waiting} == set(IDS)
 
-    (finding,) = [finding for finding in sampler.findings if finding.page == "/waiting#locks"]
+    (finding,) = [finding for finding in sampler.findings if finding.code == "commands-locked"]
+    assert finding.page == "/waiting#locks"
     assert any(
         f"Most affected: {kind} {aggregate_id}." in finding.sentence for kind, aggregate_id in IDS
     )

@@ -145,7 +145,7 @@ def test_a_terminal_shows_current_problems_and_running_processes_first(sqlite, m
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setattr(printing, "is_human_output", lambda: True)
     report = DoctorReport()
-    node_down = BROKER_CHECK_SUBJECT.warning("A RabbitMQ node is down.", "Start it.")
+    node_down = BROKER_CHECK_SUBJECT.warning("slow", "A RabbitMQ node is down.", "Start it.")
     report.add_findings(BROKER_CHECK_SUBJECT, [node_down])
     monkeypatch.setattr("worker.cli.on_call.examine", lambda settings: report)
     start_consumer(sqlite, "shop 1.4", 1, has_stopped=True)

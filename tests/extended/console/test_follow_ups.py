@@ -10,6 +10,7 @@ from persistence.engine.database import Database
 from persistence.relay_session import RelaySession
 from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
+from tests.support.overview import read_tiles
 from worker.console import sampling
 from worker.console.tokens import ConsoleAccessToken
 
@@ -118,5 +119,5 @@ def test_deadlines_that_are_not_due_leave_the_overview_green(lending, client, mo
     assert {finding.state for finding in sampler.findings} == {"ok"}
     html = page(client, "/")
     assert "No problems found." in html
-    assert '<h2>Commands per second</h2><p class="big">0.2</p>' in html
+    assert read_tiles(html)["Commands per second"].value == "0.2"
     assert "retrying 0.0. Tasks and deadlines count only when they end." in html

@@ -37,7 +37,7 @@ def verdict(sqlite: Database) -> Verdict:
             wait_for(lambda: client.get("/", headers=head).json()["now"], "a look")
             page = client.get("/", headers=head | {"accept": "text/html"}).text
         colour, _, rest = page.partition('class="verdict ')[2].partition('">')
-        return colour, re.sub(r"<(?!a ).*?>", "", rest.partition("</p>")[0])
+        return colour, re.sub(r"<(?!a ).*?>", "", rest.partition("</p>")[0]).strip()
 
     return look
 
@@ -72,24 +72,22 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
     assert re.sub(r"<.*?>", " ", tile).split() == ["2", "(1", "active,", "1", "standby)"]
 
 
-def test_new_dead_letters_are_red_and_lead_to_their_cause(at_work, sqlite, verdict: Verdict):
+def test_new_dead_letters_are_amber_and_lead_to_their_cause(at_work, sqlite, verdict: Verdict):
     store_dead_letter(sqlite, wrong())
     (group,) = DeadLetterGroups(sqlite, "tests").largest(1)
     colour, sentence = verdict()
-    assert colour == "bad"
+    assert colour == "warm"
     assert f'<a href="/groups/{group.id}">1 dead letter needs attention.' in sentence
     assert "value: Not a valid string." in sentence
     colour, sentence = verdict(READER)
-    assert colour == "bad"
+    assert colour == "warm"
     assert "1 dead letter needs attention. Kind: invalid" in sentence
     assert "Not a valid string" not in sentence
     DeadLetterGroups(sqlite, "tests").say(group.id, on_hold=True)
     assert verdict()[0] == "good"
 
 
-def test_commands_that_fail_and_are_tried_again_are_amber_and_red_when_many(
-    at_work, sqlite, verdict
-):
+def test_commands_that_fail_and_are_tried_again_are_amber_however_many(at_work, sqlite, verdict):
     def fail(command: object) -> None:
         raise RuntimeError("a bug")
 
@@ -97,7 +95,7 @@ def test_commands_that_fail_and_are_tried_again_are_amber_and_red_when_many(
     assert verdict()[0] == "warm"
     Processor(component(sqlite, fail)).apply([read(CREATE, create())])
     colour, sentence = verdict()
-    assert colour == "bad"
+    assert colour == "warm"
     assert '<a href="/waiting?failed=1">11 commands failed and will be retried' in sentence
     assert "in the last minute: 11. Most frequent error: RuntimeError: a bug" in sentence
 

@@ -1,5 +1,6 @@
 """Each number of the overview agrees with its source, or is shown as unknown."""
 
+import fnmatch
 import re
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -7,8 +8,12 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from persistence.processes.reports import store_status_report
-from tests.support.console import console
+from tests.support.console import console, store_dead_letter, wrong
+from tests.support.doctor import CODES, DOCTOR_FOLDER, codes_in
+from tests.support.overview import read_tiles
 from tests.support.processes import SIGN
+from worker.console.overview_tiles import CODES_BY_TITLE
+from worker.operations.doctor.findings import CheckFinding
 
 HTML = {"accept": "text/html"}
 
@@ -25,11 +30,8 @@ def sampled(sqlite):
 
 def tiles(client) -> dict[str, tuple[str, str]]:
     """Return the tiles, and the parts of the line about servers and processes."""
-    html = client.get("/", headers=HTML).text
-    tile = r'<h2>(.*?)</h2><p class="big">(.*?)</p><p class="sub">(.*?)</p>'
-    service = r'>(\w+)(?:</a>)? <b>(.*?)</b>(?: <span class="sub">\((.*?)\)</span>)?</li>'
-    found = re.findall(tile, html) + re.findall(service, html)
-    return {title: (value, detail) for title, value, detail in found}
+    found = read_tiles(client.get("/", headers=HTML).text)
+    return {title: (tile.value, tile.detail) for title, tile in found.items()}
 
 
 def plotted_positions(client, line: str) -> list[int]:
@@ -97,7 +99,7 @@ def test_a_plot_does_not_draw_an_unknown_number_as_zero(sampled):
 
 def test_servers_and_processes_share_a_line_and_have_no_tile(sampled):
     client, _ = sampled
-    titles = re.findall(r'class="tile .*?<h2>(.*?)</h2>', client.get("/", headers=HTML).text)
+    titles = re.findall(r'class="tile [^>]*>\s*<h2>(.*?)</h2>', client.get("/", headers=HTML).text)
     assert tiles(client).keys() - titles == {"Database", "Broker", "Consumers", "Relay"}
 
 
@@ -108,3 +110,62 @@ def test_the_menu_begins_with_the_pages_for_an_incident(sampled):
     paths = re.findall('href="(.*?)"', first_group)
     assert paths == ["/", "/waiting", "/groups", "/processes", "/doctor"]
     assert menu.count("<a ") == 12
+
+
+def colours(client) -> dict[str, str]:
+    found = read_tiles(client.get("/", headers=HTML).text)
+    return {title: tile.colour for title, tile in found.items()}
+
+
+@pytest.mark.parametrize(
+    ("states", "colour"),
+    [(["ok"], "good"), (["warning"], "warm"), (["unknown"], "warm"), (["warning", "wrong"], "bad")],
+)
+def test_only_the_worst_of_its_findings_colours_a_tile(sampled, states, colour):
+    client, sampler = sampled
+    sampler.latest.work = replace(sampler.latest.work, oldest_event=600, failing=99, alerting=9)
+    sampler.findings = [CheckFinding("commands-overdue", "work", each, "Late.") for each in states]
+    shown = colours(client)
+    assert shown.pop("Retrying or blocked") == colour
+    assert shown.pop("Consumers") == ""  # Their number is unknown.
+    assert set(shown.values()) == {"good"}
+
+
+def test_no_tile_is_green_after_an_aborted_check(sampled, monkeypatch):
+    client, sampler = sampled
+    monkeypatch.setattr("worker.operations.doctor.work.read_consumer_progress", lambda *_: 1 // 0)
+    sampler.take_sample()
+    assert set(colours(client).values()) == {"warm", "bad"}
+
+
+def test_the_sampler_runs_the_checks_that_colour_the_tiles(sqlite, sampled):
+    client, sampler = sampled
+    store_dead_letter(sqlite, wrong())
+    sampler.take_sample()
+    assert colours(client) == {
+        "Commands per second": "bad",
+        "Oldest unsent event": "good",
+        "Retrying or blocked": "good",
+        "Dead letters": "warm",
+        "Database": "good",
+        "Broker": "bad",
+        "Consumers": "bad",
+        "Relay": "bad",
+    }
+
+
+def test_the_tiles_name_only_codes_that_exist():
+    patterns = {pattern for patterns in CODES_BY_TITLE.values() for pattern in patterns}
+    assert [pattern for pattern in patterns if not fnmatch.filter(CODES, pattern)] == []
+
+
+@pytest.mark.parametrize(
+    ("title", "file", "others"),
+    [
+        ("Tasks", "tasks.py", {"schedule-failed", "schedule-last-run", "schedule-next-run"}),
+        ("Subscribed events", "subscriptions.py", {"events-ready"}),
+    ],
+)
+def test_a_tile_has_all_problems_of_its_subject_and_no_other(title, file, others):
+    matched = {code for each in CODES_BY_TITLE[title] for code in fnmatch.filter(CODES, each)}
+    assert matched == codes_in(DOCTOR_FOLDER / file) - others

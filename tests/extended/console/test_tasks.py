@@ -29,7 +29,9 @@ from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import TestClient, console
+from tests.support.doctor import with_code
 from tests.support.messages import message
+from tests.support.overview import read_tiles
 from tests.support.processes import SIGN
 from worker import Rate, Schedule
 from worker.component import Component
@@ -93,11 +95,16 @@ class Shop:
         """Return the overview's findings about tasks and waiting commands that are not ok."""
         self.client.app.state.console.sampler.take_sample()
         return [
-            f"{finding['state']}: {finding['sentence']}"
+            f"{finding['state']} {finding['code']}: {finding['sentence']}"
             for finding in self.client.get("/").json()["findings"]
             if finding["state"] != "ok"
-            and (finding["subject"] == "work" or "task process" in finding["sentence"])
+            and (finding["subject"] == "work" or "task" in finding["code"])
         ]
+
+    def task_tile(self) -> tuple[str, str]:
+        """Return the colour and the detail of the overview's tile of tasks."""
+        tile = read_tiles(self.page("/"))["Tasks"]
+        return tile.colour, tile.detail
 
     def metric(self, name: str, **labels: str) -> float | None:
         metrics = Metrics("tests", [])
@@ -125,26 +132,32 @@ def shop(database: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
 
 
 def test_due_tasks_are_reported_with_the_reason_why_they_wait(shop):
-    assert shop.problems() == ["warning: No task process is running. No task is due yet."]
+    (problem,) = shop.problems()
+    assert problem.startswith("warning no-task-process:")
+    assert shop.task_tile() == ("warm", "")
     shop.book(10)
     shop.change_tasks(due_in_seconds=-600)
     (problem,) = shop.problems()
-    assert problem.startswith("wrong: No task process is running. 10 tasks are due (task.Charge)")
-    assert "10 due, 0 running, 0 retrying" in shop.page("/")
+    assert problem.startswith("wrong no-task-process:")
+    assert "10 tasks are due (task.Charge)" in problem
+    assert shop.task_tile() == ("bad", "10 due")
 
     shop.report_task_process()
     (problem,) = shop.problems()
-    assert problem.startswith("wrong: The tasks of Payments are not being started")
+    assert problem.startswith("wrong tasks-not-started:")
+    assert "Payments" in problem
 
     shop.claim(8)
     shop.report_task_process()
     (problem,) = shop.problems()
-    assert problem.startswith("warning: All threads of Payments are busy (8). 2 tasks are due")
+    assert problem.startswith("warning task-threads-busy:")
+    assert "Payments are busy (8). 2 tasks are due" in problem
     assert "running" in shop.page("/waiting").partition("<h2>Commands</h2>")[2]
 
     shop.claim(2)
     shop.report_task_process()
     assert shop.problems() == []
+    assert shop.task_tile() == ("good", "10 running")
 
 
 def test_failing_tasks_are_shown_with_their_error_but_not_to_a_reader(shop):
@@ -152,7 +165,8 @@ def test_failing_tasks_are_shown_with_their_error_but_not_to_a_reader(shop):
     shop.change_tasks(due_in_seconds=600, error=ERROR, task_began_at=shop.database.now())
     shop.report_task_process()
     (problem,) = shop.problems()
-    assert problem.startswith("warning: 3 tasks failed and will be retried. Type: task.Charge.")
+    assert problem.startswith("warning tasks-failing: 3 tasks ")
+    assert "Type: task.Charge." in problem
     assert ERROR in problem
     (tasks,) = shop.client.get("/waiting").json()["tasks"]
     assert (tasks["retrying"], tasks["due"], tasks["error"]) == (3, 0, ERROR)
@@ -242,9 +256,9 @@ def test_cancelling_correcting_and_replaying_say_that_the_work_may_have_been_don
 
 def test_the_doctor_counts_the_tasks_and_names_the_next_run(shop):
     shop.book(2)
-    sentences = [each["sentence"] for each in shop.client.get("/doctor").json()["findings"]]
-    assert "Tasks of task.Charge: 2 due." in sentences
-    assert any(each.startswith("The next run of the schedule yearly") for each in sentences)
+    findings = shop.client.get("/doctor").json()["findings"]
+    assert with_code(findings, "task-counts", "task.Charge: 2 due.")
+    assert with_code(findings, "schedule-next-run", "yearly")
 
 
 def test_every_tool_counts_each_waiting_command_in_one_state(shop):
@@ -300,7 +314,9 @@ def test_a_row_that_the_inbox_lacks_is_overdue_for_the_doctor_and_for_the_metric
     past = shop.database.now() - timedelta(minutes=10)
     shop.database.write(retries.update().where(retries.c.reason == "date").values(due_at=past))
     shop.database.write(inbox.delete())
-    assert any("overdue by 10 min" in problem for problem in shop.problems())
+    assert any(
+        "commands-overdue:" in problem and "10 min" in problem for problem in shop.problems()
+    )
     assert shop.metric("overdue_command_seconds") >= 600
 
 
@@ -327,8 +343,9 @@ def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(sh
     store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_RELAY, spans=frozen))
     shop.client.app.state.console.sampler.take_sample()
     finding = check_outbox_relay(read_work_status(shop.database, "tests"))
-    assert finding.sentence == "No relay is active."
-    assert "Relay</a> <b>not running</b>" in shop.page("/")
+    assert finding.code == "no-relay"
+    tile = read_tiles(shop.page("/"))["Relay"]
+    assert (tile.value, tile.colour) == ("not running", "bad")
 
 
 # Steering
@@ -346,9 +363,9 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
     shop.claim(2)  # A process that has not heard of the pause gets nothing.
 
     (problem,) = shop.problems()
-    assert problem.startswith("warning: task.Charge is paused.")
+    assert problem.startswith("warning tasks-paused: task.Charge ")
     assert "worker resume task.Charge`. That is a burst of calls." in shop.advice()
-    assert "0 due, 1 running, 0 retrying, 0 planned, 2 paused" in shop.page("/")
+    assert shop.task_tile() == ("warm", "1 running, 2 paused")
     listed = shop.client.get("/waiting").json()
     assert listed["task_states"] == {CHARGE: {"running": 1, "paused": 2}}
     assert [(each["due"], each["paused"]) for each in listed["causes"]] == [(0, 2)]
@@ -411,27 +428,30 @@ def test_the_row_of_a_type_has_its_rate_and_last_success_and_retries_only_failed
     assert '<path class="tasks" d="M' in shop.page("/")
 
 
-def test_the_doctor_advises_more_threads_only_while_most_attempts_succeed(shop):
+def test_the_doctor_advises_more_threads_only_if_the_called_system_takes_them(shop):
     shop.book(10)
     shop.change_tasks(due_in_seconds=-600)
     shop.claim(8)
     shop.report_task_process(succeeded=5)
-    assert "Payments.concurrency" in shop.advice()
-    for refusals in ({"failed": 10}, {"failed": 2, "overloaded": 2}, {"deferred": 2}):
-        shop.report_task_process(succeeded=5, **refusals)
-        assert "`Payments.rate_limit`" in shop.advice()
-        assert "concurrency" not in shop.advice()
+    advice = shop.advice()
+    assert "Only if it takes more calls, raise `Payments.concurrency`" in advice
+    shop.report_task_process(succeeded=5, failed=10, overloaded=10, deferred=0.05)
+    assert shop.advice() == advice
+    (problem,) = shop.problems()
+    assert "5.00 succeeded, 10.00 failed, 0.05 deferred" in problem
 
 
 def test_the_doctor_reports_many_deferrals_but_not_a_few(shop):
     shop.book(1)
     shop.report_task_process(deferred=0.1)
     assert shop.problems() == []
+    shop.report_task_process(succeeded=50, deferred=2)
+    assert shop.problems() == []
     shop.report_task_process(succeeded=5, deferred=45)
     (problem,) = shop.problems()
-    assert problem.endswith(
-        "raise RetryLater. In the last minute, 45.0 a second were deferred, and 5.0 succeeded."
-    )
+    assert problem.startswith("warning tasks-deferred:")
+    assert "5.00 succeeded, 0.00 failed, 45.00 deferred" in problem
+    assert "`Payments.rate_limit`" in shop.advice()
 
 
 DOWN = "ConnectError: refused (at shop/pay.py:429 in charge)"
@@ -440,36 +460,30 @@ LIMIT = Rate(5, per=timedelta(seconds=1))
 
 
 @pytest.mark.parametrize(
-    ("error", "rate", "attempts", "advice", "advises_retry"),
-    [
-        (DOWN, None, {"failed": 10}, "worker pause task.Charge", True),
-        (DOWN, None, {"succeeded": 5}, "That is a burst of calls", True),
-        (DOWN, None, {"succeeded": 5, "failed": 10}, "Only if it says that there are too", False),
-        (BUSY, None, {"succeeded": 1}, "such as `Rate(5, ", False),
-        (BUSY, LIMIT, {"succeeded": 2, "failed": 2, "overloaded": 2}, "below the present", False),
-        (BUSY, LIMIT, {"succeeded": 1}, "whether the error still occurs", True),
-    ],
-    ids=["down", "back", "mostly failing", "no limit", "limit too high", "limit has helped"],
+    ("rate", "limit"), [(None, ", such as `Rate(5, "), (LIMIT, " below the present 5 a second")]
 )
-def test_the_advice_on_failed_tasks_follows_the_recent_attempts(
-    shop, monkeypatch, error, rate, attempts, advice, advises_retry
-):
+def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop, monkeypatch, rate, limit):
     monkeypatch.setattr(with_tasks.Payments, "rate_limit", rate)
     shop.book(3)
-    now = shop.database.now()
-    shop.change_tasks(due_in_seconds=600, error=error, task_began_at=now)
-    # A time in the future is recent however long the test takes.
-    last_success_at = now.timestamp() + 600 if "succeeded" in attempts else None
-    shop.report_task_process(last_success_at=last_success_at, **attempts)
-    assert advice in shop.advice()
-    assert ("waiting now" in shop.advice()) is advises_retry
+    advices = set()
+    for error, succeeded, failed in [(DOWN, 0, 10), (DOWN, 5, 0), (BUSY, 2, 2)]:
+        shop.change_tasks(due_in_seconds=600, error=error, task_began_at=shop.database.now())
+        shop.report_task_process(succeeded=succeeded, failed=failed)
+        (problem,) = shop.problems()
+        assert f"{succeeded}.00 succeeded, {failed}.00 failed, 0.00 deferred" in problem
+        advices.add(shop.advice())
+    (advice,) = advices
+    assert f"`Payments.rate_limit`{limit}" in advice
+    assert "worker pause task.Charge`" in advice
+    assert "waiting now --all --failed --type task.Charge`" in advice
+    assert "burst of calls: run it only if the called system takes them" in advice
+    assert "concurrency" not in advice
 
 
-def test_the_doctor_advises_no_retry_of_failed_tasks_that_are_due_already(shop):
+def test_the_console_offers_no_retry_of_failed_tasks_that_are_due_already(shop):
     shop.book(3)
     shop.change_tasks(due_in_seconds=-1, error=DOWN, task_began_at=shop.database.now())
     shop.report_task_process(succeeded=1)
-    assert "Their next attempts are due or running." in shop.advice()
     assert "/tasks/retry" not in shop.page("/waiting")
 
 
@@ -479,8 +493,9 @@ def test_the_doctor_names_the_rate_if_the_wait_for_it_grows(shop, monkeypatch):
     shop.change_tasks(due_in_seconds=-600)
     shop.report_task_process(succeeded=0.9)
     (problem,) = shop.problems()
-    assert problem.startswith("warning: The tasks of Payments wait for its rate limit (1 a second)")
-    assert "raise `Payments.rate_limit`" in shop.advice()
+    assert problem.startswith("warning tasks-rate-limited:")
+    assert "Payments wait for its rate limit (1 a second)" in problem
+    assert "Only if it takes more calls, raise `Payments.rate_limit`" in shop.advice()
     assert "concurrency" not in shop.advice()
 
     is_last = retries.c.id == rows(shop.database, retries)[-1]["id"]
@@ -530,7 +545,8 @@ def test_a_run_that_has_raised_is_shown_with_the_name_of_its_schedule(shop):
 
     assert (last_run()["command_id"], last_run()["state"]) == (str(run.command_id), "retrying")
     assert ">yearly</a>" in shop.page(f"/command?id={run.command_id}")
-    assert "has failed, and will be retried" in shop.page("/doctor")
+    findings = shop.client.get("/doctor").json()["findings"]
+    assert with_code(findings, "schedule-failed", "yearly", "will be retried")
     shop.client.post("/waiting/cancel", data={"id": str(run.command_id)})
     assert f'href="/command?id={run.command_id}">cancelled</a>' in shop.page("/waiting")
     assert "schedule yearly" in shop.page("/letters")

@@ -8,7 +8,12 @@ import pika
 import pytest
 
 from tests.support.clients import LANGUAGES, clients_of
-from tests.support.doctor import ManagedBroker, declared, only_finding, problems_mentioning
+from tests.support.doctor import (
+    ManagedBroker,
+    declared,
+    diagnosed,
+    only_finding,
+)
 from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.rabbitmq import RabbitMQNode, rabbitmq_version
@@ -99,11 +104,8 @@ def test_the_doctor_counts_commands_of_other_priorities(
         for priority in (None, 4, 9):
             properties = pika.BasicProperties(priority=priority)
             connection.channel().basic_publish("", who.command_queue, b"", properties)
-        wait_for(lambda: problems_mentioning(who, "Message priorities"), "statistics", 30)
-    assert (
-        ": 1 with priority "
-        in only_finding(problems_mentioning(who, "Message priorities")).sentence
-    )
+        wait_for(lambda: diagnosed(who, "mixed-priorities"), "statistics", 30)
+    assert ": 1 with priority " in only_finding(diagnosed(who, "mixed-priorities")).sentence
 
 
 @pytest.mark.long
@@ -113,5 +115,5 @@ def test_the_doctor_misses_the_flag_without_which_dead_letters_may_be_lost(
     upgraded: ManagedBroker, migrated_sqlite_url: str
 ) -> None:
     who = declared(upgraded.component(migrated_sqlite_url))
-    finding = only_finding(problems_mentioning(who, "stream_queue"))
+    finding = only_finding(diagnosed(who, "feature-flag-disabled", "stream_queue"))
     assert (finding.state, "enable_feature_flag" in finding.remedy) == ("wrong", True)

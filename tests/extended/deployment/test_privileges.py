@@ -208,7 +208,8 @@ def test_the_doctor_s_report_includes_the_privileges(owner):
         broker.bind(("127.0.0.1", 0))
         amqp_url = f"amqp://127.0.0.1:{broker.getsockname()[1]}"
         report = examine(settings(url_of(owner), amqp_url=amqp_url))
-    finding = only_finding([f for f in report.findings if "privileges" in f.sentence])
+    finding = only_finding([f for f in report.findings if "privileges" in f.code])
+    assert finding.code == "audit-privileges-excessive"
     assert finding.sentence.endswith(". Role PUBLIC has DELETE, UPDATE on audit.")
 
 
@@ -252,7 +253,7 @@ def test_migrate_also_revokes_a_privilege_that_was_passed_on(owner, create_user)
 def test_the_doctor_names_a_new_worker_and_migrate_grants_it_the_functions(owner, create_user):
     worker = create_user(READER_GRANTS + "; GRANT INSERT ON audit TO {user}")
     finding = only_finding(privilege_findings(worker))
-    assert finding.state == "wrong"
+    assert (finding.state, finding.code) == ("wrong", "audit-privileges-missing")
     assert f'"{worker.url.username}" lacks EXECUTE on audit_ended' in finding.sentence
     migrate(owner)
     execute(worker, MASK_AN_ENTRY)

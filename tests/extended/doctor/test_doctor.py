@@ -14,8 +14,10 @@ from tests.support.doctor import (
     ManagedBroker,
     declare_by_hand,
     declared,
+    diagnosed,
     only_finding,
     problems_mentioning,
+    with_code,
 )
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
@@ -36,23 +38,17 @@ def ours(managed_broker: ManagedBroker, migrated_sqlite_url: str) -> Settings:
     return declared(managed_broker.component(migrated_sqlite_url))
 
 
-def broken(who: Settings) -> list[str]:
-    return [f.sentence for f in examine(who).findings if f.state in ("wrong", "unknown")]
-
-
 def test_only_its_processes_are_missing_to_what_is_declared_and_migrated(ours):
-    nobody, no_relay = broken(ours)
-    assert nobody == f"The command queue has no consumer. Ready in '{ours.command_queue}': 0."
-    assert no_relay == "No relay is active."
+    nobody, no_relay = (f for f in examine(ours).findings if f.state in ("wrong", "unknown"))
+    assert (nobody.code, nobody.facts) == ("no-consumer", f"Ready in '{ours.command_queue}': 0.")
+    assert (no_relay.code, no_relay.facts) == ("no-relay", "")
 
 
 def test_another_program_that_takes_our_commands_is_told(ours):
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as theirs:
         channel = theirs.channel()
         channel.basic_consume(ours.command_queue, lambda *_: None)
-        finding = only_finding(
-            problems_mentioning(ours, "Another program takes commands", ours.command_queue)
-        )
+        finding = only_finding(diagnosed(ours, "unknown-consumer", ours.command_queue))
     assert finding.state == "wrong"
     assert "its own COMPONENT_NAME or COMMAND_QUEUE" in finding.remedy
 
@@ -70,7 +66,7 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
             store_status_report(database, ours.component_name, replace(SIGN, is_active=True))
 
         monkeypatch.setattr("worker.operations.doctor.examination.sleep", register_during_the_wait)
-        assert problems_mentioning(ours, "Another program") == []
+        assert diagnosed(ours, "unknown-consumer") == []
     (seconds,) = waits
     assert seconds > STATUS_INTERVAL_SECONDS, "a consumer must have time for one report"
 
@@ -78,15 +74,19 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
 def test_a_broker_that_is_away_is_named_by_its_address(ours):
     port = find_free_port()
     away = replace(ours, amqp_url=f"amqp://guest:s3cret@127.0.0.1:{port}/%2F")
-    finding = only_finding(problems_mentioning(away, f"127.0.0.1:{port}", "Connection refused"))
+    finding = only_finding(
+        diagnosed(away, "broker-unavailable", f"127.0.0.1:{port}", "Connection refused")
+    )
     assert finding.state == "wrong"
     assert "s3cret" not in str(examine(away).findings)
 
 
 def test_a_wrong_password_is_called_that_and_not_shown(ours):
     finding = only_finding(
-        problems_mentioning(
-            replace(ours, amqp_url=ours.amqp_url.replace(":guest@", ":s3cret@")), "Login"
+        diagnosed(
+            replace(ours, amqp_url=ours.amqp_url.replace(":guest@", ":s3cret@")),
+            "broker-unavailable",
+            "Login",
         )
     )
     assert finding.state == "wrong"
@@ -96,8 +96,10 @@ def test_a_wrong_password_is_called_that_and_not_shown(ours):
 
 def test_a_virtual_host_that_is_missing_is_named(ours):
     finding = only_finding(
-        problems_mentioning(
-            replace(ours, amqp_url=ours.amqp_url.replace("%2F", "nowhere")), "nowhere"
+        diagnosed(
+            replace(ours, amqp_url=ours.amqp_url.replace("%2F", "nowhere")),
+            "broker-unavailable",
+            "nowhere",
         )
     )
     assert "rabbitmqctl add_vhost 'nowhere'" in finding.remedy
@@ -124,7 +126,9 @@ def test_each_missing_right_is_named(
         declared(who)
     url = managed_broker.user(**{right: rf"^(?!.*\.{end}$).*$"})
     finding = only_finding(
-        problems_mentioning(replace(who, amqp_url=url), f"no {right} permission on {kind}")
+        diagnosed(
+            replace(who, amqp_url=url), "permission-missing", f"no {right} permission on {kind}"
+        )
     )
     assert finding.state == "wrong"
     assert finding.sentence.split("'")[3].endswith(f".{end}")
@@ -134,20 +138,20 @@ def test_each_missing_right_is_named(
 def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
     name = managed_broker.user("^$", "^$", "^$").partition("//")[2].partition(":")[0]
     who = replace(ours, amqp_url=ours.amqp_url.replace("guest:guest", f"{name}:s3cret"))
-    advice = problems_mentioning(who, "no read permission on")[0].remedy
+    advice = diagnosed(who, "permission-missing", "no read permission")[0].remedy
     command = advice.partition("Grant it: ")[2]
     *_, user, configure, write, read = command.replace("'", "").split()
     assert user == name
     rights = {"configure": configure, "write": write, "read": read}
     managed_broker.put(f"permissions/%2F/{name}", rights)
     assert not problems_mentioning(who, "permission")
-    assert not problems_mentioning(who, "lock queue")
+    assert not diagnosed(who, "lock-queue-forbidden")
 
 
 @pytest.mark.parametrize(("right", "action"), [("configure", "declare"), ("read", "read")])
 def test_a_user_who_may_not_hold_the_token_gets_a_warning(managed_broker, ours, right, action):
     who = replace(ours, amqp_url=managed_broker.user(**{right: r"^(?!.*\.lock\d$).*$"}))
-    finding = only_finding(problems_mentioning(who, f"may not {action} its lock queue"))
+    finding = only_finding(diagnosed(who, "lock-queue-forbidden", f"may not {action}"))
     assert finding.state == "warning"
     assert r"\.lock[1-3]" in finding.remedy
 
@@ -167,10 +171,7 @@ def test_no_message_is_touched(ours):
         channel.queue_bind(queue, ours.event_exchange)
         channel.confirm_delivery()
         channel.basic_publish("", ours.command_queue, b"mine")
-        sentences = [finding.sentence for finding in examine(ours).findings]
-        assert (
-            f"The command queue has no consumer. Ready in '{ours.command_queue}': 1." in sentences
-        )
+        assert diagnosed(ours, "no-consumer", f"'{ours.command_queue}': 1.")
         assert channel.basic_get(queue)[0] is None, "a subscriber heard of it"
         method, properties, body = channel.basic_get(ours.command_queue)
         assert body == b"mine"
@@ -181,9 +182,7 @@ def test_no_message_is_touched(ours):
 def test_a_queue_that_is_classic_is_named(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, queue=who.command_queue)
-    finding = only_finding(
-        problems_mentioning(who, "wrong arguments", "x-queue-type", who.command_queue)
-    )
+    finding = only_finding(diagnosed(who, "wrong-arguments", "x-queue-type", who.command_queue))
     assert finding.state == "wrong"
     assert "Set COMMAND_QUEUE to an unused name" in finding.remedy
     assert "delete" not in finding.remedy.lower()
@@ -192,7 +191,7 @@ def test_a_queue_that_is_classic_is_named(managed_broker, migrated_sqlite_url):
 def test_an_exchange_of_another_type_is_named(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url)
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="topic")
-    finding = only_finding(problems_mentioning(who, "wrong arguments", "topic", who.event_exchange))
+    finding = only_finding(diagnosed(who, "wrong-arguments", "topic", who.event_exchange))
     assert finding.state == "wrong"
     assert "DECLARE_EVENT_EXCHANGE=false" in finding.remedy
     assert "delete" not in finding.remedy.lower()
@@ -204,12 +203,16 @@ def test_a_foreign_event_exchange_need_only_exist(managed_broker, migrated_sqlit
     guest = replace(declared(who), amqp_url=url)
     report = examine(guest)
     (missing,) = [each for each in report.findings if who.event_exchange in each.sentence]
-    assert (missing.state, report.missing_declarations) == ("wrong", [])
+    assert (missing.code, missing.state, report.missing_declarations) == (
+        "exchange-missing",
+        "wrong",
+        [],
+    )
     assert "Start the system that declares it" in missing.remedy
 
     declare_by_hand(who, exchange=who.event_exchange, exchange_type="direct")
     finding = only_finding(problems_mentioning(guest, who.event_exchange))
-    assert "Events have no subscriber" in finding.sentence
+    assert finding.code == "no-subscriber"
 
 
 def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite_url):
@@ -219,12 +222,12 @@ def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite
     who = replace(who, amqp_url=managed_broker.user(configure="^$"))
     assert (
         only_finding(
-            problems_mentioning(who, "x-queue-type is 'classic' instead of 'quorum'")
+            diagnosed(who, "wrong-arguments", "x-queue-type is 'classic' instead of 'quorum'")
         ).state
         == "wrong"
     )
     assert (
-        only_finding(problems_mentioning(who, "type is 'topic' instead of 'fanout'")).state
+        only_finding(diagnosed(who, "wrong-arguments", "type is 'topic' instead of 'fanout'")).state
         == "wrong"
     )
 
@@ -234,9 +237,11 @@ def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
     blind = replace(
         ours, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
     )
-    findings = problems_mentioning(blind, "Cannot check")
-    assert [f.state for f in findings] == ["unknown", "warning", "warning", "warning"]
-    assert away in findings[0].sentence
+    findings = examine(blind).findings
+    (api,) = with_code(findings, "no-management-api", away)
+    assert api.state == "unknown"
+    assert [f.state for f in with_code(findings, "arguments-unchecked")] == ["warning"] * 3
+    assert len([f for f in findings if f.code.endswith("-unchecked")]) == 3
 
 
 def test_a_queue_of_an_earlier_release_is_told_with_the_policy_that_helps(
@@ -246,7 +251,7 @@ def test_a_queue_of_an_earlier_release_is_told_with_the_policy_that_helps(
     quorum = {"x-queue-type": "quorum"}
     declare_by_hand(who, queue=dead_letter_queue_name(who), arguments=quorum)
     declared(who)
-    finding = only_finding(problems_mentioning(who, "An earlier release"))
+    finding = only_finding(diagnosed(who, "legacy-arguments"))
     assert (finding.state, "rabbitmqctl set_policy" in finding.remedy) == ("warning", True)
 
 
@@ -283,7 +288,7 @@ def made_ill(managed_broker: ManagedBroker) -> list[Settings]:
         declared(who)
     for who in patients:
         wait_for(
-            lambda who=who: problems_mentioning(who, "The policy"),
+            lambda who=who: diagnosed(who, "unsafe-policy"),
             "the policy to be seen",
             every=0.2,
         )
@@ -295,7 +300,7 @@ def test_a_policy_that_takes_something_is_named(sick, number):
     state, definition, _, words = HARMS[number]
     (name,) = definition
     finding = only_finding(
-        problems_mentioning(sick[number], f"The policy '{sick[number].component_name}' sets {name}")
+        diagnosed(sick[number], "unsafe-policy", f"'{sick[number].component_name}' sets {name}")
     )
     assert finding.state == state
     assert words in finding.sentence
@@ -303,19 +308,18 @@ def test_a_policy_that_takes_something_is_named(sick, number):
 
 def test_a_queue_that_nobody_consumes_is_named(managed_broker, migrated_sqlite_url):
     who = declared(managed_broker.component(migrated_sqlite_url))
-    assert (
-        only_finding(problems_mentioning(who, "has no consumer", "check its /readyz")).state
-        == "wrong"
-    )
+    assert only_finding(diagnosed(who, "no-consumer", "check its /readyz")).state == "wrong"
     with pika.BlockingConnection(pika.URLParameters(who.amqp_url)) as another:
         another.channel().basic_consume(who.command_queue, print)
-        assert not problems_mentioning(who, "has no consumer")
+        assert not diagnosed(who, "no-consumer")
 
 
 def test_what_is_missing_is_imported_from_what_it_prints(managed_broker, migrated_sqlite_url):
     who = managed_broker.component(migrated_sqlite_url, declare=False)
     missing = examine(who).missing_declarations
-    assert len(problems_mentioning(who, "is missing", "Import the output of")) == len(missing) == 3
+    codes = [finding.code for finding in problems_mentioning(who, "doctor --definitions")]
+    assert codes == ["exchange-missing", "queue-missing", "queue-missing"]
+    assert len(missing) == 3
     managed_broker.put(
         "definitions", json.loads(render_rabbitmq_definitions_json(missing, "/")), "POST"
     )
@@ -349,11 +353,15 @@ def test_without_the_database_processes_and_work_are_unknown(ours):
         connection.channel().basic_consume(ours.command_queue, lambda *_: None)
         report = examine(replace(ours, database_url=url, read_database_url=url))
     for subject in ("processes", "work"):
-        assert [f.state for f in report.findings if f.subject == subject] == ["unknown"]
-    assert report.findings[0].headline == "Cannot connect to PostgreSQL."
+        assert [(f.code, f.state) for f in report.findings if f.subject == subject] == [
+            (f"{subject}-unchecked", "unknown")
+        ]
+    assert report.findings[0].code == "database-unavailable"
     assert report.exit_code == 1
 
 
 def test_without_the_broker_the_topology_is_unknown(ours):
     report = examine(replace(ours, amqp_url=f"amqp://guest:guest@127.0.0.1:{find_free_port()}"))
-    assert [f.state for f in report.findings if f.subject == "topology"] == ["unknown"]
+    assert [(f.code, f.state) for f in report.findings if f.subject == "topology"] == [
+        ("topology-unchecked", "unknown")
+    ]

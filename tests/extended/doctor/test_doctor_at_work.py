@@ -7,6 +7,7 @@ import subprocess
 from persistence.engine.database import Database
 from persistence.processes.reports import list_processes
 from tests.support import interpreter
+from tests.support.doctor import with_code
 from tests.support.foreign import create
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -31,13 +32,12 @@ def test_all_is_well_while_it_works_and_a_missing_relay_is_not(system):
     wait_for(lambda: system.count("outbox") == 0, "the event published")
     well = doctor(system, "--json", HTTP_PORT=str(port))
     report = json.loads(well.stdout)
-    unseen = [one["sentence"] for one in report["findings"] if one["state"] == "unknown"]
-    assert all("management API" in sentence for sentence in unseen)  # if MANAGEMENT_URL has none
+    unseen = [one["code"] for one in report["findings"] if one["state"] == "unknown"]
+    assert set(unseen) <= {"no-management-api"}  # if MANAGEMENT_URL has none
     assert well.returncode == report["exit_code"] == (2 if unseen else 0), report
-    sentences = [finding["sentence"] for finding in report["findings"]]
-    assert f"The process at port {port} is ready." in sentences
-    assert f"Consumers attached to '{system.queue}': 1." in sentences
-    assert "A relay is active." in sentences
+    assert with_code(report["findings"], "process-ready", f"port {port} ")
+    assert with_code(report["findings"], "consumer-attached", f"'{system.queue}': 1.")
+    assert with_code(report["findings"], "relay-active")
     assert well.stderr == ""
 
 
@@ -54,6 +54,5 @@ def test_a_process_that_is_killed_has_gone_and_one_that_stops_has_left(system):
         killed.wait()
         system.execute("UPDATE processes SET seen_at = seen_at - interval '31 s'")
         assert known() == {"consumer": "gone", "relay": "stopped"}
-    assert "1 process exited abnormally in the last hour." in (
-        doctor(system).stdout.replace("\n", " ")
-    )
+    findings = json.loads(doctor(system, "--json").stdout)["findings"]
+    assert with_code(findings, "processes-crashed", "1 process ")

@@ -16,14 +16,13 @@ from persistence.engine.locks import create_inter_process_lock
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.support.component import settings
-from tests.support.doctor import only_finding
+from tests.support.doctor import diagnosed, only_finding
 from tests.support.postgresql import connect
 from tests.support.waiting import wait_for
 from tools.pgbouncer import pgbouncer
 from tools.postgresql import PostgreSQLCluster
 from tools.servers import server_folder
 from worker.operations.doctor import examine
-from worker.operations.doctor.findings import CheckFinding
 from worker.settings import Settings
 from worker.tooling.dev.ports import find_free_port
 
@@ -49,18 +48,10 @@ def on(database: Database | str, **changes: object) -> Settings:
     return settings(url, **changes)
 
 
-def told(who: Settings, *words: str, state: str = "") -> list[CheckFinding]:
-    findings = [f for f in examine(who).findings if f.subject not in BROKER_SUBJECTS]
-    wanted = [f for f in findings if f.state == (state or f.state) and (state or f.state != "ok")]
-    return [f for f in wanted if all(word in f"{f.sentence} {f.remedy}" for word in words)]
-
-
 def broken(who: Settings) -> list[str]:
     bad = ("wrong", "unknown", "warning")
     return [
-        f.sentence
-        for f in examine(who).findings
-        if f.state in bad and f.subject not in BROKER_SUBJECTS
+        f.code for f in examine(who).findings if f.state in bad and f.subject not in BROKER_SUBJECTS
     ]
 
 
@@ -76,23 +67,28 @@ def migrated_to(database: Database, revision: str) -> None:
 
 
 def test_a_database_that_is_well_lacks_only_the_relay(database):
-    assert broken(on(database)) == ["No relay is active."]
+    assert broken(on(database)) == ["no-relay"]
 
 
 @pytest.mark.parametrize("at", ["0001", "0009"])
 def test_a_schema_that_is_behind_is_named(database, at):
     migrated_to(database, at)
-    finding = only_finding(told(on(database), "behind", f"at {at}"))
+    finding = only_finding(diagnosed(on(database), "schema-behind", f"at {at}"))
     assert (finding.state, finding.remedy) == ("wrong", "Run `python -m worker migrate`.")
 
 
 def test_a_database_without_schema_is_behind(postgresql_database):
-    assert only_finding(told(on(postgresql_database), "behind", "worker migrate")).state == "wrong"
+    assert (
+        only_finding(diagnosed(on(postgresql_database), "schema-behind", "worker migrate")).state
+        == "wrong"
+    )
 
 
 def test_a_file_that_is_missing_is_named_and_not_made(sqlite_database):
     assert (
-        only_finding(told(on(sqlite_database), "There is no file", "worker migrate")).state
+        only_finding(
+            diagnosed(on(sqlite_database), "schema-behind", "There is no file", "worker migrate")
+        ).state
         == "wrong"
     )
     assert not Path(make_url(sqlite_database).database).exists()
@@ -100,7 +96,7 @@ def test_a_file_that_is_missing_is_named_and_not_made(sqlite_database):
 
 def test_a_schema_that_is_ahead_is_no_fault(database):
     migrated_to(database, "9999")
-    assert only_finding(told(on(database), "ahead of this program")).state == "warning"
+    assert only_finding(diagnosed(on(database), "schema-ahead")).state == "warning"
 
 
 def test_a_relay_that_works_is_found_and_left_alone(database):
@@ -110,11 +106,11 @@ def test_a_relay_that_works_is_found_and_left_alone(database):
             database, connection, relay_lock_and_channel_name(who.component_name)
         )
         assert its.acquire(wait=False)
-        assert not told(who, "No relay is active")
+        assert not diagnosed(who, "no-relay")
         assert its.acquire(wait=False), "it was taken away"
         its.release()
         connection.invalidate()
-    assert told(who, "No relay is active")
+    assert diagnosed(who, "no-relay")
 
 
 def store_event(database: Database, who: Settings, seconds: float = 0) -> None:
@@ -135,22 +131,19 @@ def test_a_relay_that_is_missing_while_the_outbox_fills_is_named(database):
     who = on(database)
     for _ in range(3):
         store_event(database, who)
-    finding = only_finding(told(who, "No relay is active. Messages in the outbox: 3."))
+    finding = only_finding(diagnosed(who, "no-relay", "outbox: 3."))
     assert "Start `python -m worker relay`" in finding.remedy
 
 
 def test_an_event_that_waits_for_long_is_named(database):
     who = on(database)
     store_event(database, who, seconds=600)
-    assert (
-        only_finding(told(who, "in the outbox: 1", "oldest event has waited for 10 min")).state
-        == "wrong"
-    )
+    assert only_finding(diagnosed(who, "events-late", "outbox: 1", "10 min")).state == "wrong"
 
 
 def test_what_others_have_in_the_same_tables_is_not_counted(database):
     store_event(database, on(database, component_name="others"), seconds=600)
-    assert broken(on(database)) == ["No relay is active."]
+    assert broken(on(database)) == ["no-relay"]
 
 
 def test_a_retry_that_is_overdue_is_named(database):
@@ -160,8 +153,7 @@ def test_a_retry_that_is_overdue_is_named(database):
     with database.engine.begin() as connection:
         connection.execute(insert(retries), {**row, "reason": "attempt"})
     assert (
-        only_finding(told(who, "Waiting commands in the database: 1", "overdue by 10 min")).state
-        == "wrong"
+        only_finding(diagnosed(who, "commands-overdue", "database: 1", "10 min")).state == "wrong"
     )
 
 
@@ -172,7 +164,7 @@ def test_dead_letters_are_counted_by_kind(database):
     with database.engine.begin() as connection:
         for kind in ("failed", "failed", "malformed"):
             connection.execute(insert(dead_letters), {**row, "kind": kind})
-    finding = only_finding(told(who, "2 failed, 1 malformed", "3 h ago"))
+    finding = only_finding(diagnosed(who, "dead-letters", "2 failed, 1 malformed", "3 h ago"))
     assert finding.state == "warning"
 
 
@@ -183,13 +175,15 @@ def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
         with database.engine.begin() as connection:
             connection.execute(insert(dead_letters), {**letter, "kind": "failed", "type": "a.B"})
     DeadLetterGroups(database, who.component_name).say("f2", on_hold=True)
-    finding = only_finding(told(who, "2 dead letters with the same cause. Kind: failed. Type: a.B"))
+    finding = only_finding(
+        diagnosed(who, "dead-letter-cause", "2 dead letters", "Kind: failed. Type: a.B")
+    )
     assert "dead replay --group f1" in finding.remedy
-    assert told(who, "1 dead letter needs attention") == []
-    assert told(who, "By kind: 3 failed; 1 on hold or cancelled. The newest")
+    assert diagnosed(who, "dead-letter-cause", "f2") == []
+    assert diagnosed(who, "dead-letters", "3 failed; 1 on hold or cancelled.")
     DeadLetterGroups(database, who.component_name).say("f1", on_hold=True)
-    assert told(who, "3 failed") == []
-    assert told(who, "3 failed", "All are on hold", state="ok")
+    assert diagnosed(who, "dead-letters") == []
+    assert [f.state for f in diagnosed(who, "dead-letters-silenced", "3 failed")] == ["ok"]
 
 
 def test_what_died_of_its_body_is_to_be_corrected(database):
@@ -197,7 +191,7 @@ def test_what_died_of_its_body_is_to_be_corrected(database):
     letter = {**LETTER, "component": who.component_name, "fingerprint": "f1", "kind": "invalid"}
     with database.engine.begin() as connection:
         (died,) = connection.execute(insert(dead_letters), letter).inserted_primary_key
-    finding = only_finding(told(who, "1 dead letter needs attention. Kind: invalid"))
+    finding = only_finding(diagnosed(who, "dead-letter-cause", "1 dead letter ", "Kind: invalid"))
     assert f"dead replay {died} --edit" in finding.remedy
 
 
@@ -213,26 +207,28 @@ def test_an_inbox_that_does_not_forget_is_named(database):
     }
     with database.engine.begin() as connection:
         connection.execute(insert(inbox), row)
-    assert only_finding(told(who, "oldest entry is 40 days old", "DAYS is 30")).state == "warning"
+    assert (
+        only_finding(diagnosed(who, "inbox-not-purged", "40 days", "DAYS is 30")).state == "warning"
+    )
 
 
 def test_a_server_that_forgets_what_it_has_committed_is_named(postgresql):
     name = postgresql.url.database
     with connect(postgresql.url) as connection:
         connection.execute(text(f'ALTER DATABASE "{name}" SET synchronous_commit = off'))
-    finding = only_finding(told(on(postgresql), "synchronous_commit is off"))
+    finding = only_finding(diagnosed(on(postgresql), "synchronous-commit-off"))
     assert (finding.state, "RESET synchronous_commit" in finding.remedy) == ("wrong", True)
 
 
 def test_a_pooler_that_shares_sessions_is_named(migrated_postgresql_url):
     with pgbouncer(migrated_postgresql_url, "transaction") as url:
-        finding = only_finding(told(on(url), "pooler"))
+        finding = only_finding(diagnosed(on(url), "database-unsuitable", "pooler"))
     assert (finding.state, "Set pool_mode = session" in finding.remedy) == ("wrong", True)
 
 
 def test_an_encoding_that_cannot_hold_every_text_is_named(postgresql_server):
     with postgresql_server.database(encoding="SQL_ASCII") as url:
-        finding = only_finding(told(on(url), "SQL_ASCII"))
+        finding = only_finding(diagnosed(on(url), "database-unsuitable", "SQL_ASCII"))
     assert (finding.state, "ENCODING 'UTF8'" in finding.remedy) == ("wrong", True)
 
 
@@ -246,7 +242,7 @@ def test_a_clock_that_is_a_minute_off_is_named(postgresql, shift, words):
     )
     path = {"options": "-c search_path=public,pg_catalog"}
     url = postgresql.url.update_query_dict(path).render_as_string(hide_password=False)
-    finding = only_finding(told(on(url), f"{words} this machine's"))
+    finding = only_finding(diagnosed(on(url), "clocks-differ", f"{words} this machine's"))
     assert re.search(r"clock is (5\d|6\d) s", finding.sentence)
     assert (finding.state, "NTP" in finding.remedy) == ("wrong", True)
 
@@ -257,13 +253,18 @@ def test_a_long_transaction_is_named_by_its_session(postgresql, monkeypatch):
         pid = other.scalar(text("SELECT pg_backend_pid()"))
         other.execute(text("BEGIN; CREATE TEMPORARY TABLE kept (id int)"))
         monkeypatch.setattr(server, "LONG_TRANSACTION_SECONDS", 0.0)
-        finding = only_finding(told(on(postgresql), f"session {pid} (", "report"))
+        finding = only_finding(
+            diagnosed(on(postgresql), "long-transaction", f"session {pid} (", "report")
+        )
     assert (finding.state, "pg_terminate_backend" in finding.remedy) == ("warning", True)
 
 
 def test_a_sequence_that_ends_soon_is_named(postgresql):
     execute(postgresql, "CREATE SEQUENCE short MAXVALUE 100; SELECT setval('short', 95)")
-    assert only_finding(told(on(postgresql), "short has used 95%")).state == "wrong"
+    assert (
+        only_finding(diagnosed(on(postgresql), "sequence-running-out", "short has used 95%")).state
+        == "wrong"
+    )
 
 
 def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql):
@@ -271,10 +272,12 @@ def test_a_sequence_that_began_anew_is_named_with_what_puts_it_right(postgresql)
     for _ in range(3):
         store_event(postgresql, on(postgresql))
     execute(postgresql, "ALTER SEQUENCE outbox_id_seq RESTART")
-    finding = only_finding(told(on(postgresql), "outbox_id_seq is at ", "values up to"))
+    finding = only_finding(
+        diagnosed(on(postgresql), "sequence-behind", "outbox_id_seq is at ", "values up to")
+    )
     assert finding.state == "wrong"
     execute(postgresql, re.findall(r"SELECT [^)]*\)", finding.remedy)[0])
-    assert told(on(postgresql), "outbox_id_seq") == []
+    assert diagnosed(on(postgresql), "sequence-behind") == []
 
 
 def test_a_table_of_dead_rows_is_named(postgresql, monkeypatch):
@@ -292,7 +295,7 @@ def test_a_table_of_dead_rows_is_named(postgresql, monkeypatch):
         connection.execute(text("SELECT pg_stat_force_next_flush()"))
         wait_for(lambda: connection.scalar(dead) == 10, "its statistics")
     # Not how many: the doctor tries a write before, which may be counted by then.
-    assert told(on(postgresql), "The table outbox is bloated", " dead rows and ")
+    assert diagnosed(on(postgresql), "table-bloated", "table outbox ", " dead rows and ")
 
 
 def test_a_database_that_only_reads_is_named(postgresql):
@@ -300,12 +303,12 @@ def test_a_database_that_only_reads_is_named(postgresql):
     with connect(postgresql.url) as connection:
         setting = f'ALTER DATABASE "{name}" SET default_transaction_read_only = on'
         connection.execute(text(setting))
-    assert only_finding(told(on(postgresql), "refuses writes", "read-only")).state == "wrong"
+    assert only_finding(diagnosed(on(postgresql), "writes-refused", "read-only")).state == "wrong"
 
 
 def test_a_database_that_is_away_is_named_without_its_password():
     url = f"postgresql+psycopg://me:s3cret@127.0.0.1:{find_free_port()}/nowhere"
-    finding = only_finding(told(on(url), "me:***@127.0.0.1", "Cannot connect to PostgreSQL."))
+    finding = only_finding(diagnosed(on(url), "database-unavailable", "me:***@127.0.0.1"))
     assert finding.state == "wrong"
     assert "s3cret" not in str(finding)
 
@@ -323,7 +326,9 @@ def test_a_wrong_password_of_the_database_is_called_that_and_not_shown():
             with connect(cluster.url()) as connection:
                 connection.execute(text("CREATE ROLE me LOGIN PASSWORD 'right'"))
             url = cluster.url().replace("postgres@", "me:s3cret@")
-            finding = only_finding(told(on(url), "password authentication failed"))
+            finding = only_finding(
+                diagnosed(on(url), "database-unavailable", "password authentication failed")
+            )
         finally:
             cluster.kill()
     assert (finding.state, "Check the server, DATABASE_URL" in finding.remedy) == ("wrong", True)
@@ -333,5 +338,8 @@ def test_a_wrong_password_of_the_database_is_called_that_and_not_shown():
 def test_the_other_database_of_the_query_side_is_looked_at(database, tmp_path):
     copy = tmp_path / "copy.db"
     who = replace(on(database), read_database_url=f"sqlite:///{copy}")
-    assert only_finding(told(who, "READ_DATABASE_URL", "There is no file")).state == "wrong"
+    assert (
+        only_finding(diagnosed(who, "read-database-unavailable", "There is no file")).state
+        == "wrong"
+    )
     assert not copy.exists()

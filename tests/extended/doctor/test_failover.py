@@ -5,6 +5,8 @@ import pytest
 from persistence.engine.server import ReplicationStatus, SynchronousStandbys
 from worker.operations.doctor.postgresql import check_replication_is_synchronous
 
+SYNCHRONOUS, ASYNCHRONOUS = "replication-synchronous", "replication-asynchronous"
+
 
 @pytest.mark.parametrize(
     ("setting", "required", "names"),
@@ -23,22 +25,22 @@ def test_each_form_of_synchronous_standby_names_is_read(setting, required, names
 
 
 @pytest.mark.parametrize(
-    ("setting", "connected", "state", "words"),
+    ("setting", "connected", "state", "code", "words"),
     [
-        ("", {}, "ok", "no standby"),
-        ("", {"other_receivers": ("debezium",)}, "ok", "no standby"),
-        ("", {"standbys": ("a",)}, "warning", "none is synchronous"),
-        ("", {"idle_slots": ("a",)}, "warning", "slot a, not connected"),
-        ("wal", {"standbys": ("a",), "other_receivers": ("wal",)}, "warning", "none is"),
-        ("A", {"standbys": ("a", "b")}, "ok", "Connected: a."),
-        ("*", {"standbys": ("walreceiver",)}, "ok", "is synchronous"),
-        ("a", {"standbys": ("b",)}, "wrong", "Connected: none."),
-        ("ANY 2 (a, b)", {"standbys": ("a",)}, "wrong", "requires 2 of a, b"),
+        ("", {}, "ok", "no-standby", ""),
+        ("", {"other_receivers": ("debezium",)}, "ok", "no-standby", ""),
+        ("", {"standbys": ("a",)}, "warning", ASYNCHRONOUS, "(a)"),
+        ("", {"idle_slots": ("a",)}, "warning", ASYNCHRONOUS, "slot a, not connected"),
+        ("wal", {"standbys": ("a",), "other_receivers": ("wal",)}, "warning", ASYNCHRONOUS, "(a)"),
+        ("A", {"standbys": ("a", "b")}, "ok", SYNCHRONOUS, "Connected: a."),
+        ("*", {"standbys": ("walreceiver",)}, "ok", SYNCHRONOUS, "walreceiver"),
+        ("a", {"standbys": ("b",)}, "wrong", "standby-missing", "Connected: none."),
+        ("ANY 2 (a, b)", {"standbys": ("a",)}, "wrong", "standby-missing", "requires 2 of a, b"),
     ],
 )
-def test_standbys_are_judged_by_their_names(setting, connected, state, words):
+def test_standbys_are_judged_by_their_names(setting, connected, state, code, words):
     finding = check_replication_is_synchronous(
         ReplicationStatus(SynchronousStandbys.parse(setting), **connected)
     )
-    assert finding.state == state
+    assert (finding.state, finding.code) == (state, code)
     assert words in finding.sentence

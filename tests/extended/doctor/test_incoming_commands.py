@@ -38,9 +38,7 @@ def problems(system: System) -> list[dict[str, str]]:
     report = doctor(system, "--json", MANAGEMENT_URL=absent_management_url())
     findings = json.loads(report.stdout)["findings"]
     return [
-        each
-        for each in findings
-        if each["state"] != "ok" and "incoming" in each["sentence"].lower()
+        each for each in findings if each["state"] != "ok" and each["code"].startswith("incoming-")
     ]
 
 
@@ -64,7 +62,7 @@ def test_old_rows_are_reported_until_a_consumer_takes_them(either_system: System
     insert(system, [create()])
 
     (late,) = problems(system)
-    assert late["state"] == "wrong"
+    assert (late["state"], late["code"]) == ("wrong", "incoming-late")
     assert "not been taken yet: 3. The oldest has waited for 10 min" in late["sentence"]
     assert "Check that a consumer is active" in late["way_out"]
 
@@ -98,7 +96,7 @@ def test_misaddressed_rows_are_applied_after_the_advice_and_no_others(either_sys
     insert_rows(system, [row_of(system, create(), component="about to start")])
 
     (unknown,) = problems(system)
-    assert unknown["state"] == "warning"
+    assert (unknown["state"], unknown["code"]) == ("warning", "incoming-misaddressed")
     assert "shpo'; `<b>\\x1b[2J\\nää" in unknown["sentence"]
     assert len(unknown["sentence"]) < 300
 
@@ -135,6 +133,7 @@ def test_missing_privileges_are_reported_with_their_grant(system: System, privil
     system.execute(f"REVOKE {privileges} ON incoming_commands FROM {WORKER}")
     insert(system, [create()])
     (missing,) = (each for each in problems(system) if each["state"] == "wrong")
+    assert missing["code"] == "incoming-privileges-missing"
     follow_advice(system, missing)
     assert problems(system) == []
     system.start("consume")

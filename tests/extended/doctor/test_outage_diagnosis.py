@@ -6,15 +6,17 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from pathlib import Path
 from subprocess import CalledProcessError
+from typing import Any
 
 import pytest
 from sqlalchemy import NullPool, create_engine, make_url, text
 
 from persistence.engine.database import Database
 from tests.support.console import console
-from tests.support.doctor import ManagedBroker
+from tests.support.doctor import ManagedBroker, with_code
 from tests.support.foreign import update
 from tests.support.health import get
+from tests.support.overview import read_tiles
 from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
 from tests.support.traffic import Traffic, settled, start_consumers
@@ -38,29 +40,29 @@ class MonitoredComponent:
         wait_for(lambda: settled(consumer) == len(self.traffic.things), "the things")
         return consumer
 
-    def headline(self, *words: str) -> str:
-        """Wait until the overview begins with these words."""
-        seen = [""]
+    def headline(self, code: str, *facts: str) -> str:
+        """Wait until the overview begins with this finding, and return its sentence."""
+        seen: list[dict[str, Any]] = []
 
         def says() -> bool:
-            seen[:] = [one["sentence"] for one in self.client.get("/").json()["findings"]] or [""]
-            return all(word in seen[0] for word in words)
+            seen[:] = self.client.get("/").json()["findings"]
+            return bool(with_code(seen[:1], code, *facts))
 
         try:
             wait_for(says, "the headline", 40)
         except AssertionError:
-            pytest.fail(f"{words} is not the first of {seen}")
-        return seen[0]
+            pytest.fail(f"{code} with {facts} is not the first of {seen}")
+        return str(seen[0]["sentence"])
 
     def page(self, path: str) -> str:
         return str(self.client.get(path, headers=HTML).text)
 
-    def doctor(self, **settings: str) -> list[str]:
+    def doctor(self, **settings: str) -> list[dict[str, Any]]:
         try:
             printed = self.system.call("doctor", "--json", **settings)
         except CalledProcessError as error:
             printed = error.stdout
-        return [finding["sentence"] for finding in json.loads(printed)["findings"]]
+        return list(json.loads(printed)["findings"])
 
     def handover(self) -> str:
         return self.system.call("handover")
@@ -105,19 +107,19 @@ def test_a_handler_that_hangs_is_named_with_all_that_wait_behind_it(
     wait_for(lambda: monitored.system.count("processes") == 2, "the reports of both processes")
     bad = update(monitored.traffic.things[0], "hang")
     monitored.traffic.send_bad(bad)
-    monitored.headline(f"stuck in command {bad.command_id}")
+    monitored.headline("handler-hangs", f"stuck in command {bad.command_id}")
     monitored.traffic.change(220)
     words = (
-        "A command handler hangs.",
+        "handler-hangs",
         "Unacknowledged: at least 221.",
         f"stuck in command {bad.command_id}",
     )
     monitored.headline(*words)
     first = monitored.doctor()[0]
-    assert all(word in first for word in words), first
+    assert with_code([first], *words), first
     assert f"/command?id={bad.command_id}" in monitored.page("/processes")
     assert "Ready: 0. Unacknowledged: at least 221." in monitored.page("/")
-    assert '<li class="bad"><a href="/processes">Consumers<' in monitored.page("/")
+    assert read_tiles(monitored.page("/"))["Consumers"].colour == "bad"
     wait_for(lambda: '"held": 221' in monitored.system.call("processes", "--json"), "its next sign")
     listed = json.loads(monitored.system.call("processes", "--json"))
     assert [(one["role"], one["command"]) for one in listed] == [
@@ -136,7 +138,7 @@ def test_a_frozen_consumer_is_seen_and_its_return_is_in_the_handover(
     consumer.signal(signal.SIGSTOP)
     monitored.traffic.change(30)
     monitored.headline(
-        "Unacknowledged: at least 30.", f"(process {consumer.pid} on", "unresponsive"
+        "consumer-unresponsive", "Unacknowledged: at least 30.", f"(process {consumer.pid} on"
     )
     consumer.signal(signal.SIGCONT)
     monitored.traffic.settle()
@@ -165,6 +167,7 @@ def test_a_lock_is_named_with_its_session_and_what_waits_behind_it(
         )
         monitored.traffic.send([update(thing, str(number)) for number in range(3)])
         sentence = monitored.headline(
+            "commands-locked",
             "3 commands of 1 aggregate",
             f"Session {pid} (",
             "application psql) holds locks in the table sample_things",
@@ -192,17 +195,15 @@ def test_while_the_database_is_away_what_consumers_hold_counts(
         monitored.begin(DATABASE_URL=behind)
         proxy.down()
         monitored.traffic.change(157)
-        monitored.headline("Cannot connect to PostgreSQL.", "Unacknowledged: at least 157.")
-        assert (
-            "The database cannot be read." in monitored.page("/").partition(">Consumers ")[2][:120]
-        )
+        monitored.headline("database-unavailable", "Unacknowledged: at least 157.")
+        assert read_tiles(monitored.page("/"))["Consumers"].detail == "The database cannot be read."
         page = monitored.page("/letters")
         assert "The database has been unavailable since" in page
         assert 'http-equiv="refresh"' in page
         wait_for(lambda: get(int(port), "/readyz")[0] == 503, "a relay that is not ready")
         findings = monitored.doctor(DATABASE_URL=behind, HTTP_PORT=port)
-        assert "Unacknowledged: at least 157." in findings[0]
-        assert "not connected to the broker" not in " ".join(findings)
+        assert "Unacknowledged: at least 157." in findings[0]["sentence"]
+        assert "not connected to the broker" not in str(findings)
         proxy.up()
         monitored.traffic.settle()
 
@@ -215,7 +216,7 @@ def test_while_the_broker_is_away_a_relay_that_runs_is_not_missed(
         monitored = make_monitored(migrated_postgresql_url, amqp_url=behind)
         monitored.system.start("relay", AMQP_URL=behind).wait_for_log("relaying")
         proxy.down()
-        monitored.headline("Cannot connect to RabbitMQ.")
+        monitored.headline("broker-unavailable")
         wait_for(
             lambda: "disconnected from RabbitMQ" in monitored.page("/"), "the relay's own word"
         )

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 import pytest
 
 from persistence.engine.errors import DatabaseUnavailable
+from tests.support.doctor import with_code
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
@@ -14,10 +15,13 @@ from worker.operations.doctor.findings import (
 from worker.operations.doctor.report import DoctorReport
 from worker.runtime.exceptions import BrokerUnavailable
 
-WELL, KNOW = BACKLOG_CHECK_SUBJECT.ok("Well."), BACKLOG_CHECK_SUBJECT.warning("Look.", "So.")
+WELL, KNOW = (
+    BACKLOG_CHECK_SUBJECT.ok("flows", "Well."),
+    BACKLOG_CHECK_SUBJECT.warning("slow", "Look.", "So."),
+)
 ILL, UNSEEN = (
-    BACKLOG_CHECK_SUBJECT.wrong("Ill.", "So."),
-    BACKLOG_CHECK_SUBJECT.unknown("Dark.", "So."),
+    BACKLOG_CHECK_SUBJECT.wrong("stands", "Ill.", "So."),
+    BACKLOG_CHECK_SUBJECT.unknown("unseen", "Dark.", "So."),
 )
 
 
@@ -34,7 +38,7 @@ def test_the_exit_code_is_that_of_the_worst(findings, code):
 def test_the_worst_comes_first_and_then_the_order_of_the_subjects():
     report = DoctorReport()
     for subject in (BACKLOG_CHECK_SUBJECT, SETTINGS_CHECK_SUBJECT, DATABASE_CHECK_SUBJECT):
-        report.add_findings(subject, [subject.ok("Well.")])
+        report.add_findings(subject, [subject.ok("flows", "Well.")])
     report.add_findings(BACKLOG_CHECK_SUBJECT, [KNOW, UNSEEN, ILL])
     assert [f.state for f in report.findings[:4]] == ["wrong", "unknown", "warning", "ok"]
     assert [f.subject for f in report.findings[3:]] == ["settings", "database", "work"]
@@ -62,17 +66,15 @@ def test_what_is_lost_on_the_way_is_said_beside_what_was_seen(error):
 
     report = DoctorReport()
     report.add_findings(BACKLOG_CHECK_SUBJECT, look())
-    assert [f.sentence for f in report.findings] == [
-        "Some work checks did not run. Error: it ended.",
-        "Well.",
-    ]
+    aborted, well = report.findings
+    assert (aborted.code, aborted.facts, well) == ("checks-aborted", "Error: it ended.", WELL)
     assert report.exit_code == 2
 
 
 def test_a_bug_of_the_doctor_hides_nothing_of_the_rest():
     report = DoctorReport()
     report.add_findings(BACKLOG_CHECK_SUBJECT, (1 // 0 for _ in range(1)))
-    report.add_findings(SETTINGS_CHECK_SUBJECT, [SETTINGS_CHECK_SUBJECT.ok("Well.")])
+    report.add_findings(SETTINGS_CHECK_SUBJECT, [SETTINGS_CHECK_SUBJECT.ok("flows", "Well.")])
     work, settings = report.findings
     assert settings.sentence == "Well."
     assert "ZeroDivisionError" in work.sentence
@@ -88,5 +90,11 @@ def test_a_bug_of_the_doctor_hides_nothing_of_the_rest():
     ],
 )
 def test_the_first_sentence_is_the_headline(headline, facts):
-    finding = BACKLOG_CHECK_SUBJECT.ok(f"{headline} {facts}".strip())
+    finding = BACKLOG_CHECK_SUBJECT.ok("flows", f"{headline} {facts}".strip())
     assert (finding.headline, finding.facts) == (headline, facts)
+
+
+def test_the_tests_cannot_look_for_a_code_that_does_not_exist():
+    assert with_code([], "no-consumer") == []
+    with pytest.raises(AssertionError, match="no-consumers"):
+        with_code([], "no-consumers")

@@ -9,16 +9,19 @@ from worker.operations.doctor.findings import FINDING_OK, FINDING_WARNING, FINDI
 from worker.runtime.units import format_duration
 
 
-def states(**changes: object) -> list[str]:
-    return [finding.state for finding in examine_settings(settings(**changes))]
+def states(**changes: object) -> list[tuple[str, str]]:
+    return [(finding.state, finding.code) for finding in examine_settings(settings(**changes))]
 
 
 def test_settings_that_fit_are_well():
-    assert states() == [FINDING_OK]
+    assert states() == [(FINDING_OK, "settings-valid")]
 
 
 def test_a_prefetch_below_a_batch_is_told():
-    assert states(prefetch_count=10, batch_size=20) == [FINDING_OK, FINDING_WARNING]
+    assert states(prefetch_count=10, batch_size=20) == [
+        (FINDING_OK, "settings-valid"),
+        (FINDING_WARNING, "prefetch-too-low"),
+    ]
 
 
 def test_aggregates_that_do_not_fit_are_told(monkeypatch):
@@ -27,7 +30,7 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
 
     monkeypatch.setattr("worker.operations.doctor.examination.compose", compose)
     (finding,) = examine_settings(settings())
-    assert finding.state == FINDING_WRONG
+    assert (finding.state, finding.code) == (FINDING_WRONG, "invalid-definition")
     assert "two aggregates are named entity" in finding.sentence
 
 

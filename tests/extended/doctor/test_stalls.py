@@ -15,6 +15,7 @@ from persistence.processes.reports import (
 from persistence.processes.states import StatePeriod
 from persistence.tables import inbox
 from tests.support.component import settings
+from tests.support.doctor import with_code
 from tests.support.processes import SIGN
 from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding
 from worker.operations.doctor.queue_status import QueueStatus
@@ -50,28 +51,29 @@ def test_a_hang_is_one_finding_between_restarts_until_the_command_has_ended(data
     assert read_handler_timeouts(database, "tests") == {COMMAND: (2, "stack 1")}
 
     first, *others = findings(database, QueueStatus(300, 0))
-    assert first.sentence == (
-        f"A command handler hangs. The handler of command {COMMAND} has timed out 2 times."
+    assert first.code == "handler-hangs"
+    assert first.facts == (
+        f"The handler of command {COMMAND} has timed out 2 times."
         " The last command was applied 20 min ago. Ready: 300. Unacknowledged: 0."
     )
-    assert not any("exited abnormally" in finding.sentence for finding in others)
+    assert not with_code(others, "processes-crashed")
 
     database.write(inbox.update().values(status="failed"))
-    assert not any("hangs" in each.sentence for each in findings(database, QueueStatus(0, 0)))
+    assert not with_code(findings(database, QueueStatus(0, 0)), "handler-hangs")
 
 
 def test_a_broker_node_that_is_down_comes_before_its_effects(sqlite):
     spans = [StatePeriod("waiting to take over the queue", 9)]
     store_status_report(sqlite, "tests", replace(SIGN, spans=spans))
     first = findings(sqlite, QueueStatus(5, 1, 0, ("rabbit@b",)))[0]
-    assert (first.state, first.headline) == ("wrong", "A RabbitMQ node is down.")
+    assert (first.state, first.code) == ("wrong", "broker-nodes-down")
     assert "rabbit@b" in first.facts
 
 
 def test_a_node_that_is_down_is_reported_with_the_margin(sqlite):
     def facts(*nodes_down: str, members: int) -> str:
         found = findings(sqlite, QueueStatus(0, 1, 0, nodes_down, members))
-        return next(each.facts for each in found if each.subject == "broker")
+        return with_code(found, "broker-nodes-down")[0].facts
 
     assert "Online: 2 of 3. If 1 more fails, the queue stops." in facts("b", members=3)
     assert "Online: 4 of 5. If 2 more fail, the queue stops." in facts("b", members=5)

@@ -10,7 +10,7 @@ import pytest
 
 from tests.sample import with_subscriptions
 from tests.support import pages
-from tests.support.doctor import declared, only_finding, problems_mentioning
+from tests.support.doctor import declared, diagnosed, only_finding, problems_mentioning
 from tests.support.foreign import create, update
 from tests.support.system import running_system
 from tests.support.waiting import wait_for
@@ -68,13 +68,13 @@ def test_events_flow_again_once_the_keys_of_outcomes_are_granted(
         system.sender().send([update(str(uuid4()), "is rejected"), create()])
         relay.wait_for_log("messages may not be published")
 
-        finding = only_finding(problems_mentioning(who, "permission is missing"))
+        finding = only_finding(diagnosed(who, "topic-permission-missing"))
         assert "'CommandRejected'" in finding.sentence
         assert "thing." not in finding.sentence
         assert published() == 0
         follow(managed_broker, finding)
         wait_for(lambda: published() == 2, "the rejection and the event")
-    assert not problems_mentioning(who, "permission is missing")
+    assert not diagnosed(who, "topic-permission-missing")
     (granted,) = managed_broker.get(f"topic-permissions/%2F/{urlsplit(url).username}")
     assert (r"thing\..*" in granted["write"], granted["read"]) == (True, ".*")
 
@@ -88,7 +88,7 @@ def test_the_key_of_a_subscription_is_named_and_granted(
     who = declared(managed_broker.component(migrated_sqlite_url))
     who = replace(who, amqp_url=limited_user(managed_broker, exchange, "^$", r"^order\."))
 
-    finding = only_finding(problems_mentioning(who, "permission", exchange))
+    finding = only_finding(diagnosed(who, "topic-permission-missing", exchange))
     assert "'parcel.*'" in finding.sentence
     follow(managed_broker, finding)
     assert not problems_mentioning(who, "permission", exchange)

@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 
 from tests.support.component import settings
+from tests.support.doctor import with_code
 from worker.amqp.declarations import queue_and_exchange_declarations
 from worker.amqp.topology import DeclarationStatus
 from worker.operations.doctor import broker as broker_checks
@@ -78,7 +79,7 @@ def test_any_other_answer_is_none(blind):
 def test_without_it_nobody_says_that_all_is_well(blind):
     seen = queues.read_queue_or_exchange_state(None, COMMANDS, None)
     (finding,) = queues_checks.check_queue_existence_and_usage(seen, OURS)
-    assert finding.state == "unknown"
+    assert (finding.state, finding.code) == ("unknown", "command-queue-unchecked")
 
 
 def examined(pages: Pages) -> list[CheckFinding]:
@@ -127,7 +128,11 @@ def test_events_that_nobody_hears_are_told():
 
 def of_priorities(**counts: Any) -> list[tuple[str, str]]:
     found = examined(Pages(**counts))
-    return [(f.state, f.sentence) for f in found if "priorit" in f.sentence]
+    return [
+        (f.state, f.sentence)
+        for code in ("mixed-priorities", "default-priorities")
+        for f in with_code(found, code)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -161,7 +166,7 @@ def test_with_priority_4_or_none_the_order_is_that_of_arrival(counts):
 def test_events_of_another_priority_are_counted_too():
     pages = Pages(messages_by_priority={"0": 2, "4": 3})
     _, finding = policies_checks.check_subscription_queue_policy(pages, OURS.command_queue)
-    assert finding.state == "warning"
+    assert (finding.state, finding.code) == ("warning", "mixed-priorities")
     assert "order of events" in finding.sentence
     assert "2 with priority 0" in finding.sentence
 

@@ -45,7 +45,11 @@ def found(
 
 
 def bad(*known: ProcessStatus, **more: Any) -> list[str]:
-    return [finding.state for finding in found(*known, **more) if finding.state != "ok"]
+    return [
+        f"{finding.state} {finding.code}"
+        for finding in found(*known, **more)
+        if finding.state != "ok"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -58,7 +62,7 @@ def bad(*known: ProcessStatus, **more: Any) -> list[str]:
 )
 def test_it_counts_who_works_and_who_stands_by(known, told):
     (finding,) = found(*known)
-    assert (finding.state, finding.sentence) == ("ok", told)
+    assert (finding.state, finding.code, finding.sentence) == ("ok", "consumers-running", told)
 
 
 def test_of_an_earlier_release_s_processes_nothing_is_known():
@@ -68,21 +72,21 @@ def test_of_an_earlier_release_s_processes_nothing_is_known():
 def test_those_that_have_gone_are_counted_and_the_latest_is_named():
     latest = replace(ACTIVE, silent=240, held=7)
     (finding,) = found(replace(RELAY, silent=900), latest)
-    assert finding.state == "warning"
-    assert "2 processes exited abnormally in the last hour." in finding.sentence
+    assert (finding.state, finding.code) == ("warning", "processes-crashed")
+    assert "2 processes " in finding.sentence
     assert "consume-1 (process 12 on here), which last reported 4 min ago." in finding.sentence
 
 
 def test_two_that_are_active_are_wrong_where_one_should_be():
-    assert bad(ACTIVE, ACTIVE) == ["wrong"]
+    assert bad(ACTIVE, ACTIVE) == ["wrong several-active-consumers"]
     assert bad(ACTIVE, ACTIVE, own=ALL) == []
     assert bad(ACTIVE, replace(ACTIVE, silent=8)) == [], "one may have died just now"
 
 
 def test_an_active_consumer_whose_handlers_wait_while_commands_do_may_have_company():
     (_, finding) = found(WAITS, STANDBY, queued=1200)
-    assert finding.state == "warning"
-    assert "cannot keep up. Ready: 1,200." in finding.sentence
+    assert (finding.state, finding.code) == ("warning", "slow-handlers")
+    assert "Ready: 1,200." in finding.sentence
     assert "SINGLE_ACTIVE_CONSUMER=false" in finding.remedy
 
 
@@ -117,7 +121,7 @@ def test_any_other_consumer_needs_none(consumer, queued, own):
 )
 def test_a_consumer_of_the_queue_that_is_none_of_ours_is_a_stranger(consumers, known, is_told):
     findings = report_unknown_queue_consumers(QueueStatus(0, consumers), known, ONE)
-    assert [finding.state for finding in findings] == ["wrong"] * is_told
+    assert [(f.state, f.code) for f in findings] == [("wrong", "unknown-consumer")] * is_told
     assert all("from the queue 'tests.commands'" in finding.sentence for finding in findings)
 
 
@@ -125,21 +129,21 @@ def test_a_consumer_that_waits_to_take_over_is_reported_and_no_other_program_is_
     waiting = replace(STANDBY, spans=[StatePeriod("waiting to take over the queue", 9)])
     assert report_unknown_queue_consumers(QueueStatus(5, 1, 0, ()), [waiting], ONE) == []
     (finding,) = (each for each in found(waiting) if each.state != "ok")
-    assert finding.state == "wrong"
-    assert "has been waiting to take over the queue for 10 s" in finding.sentence
+    assert (finding.state, finding.code) == ("wrong", "takeover-pending")
+    assert "for 10 s" in finding.sentence
 
 
 @pytest.mark.parametrize(
-    ("nodes_down", "state", "words"),
+    ("nodes_down", "state", "code", "words"),
     [
-        (("rabbit@b",), "warning", "while nodes are down: rabbit@b"),
-        (None, "wrong", "Either a broker node is down"),
-        ((), "wrong", "Another program"),
+        (("rabbit@b",), "warning", "lost-consumer-counted", "rabbit@b"),
+        (None, "wrong", "unknown-consumer", "Either a broker node is down"),
+        ((), "wrong", "unknown-consumer", "Another program"),
     ],
 )
-def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state, words):
+def test_a_surplus_consumer_may_be_that_of_a_node_that_is_down(nodes_down, state, code, words):
     (finding,) = report_unknown_queue_consumers(QueueStatus(0, 2, 0, nodes_down), [ACTIVE], ONE)
-    assert finding.state == state
+    assert (finding.state, finding.code) == (state, code)
     assert words in finding.sentence
 
 
@@ -175,7 +179,7 @@ WHO = "consume-1 (process 12 on here) has been"
             [FROZEN, ACTIVE],
             QueueStatus(0, 2, 1),
             0,
-            "A consumer is not responding. ",
+            f"{WHO} unresponsive",
         ),
         ([FROZEN, ACTIVE], QueueStatus(0, 1, 0), 0, None),  # it is dead, and the broker knows
         (
@@ -195,31 +199,39 @@ def test_a_consumer_that_has_commands_and_applies_none_stands_still(
     progress = ConsumerProgress(work.at - timedelta(seconds=87), {})
     findings = list(report_stalled_consumer(work, progress, queue, ONE))
     assert [(f.state, told in f.sentence) for f in findings] == [("wrong", True)] * bool(told)
+    code = "consumer-unresponsive" if FROZEN in known else "consumer-stalled"
+    assert [finding.code for finding in findings] == [code] * bool(told)
 
 
 CUT_OFF = replace(RELAY, is_active=False, spans=[StatePeriod("without the broker", 8)])
 
 
 @pytest.mark.parametrize(
-    ("known", "has_lock", "told"),
+    ("known", "has_lock", "code", "told"),
     [
         (
             [CUT_OFF],
             False,
-            "published. relay (process 12 on here) has been disconnected from RabbitMQ",
+            "relay-blocked",
+            "relay (process 12 on here) has been disconnected from RabbitMQ",
         ),
-        ([CUT_OFF, RELAY], True, "A relay is active."),
+        ([CUT_OFF, RELAY], True, "relay-active", ""),
         (
             [replace(RELAY, silent=9)],
             True,
+            "relay-blocked",
             "has been unresponsive for 9 s. Messages in the outbox: 2.",
         ),
-        ([replace(RELAY, silent=9)], False, "No relay is active"),
+        ([replace(RELAY, silent=9)], False, "no-relay", "outbox: 2."),
     ],
 )
-def test_a_relay_that_runs_and_cannot_work_is_not_called_missing(sqlite, known, has_lock, told):
+def test_a_relay_that_runs_and_cannot_work_is_not_called_missing(
+    sqlite, known, has_lock, code, told
+):
     now = {"processes": known, "relay_works": has_lock, "outbox": 2, "oldest_event": 9}
-    assert told in check_outbox_relay(replace(read_work_status(sqlite, "tests"), **now)).sentence
+    finding = check_outbox_relay(replace(read_work_status(sqlite, "tests"), **now))
+    assert finding.code == code
+    assert told in finding.sentence
 
 
 class Saying:
@@ -249,21 +261,27 @@ def process() -> Any:
         server.server_close()
 
 
-def said(port: int | None, host: str = "127.0.0.1") -> list[tuple[str, str]]:
+def said(port: int | None, host: str = "127.0.0.1") -> list[tuple[str, str, str]]:
     own = settings(http_port=port, http_host=host)
-    return [(f.state, f.sentence) for f in check_readiness_endpoints(own)]
+    return [(f.state, f.code, f.sentence) for f in check_readiness_endpoints(own)]
 
 
 def test_a_process_that_lives_and_does_not_work_is_told_with_its_reasons(process):
     port = process("not connected to the broker\nthe database is not usable")
     reasons = "not connected to the broker; the database is not usable"
-    assert said(port) == [("wrong", f"The process at port {port} is not ready. Reason: {reasons}.")]
+    assert said(port) == [
+        (
+            "wrong",
+            "process-not-ready",
+            f"The process at port {port} is not ready. Reason: {reasons}.",
+        )
+    ]
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "0.0.0.0"])
 def test_a_process_that_works_is_well(process, host):
     port = process(None)
-    assert said(port, host) == [("ok", f"The process at port {port} is ready.")]
+    assert said(port, host) == [("ok", "process-ready", f"The process at port {port} is ready.")]
 
 
 def test_nobody_is_asked_where_no_port_is_set():

@@ -10,6 +10,7 @@ from subprocess import CalledProcessError
 import pika
 import pytest
 
+from tests.support.doctor import with_code
 from tests.support.foreign import Subscriber, create, parameters_without_heartbeat, update
 from tests.support.health import get
 from tests.support.waiting import hold, wait_for
@@ -39,7 +40,7 @@ def missed(system, **settings):
     except CalledProcessError as error:  # Another finding may be wrong.
         output = error.stdout
     findings = json.loads(output)["findings"]
-    return next((each for each in findings if "republish" in each["way_out"]), None)
+    return next(iter(with_code(findings, "events-missed")), None)
 
 
 def follow_advice(system, finding, **settings):

@@ -9,6 +9,8 @@ from persistence.engine.errors import DatabaseTimeout, StatementTimeout
 from persistence.operations import status
 from tests.support.command_line import worker
 from tests.support.console import console
+from tests.support.doctor import with_code
+from tests.support.overview import read_tiles
 from tests.support.proxy import Proxy
 from worker.cli.errors import message_for_user_fixable_error
 from worker.operations.doctor.database import explain_database_error
@@ -43,10 +45,9 @@ def test_the_overview_calls_the_database_slow(postgresql, slow_status):
         sampler.take_sample()
         page = client.get("/", headers={"accept": "text/html"}).text
 
-    sentences = " ".join(finding.sentence for finding in sampler.findings)
-    assert "The database is slow or locked." in sentences
-    assert "Database</a> <b>slow</b>" in page
-    assert "Cannot connect to PostgreSQL" not in sentences
+    assert with_code(sampler.findings, "database-slow")
+    assert read_tiles(page)["Database"].value == "slow"
+    assert not with_code(sampler.findings, "database-unavailable")
     assert sampler.database_down_since is None
 
 
@@ -87,5 +88,4 @@ def test_a_server_that_answers_nobody_is_not_called_slow(postgresql):
 
     assert proxy.swallowed
     assert not isinstance(raised.value, StatementTimeout)
-    sentence = explain_database_error(database, raised.value, None).sentence
-    assert sentence.startswith("PostgreSQL does not answer in time.")
+    assert explain_database_error(database, raised.value, None).code == "database-timeout"

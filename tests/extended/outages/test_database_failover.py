@@ -13,7 +13,7 @@ from persistence.engine.errors import DatabaseUnavailable
 from persistence.engine.server import read_replication_status
 from tests.support.checker import check
 from tests.support.component import ping, settings
-from tests.support.doctor import only_finding
+from tests.support.doctor import diagnosed, only_finding
 from tests.support.foreign import create, update
 from tests.support.postgresql import PostgreSQLServer, as_worker
 from tests.support.proxy import Proxy
@@ -49,14 +49,13 @@ def pair(shared_servers: ReplicatedPostgreSQL) -> Iterator[ReplicatedPostgreSQL]
     wait_for(lambda: shared_servers.standby_state() == "async", "an asynchronous standby")
 
 
-def findings(url: str, words: str) -> list[CheckFinding]:
-    """Return the doctor's findings with these words, as a role without special rights gets them."""
-    report = examine(settings(as_worker(url)))
-    return [finding for finding in report.findings if words in finding.sentence]
+def findings(url: str, code: str, *facts: str) -> list[CheckFinding]:
+    """Return the doctor's findings with this code, as a role without special rights gets them."""
+    return diagnosed(settings(as_worker(url)), code, *facts)
 
 
 def test_the_doctor_warns_if_no_standby_is_synchronous(pair):
-    finding = only_finding(findings(pair.url("postgres"), "none is synchronous"))
+    finding = only_finding(findings(pair.url("postgres"), "replication-asynchronous"))
     assert finding.state == "warning"
     assert STANDBY_NAME in finding.sentence
     assert "synchronous_standby_names" in finding.remedy
@@ -68,14 +67,14 @@ def test_the_doctor_recognises_a_synchronous_standby_without_seeing_its_state(pa
     with Database(as_worker(url)) as database, database.engine.connect() as connection:
         states = connection.exec_driver_sql("SELECT sync_state FROM pg_stat_replication").all()
     assert states == [(None,)]
-    assert [finding.state for finding in findings(url, "is synchronous")] == ["ok"]
+    assert [finding.state for finding in findings(url, "replication-synchronous")] == ["ok"]
 
 
 def test_the_doctor_reports_a_synchronous_standby_that_is_missing(pair):
     pair.primary.configure("synchronous_standby_names", "standby_2")
     shown = "SHOW synchronous_standby_names"
     wait_for(lambda: pair.primary.query(shown) == [("standby_2",)], "the new setting")
-    finding = only_finding(findings(pair.url("postgres"), "Commits are blocked"))
+    finding = only_finding(findings(pair.url("postgres"), "standby-missing"))
     assert finding.state == "wrong"
     assert "standby_2" in finding.sentence
 
@@ -83,7 +82,9 @@ def test_the_doctor_reports_a_synchronous_standby_that_is_missing(pair):
 def test_a_standby_that_is_not_connected_is_known_by_its_slot(pair):
     pair.primary.query("SELECT pg_create_physical_replication_slot('standby_2')")
     try:
-        assert findings(pair.url("postgres"), "slot standby_2, not connected")
+        assert findings(
+            pair.url("postgres"), "replication-asynchronous", "slot standby_2, not connected"
+        )
     finally:
         pair.primary.query("SELECT pg_drop_replication_slot('standby_2')")
 
@@ -95,8 +96,10 @@ def test_the_replication_of_a_standby_is_not_judged(pair):
 
 def test_the_doctor_warns_of_several_hosts_without_a_choice_of_the_primary(pair):
     url = pair.url("postgres")
-    assert not findings(url, "several hosts")
-    finding = only_finding(findings(url.partition("&target_session_attrs")[0], "several hosts"))
+    assert not findings(url, "may-connect-to-standby")
+    finding = only_finding(
+        findings(url.partition("&target_session_attrs")[0], "may-connect-to-standby")
+    )
     assert finding.state == "warning"
     assert "target_session_attrs=read-write" in finding.remedy
 

@@ -10,7 +10,13 @@ from sqlalchemy import text
 
 from persistence.aggregates.shard_keys import remember_shard_keys
 from tests.support.command_line import output_of
-from tests.support.doctor import declare_by_hand, declared, only_finding, problems_mentioning
+from tests.support.doctor import (
+    declare_by_hand,
+    declared,
+    diagnosed,
+    only_finding,
+    problems_mentioning,
+)
 from tests.support.project import environment
 
 
@@ -46,13 +52,13 @@ def routing_problems(shard):
 
 
 def test_each_key_that_no_shard_has_bound_is_named(low, high):
-    assert "is missing" in only_finding(routing_problems(low)).sentence
+    assert only_finding(routing_problems(low)).code == "command-exchange-missing"
     run(low, "declare")
     run(high, "declare", SHARD_KEYS="8,9,a,b,c,d")
     finding = only_finding(routing_problems(low))
-    assert finding.state == "wrong"
-    assert "No shard has bound these routing keys: e,f." in finding.sentence
-    assert problems_mentioning(high, "misses commands", "not bound with e,f")
+    assert (finding.state, finding.code) == ("wrong", "shard-keys-unbound")
+    assert ": e,f." in finding.sentence
+    assert diagnosed(high, "own-keys-unbound", "not bound with e,f")
     run(high, "declare")
     assert routing_problems(low) == routing_problems(high) == []
 
@@ -61,8 +67,9 @@ def test_a_key_that_two_shards_have_is_named_until_its_binding_is_deleted(low, h
     run(low, "declare")
     run(high, "declare", SHARD_KEYS="7,8,9,a,b,c,d,e,f")
     finding = only_finding(routing_problems(low))
-    assert (finding.state, "are both bound with 7." in finding.sentence) == ("wrong", True)
-    assert problems_mentioning(high, "bound with 7, which SHARD_KEYS lacks")
+    assert finding.code == "shard-keys-shared"
+    assert (finding.state, "bound with 7." in finding.sentence) == ("wrong", True)
+    assert diagnosed(high, "foreign-keys-bound", "bound with 7,")
     with pika.BlockingConnection(pika.URLParameters(low.amqp_url)) as connection:
         channel = connection.channel()
         channel.queue_unbind(high.command_queue, low.command_exchange, "7")
@@ -74,24 +81,27 @@ def test_a_key_that_two_shards_have_is_named_until_its_binding_is_deleted(low, h
 def test_a_stored_aggregate_of_another_shard_is_named(low):
     with low.open_database() as database:
         database.write(text(f"INSERT INTO entities (id, version) VALUES ('{'f' * 32}', 1)"))
-    assert problems_mentioning(low, "entities has a routing key of another shard")
+    assert diagnosed(low, "foreign-aggregates", "entities ")
 
 
 def test_keys_without_an_exchange_get_a_warning(low):
     finding = only_finding(routing_problems(replace(low, command_exchange=None)))
+    assert finding.code == "routing-unchecked"
     assert (finding.state, "COMMAND_EXCHANGE" in finding.remedy) == ("warning", True)
 
 
 def test_an_exchange_of_another_type_is_named(low):
     declare_by_hand(low, exchange=low.command_exchange, exchange_type="fanout")
-    finding = only_finding(problems_mentioning(low, "wrong arguments", low.command_exchange))
+    finding = only_finding(diagnosed(low, "wrong-arguments", low.command_exchange))
     assert "Set COMMAND_EXCHANGE" in finding.remedy
 
 
 def test_a_remembered_key_that_the_list_lacks_is_named(low):
     with low.open_database() as database:
         remember_shard_keys(database, low.component_name, set("078"))
-    assert only_finding(problems_mentioning(low, "SHARD_KEYS lacks 8.")).state == "wrong"
+    assert (
+        only_finding(diagnosed(low, "database-unsuitable", "SHARD_KEYS lacks 8.")).state == "wrong"
+    )
 
 
 def test_the_definitions_have_the_exchange_and_the_bindings(managed_broker, low, high):
@@ -99,13 +109,13 @@ def test_the_definitions_have_the_exchange_and_the_bindings(managed_broker, low,
         definitions = json.loads(run(shard, "doctor", "--definitions", DECLARE="false"))
         managed_broker.put("definitions", definitions, "POST")
     assert routing_problems(low) == []
-    assert not problems_mentioning(low, "wrong arguments")
+    assert not diagnosed(low, "wrong-arguments")
 
 
 def test_the_advised_permissions_let_a_shard_bind_and_send(managed_broker, low):
     others = rf"^(?!{low.command_exchange}$|{low.command_queue}$).*$"
     shard = replace(low, amqp_url=managed_broker.user(others, others, others))
-    findings = problems_mentioning(shard, "permission is missing")
+    findings = diagnosed(shard, "permission-missing")
     text = " ".join(finding.sentence for finding in findings)
     assert f"no configure permission on exchange {low.command_exchange!r}" in text
     assert f"no read permission on exchange {low.command_exchange!r}" in text

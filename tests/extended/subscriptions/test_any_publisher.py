@@ -9,6 +9,7 @@ import pytest
 from persistence.engine.database import Database
 from tests.sample import with_any_publisher, with_subscriptions
 from tests.sample.with_any_publisher import ID_HEADER
+from tests.support.doctor import with_code
 from tests.support.journeys import READING, journeys_of
 from tests.support.waiting import wait_for
 
@@ -138,12 +139,10 @@ def test_an_entry_without_a_name_does_not_get_our_own_events(sample):
 
 
 def test_an_exchange_whose_events_are_all_ignored_is_reported_until_it_is_heard(system):
-    headline = "delivers only events that are ignored"
-
-    def doctor(**settings):
-        process = system.start("doctor", MANAGEMENT_URL="http://127.0.0.1:1", **settings)
+    def warnings(**settings):
+        process = system.start("doctor", "--json", MANAGEMENT_URL="http://127.0.0.1:1", **settings)
         process.wait()
-        return process.log()
+        return with_code(json.loads(process.log())["findings"], "only-ignored-events")
 
     with Database(system.database_url) as database:
         with_subscriptions.make_table(database.engine)
@@ -156,11 +155,11 @@ def test_an_exchange_whose_events_are_all_ignored_is_reported_until_it_is_heard(
         consumer.wait_for_log(READING)
         for _ in range(3):
             wait_for(lambda: sample.publish({"parcel": 1}, **NO_NAME), "the binding")
-        wait_for(lambda: headline in doctor(**deaf), "the warning")
+        wait_for(lambda: warnings(**deaf), "the warning")
         assert consumer.stop() == 0
         assert consumer.log().count("ignoring events that match no subscription") == 1
 
-        assert headline not in doctor(**RELEASE)
+        assert not warnings(**RELEASE)
 
 
 def test_an_event_that_expires_while_the_consumer_is_stopped_leaves_no_trace(sample):

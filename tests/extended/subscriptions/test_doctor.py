@@ -16,6 +16,7 @@ from persistence.processes.reports import (
 )
 from tests.sample.with_subscriptions import scanned
 from tests.support.component import settings
+from tests.support.doctor import with_code
 from tests.support.processes import SIGN
 from worker import Subscription
 from worker.amqp.bindings import Binding
@@ -84,7 +85,7 @@ def test_only_ignored_events_cause_a_warning(subscribed, read_at, ignored_at, wa
     unmatched = [UnmatchedArrival("carrier", subscribed, ignored_at)]
     subscriptions = [Subscription(*BINDING, scanned)]
     findings = warn_of_unmatched_exchanges(arrivals, unmatched, subscriptions, NOW)
-    assert len(list(findings)) == warnings
+    assert [finding.code for finding in findings] == ["only-ignored-events"] * warnings
 
 
 @pytest.mark.parametrize(
@@ -101,21 +102,36 @@ def test_only_ignored_events_cause_a_warning(subscribed, read_at, ignored_at, wa
 def test_only_other_versions_cause_a_warning(versions, subscribed_at, other_at, warnings):
     arrivals = [EventArrivals(*BINDING, versions, subscribed_at, other_at)]
     subscriptions = [Subscription(*BINDING, scanned)]
-    assert len(list(warn_of_other_versions(arrivals, subscriptions, NOW))) == warnings
+    findings = warn_of_other_versions(arrivals, subscriptions, NOW)
+    assert [finding.code for finding in findings] == ["only-other-versions"] * warnings
 
 
 @pytest.mark.parametrize(
-    ("seen", "refused", "state", "words"),
+    ("seen", "refused", "state", "code", "words"),
     [
-        ({"exists": True}, [BINDING], "wrong", "is forbidden"),
-        ({"exists": None}, [BINDING], "wrong", "is missing or forbidden"),
-        ({"exists": True, "unbound_keys": []}, [BINDING], "warning", "Its bindings exist"),
-        ({"exists": True, "is_permitted": True}, [BINDING], "warning", "latest attempt"),
-        ({"exists": None, "is_permitted": False}, [], "ok", "exist"),
-        ({"exists": True}, None, "warning", "Cannot check"),
+        ({"exists": True}, [BINDING], "wrong", "binding-refused", "is forbidden"),
+        ({"exists": None}, [BINDING], "wrong", "binding-refused", "is missing or forbidden"),
+        (
+            {"exists": True, "unbound_keys": []},
+            [BINDING],
+            "warning",
+            "binding-refused",
+            "Its bindings exist",
+        ),
+        (
+            {"exists": True, "is_permitted": True},
+            [BINDING],
+            "warning",
+            "binding-refused",
+            "latest attempt",
+        ),
+        ({"exists": None, "is_permitted": False}, [], "ok", "bindings-exist", "carrier"),
+        ({"exists": True}, None, "warning", "bindings-unchecked", "carrier"),
     ],
 )
-def test_the_report_of_the_consumer_completes_the_view_of_another_user(seen, refused, state, words):
+def test_the_report_of_the_consumer_completes_the_view_of_another_user(
+    seen, refused, state, code, words
+):
     report = SubscriptionReport(refused, [EventArrivals(*BINDING, [1])])
     now = datetime.now(UTC)
     reported = vars(SIGN) | {"subscriptions": report, "is_active": True}
@@ -124,7 +140,7 @@ def test_the_report_of_the_consumer_completes_the_view_of_another_user(seen, ref
 
     _, finding = check_subscriptions(status, [consumer], [BINDING], settings())
 
-    assert finding.state == state
+    assert (finding.state, finding.code) == (state, code)
     assert words in finding.sentence
 
 
@@ -143,5 +159,5 @@ def test_the_report_is_read_as_it_was_stored(migrated_sqlite_url):
 def test_a_foreign_exchange_name_cannot_put_code_into_a_remedy():
     status = SubscriptionStatus(QUEUE, [], stale_exchanges=["a`b`c"])
     findings = check_subscriptions(status, [], [], settings())
-    (finding,) = [each for each in findings if "a`b`c" in each.sentence]
+    (finding,) = with_code(findings, "stale-binding", "a`b`c")
     assert r"'a\x60b\x60c'" in finding.remedy

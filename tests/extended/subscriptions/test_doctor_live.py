@@ -17,7 +17,14 @@ from tests.sample import with_subscriptions
 from tests.support import pages
 from tests.support.command_line import worker
 from tests.support.console import console as console_client
-from tests.support.doctor import ManagedBroker, declared, only_finding, problems_mentioning
+from tests.support.doctor import (
+    ManagedBroker,
+    declared,
+    diagnosed,
+    only_finding,
+    problems_mentioning,
+)
+from tests.support.overview import read_tiles
 from tests.support.system import running_system
 from tests.support.tls_servers import rights
 from tests.support.waiting import wait_for
@@ -74,22 +81,24 @@ def user_with(broker: ManagedBroker, patterns: list[str], who: Settings) -> str:
 
 
 def test_declare_reports_a_missing_exchange_and_binds_once_it_exists(ours, exchange, channel):
-    assert only_finding(problems_mentioning(ours, queue_of(ours), "is missing")).state == "wrong"
+    assert (
+        only_finding(diagnosed(ours, "subscription-queue-missing", queue_of(ours))).state == "wrong"
+    )
 
     result = worker("declare")
     assert result.exit_code == 0
     assert f"the exchange {exchange} is missing" in result.output
-    assert only_finding(problems_mentioning(ours, exchange, "is missing")).state == "wrong"
+    assert only_finding(diagnosed(ours, "subscription-exchange-missing", exchange)).state == "wrong"
 
     channel.exchange_declare(exchange, "direct")  # This would fail if we had declared a fanout.
     for _ in range(2):  # The doctor does not bind.
-        assert only_finding(problems_mentioning(ours, "binding", EVENT)).state == "wrong"
+        assert only_finding(diagnosed(ours, "binding-missing", EVENT)).state == "wrong"
 
     assert f"Bound to {exchange} for {EVENT}." in worker("declare").output
     assert not problems_mentioning(ours, exchange)
     publish(channel, exchange)
     wait_for(
-        lambda: problems_mentioning(ours, "subscription queue has no consumer", "': 1."),
+        lambda: diagnosed(ours, "no-subscription-consumer", "': 1."),
         "the count",
     )
 
@@ -105,7 +114,9 @@ def test_a_pattern_needs_a_topic_exchange(
     monkeypatch.setattr(with_subscriptions, "SUBSCRIPTIONS", (subscription,))
     channel.exchange_declare(exchange, exchange_type)
     assert worker("declare").exit_code == 0
-    assert len(problems_mentioning(ours, exchange)) == warnings
+    assert [each.code for each in problems_mentioning(ours, exchange)] == [
+        "wildcard-binding"
+    ] * warnings
 
 
 def test_with_declare_false_the_printed_definitions_are_enough(
@@ -136,20 +147,23 @@ def test_the_doctor_prints_the_rights_that_make_a_forbidden_exchange_usable(
     restricted = replace(ours, amqp_url=user_with(managed_broker, rights("component"), ours))
     monkeypatch.setenv("AMQP_URL", restricted.amqp_url)
     assert f"the exchange {exchange} is forbidden" in worker("declare").output
-    finding = only_finding(problems_mentioning(restricted, exchange, "is forbidden"))
+    finding = only_finding(diagnosed(restricted, "binding-refused", exchange, "is forbidden"))
 
     patterns = shlex.split(finding.remedy.partition("rabbitmqctl")[2])[-3:]
     permitted = replace(ours, amqp_url=managed_broker.user(*patterns))
     monkeypatch.setenv("AMQP_URL", permitted.amqp_url)
 
     assert "Bound to" in worker("declare").output
-    assert not problems_mentioning(permitted, "right")
+    assert not diagnosed(permitted, "binding-refused")
+    assert not diagnosed(permitted, "permission-missing")
 
 
 def test_the_doctor_names_missing_rights_on_the_queue(ours, managed_broker):
     others = r"^(?!.*\.subscriptions$)"
     restricted = replace(ours, amqp_url=managed_broker.user(others, others, others))
-    findings = problems_mentioning(restricted, f"permission on queue '{queue_of(ours)}'")
+    findings = diagnosed(
+        restricted, "permission-missing", f"permission on queue '{queue_of(ours)}'"
+    )
     purposes = [finding.sentence.rpartition("needed to ")[2] for finding in findings]
     assert purposes == ["declare it.", "bind it.", "consume it."]
 
@@ -160,8 +174,8 @@ def test_the_doctor_finds_harmful_policies_and_stale_bindings(ours, channel, man
     policy = {"pattern": queue_of(ours), "definition": {"message-ttl": 5000, "max-length": 9}}
     managed_broker.put(f"policies/%2F/{ours.component_name}", policy)
 
-    wait_for(lambda: len(problems_mentioning(ours, "The policy", "lost")) == 2, "both keys")
-    assert only_finding(problems_mentioning(ours, "amq.direct", "dead letters")).state == "warning"
+    wait_for(lambda: len(diagnosed(ours, "unsafe-policy", "lost")) == 2, "both keys")
+    assert only_finding(diagnosed(ours, "stale-binding", "amq.direct")).state == "warning"
 
 
 def test_the_overview_has_a_tile_that_names_the_problem(ours, exchange):
@@ -176,9 +190,9 @@ def test_the_overview_has_a_tile_that_names_the_problem(ours, exchange):
         wait_for(lambda: client.get("/").json()["now"], "a sample")
         assert client.get("/").json()["now"]["queued_events"] == 0
         page = client.get("/", headers={"accept": "text/html"}).text
-    before, _, tile = page.partition("<h2>Subscribed events</h2>")
-    assert "tile bad" in before.rpartition("<a ")[2]
-    assert exchange in tile.partition("</a>")[0]
+    tile = read_tiles(page)["Subscribed events"]
+    assert tile.colour == "bad"
+    assert exchange in tile.detail
 
 
 def test_a_project_without_subscriptions_sees_nothing_of_them(ours, monkeypatch):
@@ -212,7 +226,7 @@ def test_operators_see_an_exchange_come_and_go_while_the_consumer_runs(
 
     def overview() -> list[str]:
         sampler.refresh_if_stale()
-        return [each.sentence for each in sampler.findings if each.page == "/doctor#subscriptions"]
+        return [each.code for each in sampler.findings if each.page == "/doctor#subscriptions"]
 
     with running_system(managed_broker.node.url, ours.database_url, tmp_path) as system:
         consumer = system.start(
@@ -229,21 +243,21 @@ def test_operators_see_an_exchange_come_and_go_while_the_consumer_runs(
         sampler = MetricsSampler(console, compose(console))
         sampler.start()
         try:
-            assert problems_mentioning(doctor, exchange, "is missing")
-            wait_for(lambda: any("is missing" in each for each in overview()), "the overview")
+            assert diagnosed(doctor, "subscription-exchange-missing", exchange)
+            wait_for(lambda: "subscription-exchange-missing" in overview(), "the overview")
             wait_for(lambda: metric("missing_bindings", exchange=exchange) == 1, "the gauge")
 
             channel.exchange_declare(exchange, "direct")
             wait_for(lambda: metric("missing_bindings") == 0, "the binding")
             publish(channel, exchange, version=2)
-            wait_for(lambda: problems_mentioning(doctor, "only in other versions"), "the warning")
+            wait_for(lambda: diagnosed(doctor, "only-other-versions"), "the warning")
             publish(channel, exchange)
             wait_for(lambda: not problems_mentioning(doctor, exchange), "a clean report")
             wait_for(lambda: not overview(), "a clean overview")
             assert metric("subscribed_events_total", fate="other_version", name=EVENT) == 1
 
             channel.exchange_delete(exchange)
-            assert problems_mentioning(doctor, exchange, "is missing")
+            assert diagnosed(doctor, "subscription-exchange-missing", exchange)
             wait_for(lambda: metric("missing_bindings") == 1, "the loss")
             channel.exchange_declare(exchange, "direct")
             wait_for(lambda: metric("missing_bindings") == 0, "the new binding")

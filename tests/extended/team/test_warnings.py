@@ -49,6 +49,7 @@ def test_the_start_and_the_doctor_warn(system, variables):
         )
     findings = json.loads(failure.value.stdout)["findings"]
     limit, client = (each for each in findings if "careless" in each["sentence"])
+    assert (limit["code"], client["code"]) == ("limit-not-enforced", "shared-client")
     assert (limit["state"], limit["sentence"]) == ("warning", LIMIT)
     assert META in limit["way_out"]
     assert PROPERTY in client["way_out"]

@@ -20,9 +20,11 @@ doctor = lazy_cli_command(
     "doctor:doctor",
     help="""Check settings, broker and database for problems.
 
-    Exits with status 1 if there is a problem, and with status 2 if a check could not be made.
+    Prints each problem, and one line with the subjects that have none. Exits with status 1 if
+    something is wrong, and with status 2 if a check could not be made.
     """,
     params=[
+        Option(["--all", "lists_all"], is_flag=True, help="Also list each check that has passed."),
         JSON_OPTION,
         Option(
             ["--definitions", "declarations_format"],

@@ -16,12 +16,7 @@ from worker.console.samples import POINTS_PER_PLOT, SAMPLES_PER_POINT_IN_24H_PLO
 from worker.console.sampling import SAMPLE_INTERVAL_SECONDS
 from worker.operations import handover, processes
 from worker.operations.doctor import examine
-from worker.operations.doctor.findings import (
-    FINDING_OK,
-    FINDING_WRONG,
-    PROCESSES_CHECK_SUBJECT,
-    Topic,
-)
+from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG, PROCESSES_CHECK_SUBJECT
 from worker.runtime.units import PAST_TIME_CLICK_TYPE, format_duration, resolve_past_time
 
 STALE_SAMPLE_SECONDS = 20.0  # If the latest sample is older, the component's state is unknown.
@@ -50,9 +45,7 @@ def show_overview(request: ConsoleRequest) -> Response:
     if latest is None or _age_seconds(latest) > STALE_SAMPLE_SECONDS:
         figures = build_unknown_figures()
     else:
-        figures = build_figures(
-            data["now"], _problems_by_topic(request), request.app_state.component
-        )
+        figures = build_figures(data["now"], data["findings"], request.app_state.component)
     has_tasks = bool(request.app_state.component.handler_by_task)
     return request.render(
         "overview.html",
@@ -120,6 +113,7 @@ def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
     age_seconds = _age_seconds(sampler.latest) if sampler.latest else 0
     if age_seconds > STALE_SAMPLE_SECONDS:
         stale_finding = PROCESSES_CHECK_SUBJECT.unknown(
+            "sample-stale",
             "The current state is unknown."
             f" The last measurement was {format_duration(age_seconds)} ago.",
             "Check the console's log. If this persists, restart the console.",
@@ -127,14 +121,6 @@ def _latest_health_findings(request: ConsoleRequest) -> list[dict[str, Any]]:
         wrong_count = sum(finding["state"] == FINDING_WRONG for finding in findings)
         findings.insert(wrong_count, redactor.redact_finding(stale_finding) | {"since": None})
     return findings
-
-
-def _problems_by_topic(request: ConsoleRequest) -> dict[Topic, list[dict[str, str]]]:
-    findings = request.app_state.sampler.findings
-    return {
-        topic: [request.redactor.redact_finding(each) for each in findings if each.topic is topic]
-        for topic in Topic
-    }
 
 
 def _age_seconds(sample: MetricsSample) -> float:

@@ -43,6 +43,7 @@ def explain_broker_error(
         grant=rabbitmqctl_set_permissions_command(settings, bindings),
     )
     return BROKER_CHECK_SUBJECT.wrong(
+        "broker-unavailable",
         "Cannot connect to RabbitMQ. Commands cannot be received, and events cannot be published."
         f" The connection to {_broker_node_addresses(settings)} failed:"
         f" {str(error).rstrip('.')}.",
@@ -65,11 +66,11 @@ def check_broker_version_and_permissions(
     server = f"RabbitMQ {broker.version} at {_broker_node_addresses(settings)}"
     if _major_and_minor(broker.version) < MIN_RABBITMQ_VERSION:
         yield BROKER_CHECK_SUBJECT.wrong(
-            f"{server} is too old.", "Upgrade to RabbitMQ 3.10 or later."
+            "broker-too-old", f"{server} is too old.", "Upgrade to RabbitMQ 3.10 or later."
         )
     else:
         user = parse_first_amqp_url(settings.amqp_url).user
-        yield BROKER_CHECK_SUBJECT.ok(f"Connected to {server} as {user!r}.")
+        yield BROKER_CHECK_SUBJECT.ok("broker-connected", f"Connected to {server} as {user!r}.")
     yield from check_rabbitmq_permissions(broker, settings, bindings)
 
 
@@ -83,13 +84,16 @@ def check_rabbitmq_feature_flags(management: ManagementClient, version: str) -> 
     except ManagementApiError as error:
         sentence = f"Cannot check the feature flag {name}. The request failed: {error}."
         yield BROKER_CHECK_SUBJECT.warning(
-            sentence, "Check it with `rabbitmqctl list_feature_flags`."
+            "feature-flag-unchecked", sentence, "Check it with `rabbitmqctl list_feature_flags`."
         )
         return
     if states.get(name) == "enabled":
-        yield BROKER_CHECK_SUBJECT.ok(f"The feature flag {name} is enabled.")
+        yield BROKER_CHECK_SUBJECT.ok(
+            "feature-flag-enabled", f"The feature flag {name} is enabled."
+        )
     else:
         yield BROKER_CHECK_SUBJECT.wrong(
+            "feature-flag-disabled",
             f"The feature flag {name} is disabled. A command that crashes its consumers can be"
             " lost.",
             f"Run `rabbitmqctl enable_feature_flag {name}`. A command queue that exists already"
@@ -124,9 +128,11 @@ def connect_to_management_api(settings: Settings) -> tuple[ManagementClient | No
         sentence = f"Cannot check policies and bindings. The request to the {api} failed: {error}."
         # The API is optional. Its absence affects the exit code only if it was configured.
         if settings.management_url:
-            return None, BROKER_CHECK_SUBJECT.unknown(sentence, remedy)
-        return None, BROKER_CHECK_SUBJECT.warning(sentence, remedy)
-    return management, BROKER_CHECK_SUBJECT.ok(f"Connected to the {api}.")
+            return None, BROKER_CHECK_SUBJECT.unknown("no-management-api", sentence, remedy)
+        return None, BROKER_CHECK_SUBJECT.warning("no-management-api", sentence, remedy)
+    return management, BROKER_CHECK_SUBJECT.ok(
+        "management-api-connected", f"Connected to the {api}."
+    )
 
 
 def get_queue_or_exchange_json_or_none(management: ManagementClient, *path: str) -> Any:

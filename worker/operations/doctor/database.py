@@ -9,7 +9,6 @@ from persistence.config.project import cli_program_name
 from persistence.engine import errors, server
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
-from persistence.engine.errors import MappingError
 from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied
@@ -20,17 +19,19 @@ from persistence.schema.table_check import (
     columns_without_recorded_parts,
 )
 from persistence.write_probe import check_database_writable
-from schemas.errors import CatalogueError
-from worker.composition import compose
+from worker.component import Component
 from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.postgresql import check_postgres_failover_setup
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.operations.verification import spot_check_stored_aggregates
-from worker.runtime.exceptions import SettingsError
 from worker.runtime.units import format_duration
-from worker.settings import Settings
 
 MAX_CLOCK_SKEW_SECONDS = 5.0
+
+_CODE_BY_ERROR_CLASS: dict[type, str] = {
+    errors.SchemaOutdated: "schema-behind",
+    errors.MigrationMissing: "migration-missing",
+}
 
 
 def explain_database_error(
@@ -38,26 +39,27 @@ def explain_database_error(
 ) -> CheckFinding:
     """Return the `doctor` check result for an unreachable, slow or misconfigured database."""
     if isinstance(error, errors.ErrorWithRemedy):
+        code = _CODE_BY_ERROR_CLASS.get(type(error), "database-unsuitable")
         remedy = error.remedy or "Set DATABASE_URL to a writable file in a writable directory."
         problem = error.problem.rstrip(":.")
         return DATABASE_CHECK_SUBJECT.wrong(
-            f"The database cannot be used. {problem}.", remedy[0].upper() + remedy[1:]
+            code, f"The database cannot be used. {problem}.", remedy[0].upper() + remedy[1:]
         )
     if isinstance(error, errors.SLOW_QUERY_ERRORS):
-        headline = "The database is slow or locked."
+        code, headline = "database-slow", "The database is slow or locked."
         remedy = "Check the load of the database, and look for sessions that hold locks."
     elif isinstance(error, errors.DatabaseTimeout):
-        headline = "PostgreSQL does not answer in time."
+        code, headline = "database-timeout", "PostgreSQL does not answer in time."
         remedy = "Check the load of the server, and the network."
     elif database.is_postgresql:
-        headline = "Cannot connect to PostgreSQL."
+        code, headline = "database-unavailable", "Cannot connect to PostgreSQL."
         remedy = "Check the server, DATABASE_URL and the firewall."
     else:
-        headline = "Cannot read the SQLite database."
+        code, headline = "database-unavailable", "Cannot read the SQLite database."
         remedy = "Check the file, its permissions and DATABASE_URL."
     backlog = f" {queue.describe_counts()}" if queue else ""
     failure = f"The request to {url_for_display(database.url)} failed: {str(error).rstrip('.')}."
-    return DATABASE_CHECK_SUBJECT.wrong(f"{headline}{backlog} {failure}", remedy)
+    return DATABASE_CHECK_SUBJECT.wrong(code, f"{headline}{backlog} {failure}", remedy)
 
 
 def check_database_version_and_settings(database: Database) -> FindingIterator:
@@ -70,18 +72,21 @@ def check_database_version_and_settings(database: Database) -> FindingIterator:
         server_settings = server.read_postgres_server_settings(database)
         version = server_settings["server_version"]
         yield DATABASE_CHECK_SUBJECT.ok(
-            f"Connected to PostgreSQL {version} at {url_for_display(database.url)}."
+            "database-connected",
+            f"Connected to PostgreSQL {version} at {url_for_display(database.url)}.",
         )
         yield from _check_postgres_durability_settings(server_settings)
         yield _check_clock_skew(database)
         yield from check_postgres_failover_setup(database)
         check_database_is_supported(database)
-        yield DATABASE_CHECK_SUBJECT.ok("No connection pooler shares sessions between clients.")
+        yield DATABASE_CHECK_SUBJECT.ok(
+            "no-shared-sessions", "No connection pooler shares sessions between clients."
+        )
     else:
         _require_sqlite_file(database)
         check_database_is_supported(database)
         yield DATABASE_CHECK_SUBJECT.ok(
-            f"Opened {database.url.database} with SQLite {sqlite_version}."
+            "database-connected", f"Opened {database.url.database} with SQLite {sqlite_version}."
         )
 
 
@@ -99,11 +104,13 @@ def _check_postgres_durability_settings(server_settings: dict[str, str]) -> Find
     for name in ("fsync", "full_page_writes"):
         if server_settings[name] == "off":
             yield DATABASE_CHECK_SUBJECT.wrong(
+                "unsafe-durability",
                 f"{name} is off. An operating system crash can corrupt the database.",
                 f"Set {name} = on in postgresql.conf, and reload the configuration.",
             )
     if server_settings["synchronous_commit"] == "off":
         yield DATABASE_CHECK_SUBJECT.wrong(
+            "synchronous-commit-off",
             "synchronous_commit is off. A crash can lose the latest commits of every session that"
             " does not turn it on, as the worker does.",
             "Set synchronous_commit = on in postgresql.conf. If a role or the database overrides"
@@ -111,7 +118,8 @@ def _check_postgres_durability_settings(server_settings: dict[str, str]) -> Find
         )
     else:
         yield DATABASE_CHECK_SUBJECT.ok(
-            f"synchronous_commit is {server_settings['synchronous_commit']}."
+            "synchronous-commit-on",
+            f"synchronous_commit is {server_settings['synchronous_commit']}.",
         )
 
 
@@ -119,9 +127,12 @@ def _check_clock_skew(database: Database) -> CheckFinding:
     """Check that the clocks of the database server and this machine agree."""
     skew_seconds = (database.now() - datetime.now(UTC)).total_seconds()
     if abs(skew_seconds) <= MAX_CLOCK_SKEW_SECONDS:
-        return DATABASE_CHECK_SUBJECT.ok("The clocks of the database and this machine agree.")
+        return DATABASE_CHECK_SUBJECT.ok(
+            "clocks-agree", "The clocks of the database and this machine agree."
+        )
     direction = "ahead of" if skew_seconds > 0 else "behind"
     return DATABASE_CHECK_SUBJECT.wrong(
+        "clocks-differ",
         "The clocks of the database and this machine differ."
         f" The database's clock is {format_duration(abs(skew_seconds))} {direction}"
         " this machine's.",
@@ -140,10 +151,14 @@ def check_schema_version(database: Database) -> CheckFinding:
     if is_current:
         check_tables_and_columns_exist(database)
         revision_ids = ", ".join(sorted(applied_revisions(database)))
-        return DATABASE_CHECK_SUBJECT.ok(f"The schema is up to date (at {revision_ids}).")
+        return DATABASE_CHECK_SUBJECT.ok(
+            "schema-current", f"The schema is up to date (at {revision_ids})."
+        )
     sentence = "The schema is ahead of this program. A newer release has migrated it."
     return DATABASE_CHECK_SUBJECT.warning(
-        sentence, "This is normal during a rollout. Otherwise, deploy the newer release here too."
+        "schema-ahead",
+        sentence,
+        "This is normal during a rollout. Otherwise, deploy the newer release here too.",
     )
 
 
@@ -152,6 +167,7 @@ def check_parts_are_recorded(database: Database) -> FindingIterator:
     if columns := columns_without_recorded_parts(database):
         program = cli_program_name()
         yield DATABASE_CHECK_SUBJECT.warning(
+            "parts-unrecorded",
             f"No migration records the parts of {', '.join(columns)}. If a part is renamed, its"
             " stored values can be replaced by its default unnoticed.",
             f'Before you change these classes, run `{program} new migration "record parts"` and'
@@ -166,17 +182,22 @@ def check_database_write_access(database: Database) -> CheckFinding:
     except errors.TransactionConflict:
         if database.is_postgresql:
             return DATABASE_CHECK_SUBJECT.unknown(
+                "writes-unchecked",
                 "Cannot check write access. The test write conflicted with another transaction.",
                 "Run the doctor again. If this persists, look for locks in pg_stat_activity.",
             )
         # SQLite has one writer at a time.
-        return DATABASE_CHECK_SUBJECT.ok("Another process is writing to the database.")
+        return DATABASE_CHECK_SUBJECT.ok(
+            "database-writable", "Another process is writing to the database."
+        )
     except errors.PersistenceError as error:
         remedy = "Check the user's privileges, the free disk space, and that it is not a standby."
         return DATABASE_CHECK_SUBJECT.wrong(
-            f"The database refuses writes. Error: {str(error).rstrip('.')}.", remedy
+            "writes-refused",
+            f"The database refuses writes. Error: {str(error).rstrip('.')}.",
+            remedy,
         )
-    return DATABASE_CHECK_SUBJECT.ok("The database accepts writes.")
+    return DATABASE_CHECK_SUBJECT.ok("database-writable", "The database accepts writes.")
 
 
 def examine_read_database(database: Database) -> FindingIterator:
@@ -191,10 +212,14 @@ def examine_read_database(database: Database) -> FindingIterator:
             f" The request to {url} failed: {str(error).rstrip('.')}."
         )
         yield DATABASE_CHECK_SUBJECT.wrong(
-            sentence, "Check READ_DATABASE_URL, and that the replica is running and up to date."
+            "read-database-unavailable",
+            sentence,
+            "Check READ_DATABASE_URL, and that the replica is running and up to date.",
         )
     else:
-        yield DATABASE_CHECK_SUBJECT.ok(f"READ_DATABASE_URL ({url}) is readable.")
+        yield DATABASE_CHECK_SUBJECT.ok(
+            "read-database-readable", f"READ_DATABASE_URL ({url}) is readable."
+        )
 
 
 def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
@@ -204,16 +229,20 @@ def check_audit_and_schema_privileges(database: Database) -> FindingIterator:
     if deviations.excess:
         problem = "Too many privileges on the audit log or schema version"
         yield DATABASE_CHECK_SUBJECT.wrong(
-            f"{problem}. Role {_describe_grants(deviations.excess, 'has')}.", remedy
+            "audit-privileges-excessive",
+            f"{problem}. Role {_describe_grants(deviations.excess, 'has')}.",
+            remedy,
         )
     if deviations.missing:
         problem = "Missing privileges to redact and delete audit entries"
         yield DATABASE_CHECK_SUBJECT.wrong(
-            f"{problem}. Role {_describe_grants(deviations.missing, 'lacks')}.", remedy
+            "audit-privileges-missing",
+            f"{problem}. Role {_describe_grants(deviations.missing, 'lacks')}.",
+            remedy,
         )
     if not deviations.excess and not deviations.missing:
         yield DATABASE_CHECK_SUBJECT.ok(
-            "No role has been granted too many privileges on the audit log."
+            "audit-privileges-fit", "No role has been granted too many privileges on the audit log."
         )
 
 
@@ -228,22 +257,20 @@ def _describe_grants(grants: list[Grant], verb: str) -> str:
     )
 
 
-def check_stored_aggregates_can_load(settings: Settings, database: Database) -> FindingIterator:
+def check_stored_aggregates_can_load(component: Component, database: Database) -> FindingIterator:
     """Load stored aggregates for a few seconds, and warn about those that do not fit their class.
 
     Raises:
         PersistenceError: The aggregates cannot be read.
     """
-    try:
-        aggregates = compose(settings).aggregates
-    except (SettingsError, CatalogueError, MappingError):
-        return  # `examine_settings` reports this error.
-    warnings = spot_check_stored_aggregates(aggregates, database, settings.shard_keys)
+    shard_keys = component.settings.shard_keys
+    warnings = spot_check_stored_aggregates(component.aggregates, database, shard_keys)
     for warning in warnings:
+        code = "foreign-aggregates" if "shard" in warning.headline else "aggregates-mismatch"
         yield DATABASE_CHECK_SUBJECT.warning(
-            f"{warning.headline} {warning.sentence}", warning.remedy
+            code, f"{warning.headline} {warning.sentence}", warning.remedy
         )
     if not warnings:
         yield DATABASE_CHECK_SUBJECT.ok(
-            "A sample of the stored aggregates was loaded without errors."
+            "aggregates-load", "A sample of the stored aggregates was loaded without errors."
         )

@@ -16,7 +16,7 @@ from worker.runtime.units import format_count_with_noun, format_duration
 def check_dead_letters(work: WorkStatus) -> CheckFinding:
     """Count the dead letters by kind, and warn unless all are on hold or cancelled."""
     if not work.dead_letters:
-        return BACKLOG_CHECK_SUBJECT.ok("There are no dead letters.")
+        return BACKLOG_CHECK_SUBJECT.ok("no-dead-letters", "There are no dead letters.")
     counts = ", ".join(f"{count:,} {kind}" for kind, count in work.dead_letters.items())
     silenced_count = sum(work.dead_letters.values()) - work.alerting
     if work.alerting and silenced_count:
@@ -25,12 +25,14 @@ def check_dead_letters(work: WorkStatus) -> CheckFinding:
     newest_age = format_duration(work.newest_dead_letter or 0)
     sentence = f"{total}. By kind: {counts}. The newest was stored {newest_age} ago."
     if not work.alerting:
-        return BACKLOG_CHECK_SUBJECT.ok(f"{sentence} All are on hold or cancelled.")
+        return BACKLOG_CHECK_SUBJECT.ok(
+            "dead-letters-silenced", f"{sentence} All are on hold or cancelled."
+        )
     remedy = (
         f"List the causes with `{cli_program_name()} dead groups`."
         " Fix them, then replay or purge the dead letters."
     )
-    return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, page="/groups")
+    return BACKLOG_CHECK_SUBJECT.warning("dead-letters", sentence, remedy, page="/groups")
 
 
 def warn_if_held_dead_letter_groups_grew(
@@ -56,6 +58,7 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
         sentences.append(f"The cause is {group.hold}. Owner: {group.owner or 'none'}.")
     hold_command = f"{cli_program_name()} dead group {group.id} --hold 8h"
     return build_warning_with_error(
+        "dead-letter-cause",
         summary=" ".join(sentences),
         error_label="Reason",
         error=group.reason,

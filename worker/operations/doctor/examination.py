@@ -18,7 +18,8 @@ from worker.amqp.declarations import queue_and_exchange_declarations, subscripti
 from worker.amqp.management import ManagementClient
 from worker.component import Component
 from worker.composition import compose, import_definition
-from worker.definition.code_warnings import code_warnings
+from worker.definition.code_warnings import ignored_limit_warnings
+from worker.definition.task_handler import shared_client_warnings
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.doctor import database
 from worker.operations.doctor.broker import (
@@ -146,6 +147,7 @@ def run_database_checks(
         yield from check_ignored_events(reader, settings.component_name, subscriptions)
     else:
         yield BACKLOG_CHECK_SUBJECT.unknown(
+            "component-unchecked",
             "Cannot check tasks, schedules and stored aggregates. The component cannot be loaded.",
             "Fix the settings problem, then run the doctor again.",
         )
@@ -154,18 +156,21 @@ def run_database_checks(
     if reader.is_postgresql:
         yield from check_audit_and_schema_privileges(reader)
         yield from check_postgres_maintenance_needs(reader)
-    yield from database.check_stored_aggregates_can_load(settings, reader)
+    if component:
+        yield from database.check_stored_aggregates_can_load(component, reader)
 
 
 def _mark_processes_and_work_unchecked(report: DoctorReport) -> None:
     """Report the subjects whose checks read the database as `unknown`."""
     remedy = "Fix the database problem, then run the doctor again."
     report.mark_unchecked(
+        "processes-unchecked",
         PROCESSES_CHECK_SUBJECT,
         "Cannot check the processes. Their status is stored in the database.",
         remedy,
     )
     report.mark_unchecked(
+        "work-unchecked",
         BACKLOG_CHECK_SUBJECT,
         "Cannot check the pending work. The outbox, waiting commands, tasks and dead letters are"
         " stored in the database.",
@@ -202,6 +207,7 @@ def run_broker_checks(
     except BrokerUnavailable as error:
         yield explain_broker_error(settings, error, bindings)
         report.mark_unchecked(
+            "topology-unchecked",
             TOPOLOGY_CHECK_SUBJECT,
             "Cannot check queues, exchanges and bindings. There is no connection to RabbitMQ.",
             "Fix the broker problem, then run the doctor again.",
@@ -263,7 +269,9 @@ def _inspect_subscriptions(
 def explain_settings_error(error: SettingsError) -> CheckFinding:
     """Return the failed `doctor` check result for an environment variable with an invalid value."""
     return SETTINGS_CHECK_SUBJECT.wrong(
-        f"A setting is invalid. {str(error).rstrip('.')}.", "Correct the environment variable."
+        "invalid-setting",
+        f"A setting is invalid. {str(error).rstrip('.')}.",
+        "Correct the environment variable.",
     )
 
 
@@ -276,18 +284,26 @@ def examine_settings(settings: Settings) -> FindingIterator:
     except (CatalogueError, MappingError) as error:
         sentence = f"The component's definition is invalid. Error: {str(error).rstrip('.')}."
         yield SETTINGS_CHECK_SUBJECT.wrong(
-            sentence, "Correct the code. See docs/reference/mistakes.md."
+            "invalid-definition", sentence, "Correct the code. See docs/reference/mistakes.md."
         )
     else:
         names = ", ".join(aggregate.name for aggregate in component.aggregates)
         yield SETTINGS_CHECK_SUBJECT.ok(
-            f"The settings are valid. Aggregates of {settings.component_name}: {names}."
+            "settings-valid",
+            f"The settings are valid. Aggregates of {settings.component_name}: {names}.",
         )
-        for advice in code_warnings(component.definition):
-            yield SETTINGS_CHECK_SUBJECT.warning(advice.problem, advice.remedy)
+        for advice in ignored_limit_warnings(component.definition):
+            yield SETTINGS_CHECK_SUBJECT.warning(
+                "limit-not-enforced", advice.problem, advice.remedy
+            )
+        for handler in component.definition.task_handlers:
+            for advice in shared_client_warnings(handler):
+                yield SETTINGS_CHECK_SUBJECT.warning("shared-client", advice.problem, advice.remedy)
     if settings.prefetch_count < settings.batch_size:
         sentence = (
             "PREFETCH_COUNT limits the size of batches."
             f" It is {settings.prefetch_count}, and BATCH_SIZE is {settings.batch_size}."
         )
-        yield SETTINGS_CHECK_SUBJECT.warning(sentence, "Set PREFETCH_COUNT to twice BATCH_SIZE.")
+        yield SETTINGS_CHECK_SUBJECT.warning(
+            "prefetch-too-low", sentence, "Set PREFETCH_COUNT to twice BATCH_SIZE."
+        )

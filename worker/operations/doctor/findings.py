@@ -2,10 +2,9 @@
 
 import re
 from collections.abc import Hashable, Iterator
-from enum import Enum, auto
 from typing import NamedTuple
 
-from worker.operations.failure_summary import first_line_of_error
+from worker.operations.failure_summary import error_on_one_line
 
 # The states of a finding.
 FINDING_OK = "ok"
@@ -17,31 +16,17 @@ FINDING_STATES_WORST_FIRST = (FINDING_WRONG, FINDING_UNKNOWN, FINDING_WARNING, F
 # A full stop and a space end the headline, unless they are inside a quoted name.
 _HEADLINE = re.compile(r"""(?>(?<!\w)'[^']*'|"[^"]*"|.)*?\.(?=\s|$)""", re.DOTALL)
 
-MAX_ERROR_CHARACTERS = 120
+# An event, a command or a task that has been due for longer is late.
+MAX_DELAY_SECONDS = 60
 
-# A stored error can end with the place where it was raised: ` (at shop/order.py:12 in pay)`.
-_PLACE_IN_CODE = re.compile(r" \(at [^()]{1,200}:\d+ in \S{1,200}\)$")
-
-
-class Topic(Enum):
-    """A kind of problem that the console's overview shows on its tiles."""
-
-    STALLED_CONSUMER = auto()
-    TASKS = auto()
-    SUBSCRIPTIONS = auto()
-
-
-_PAGE_BY_TOPIC = {
-    Topic.STALLED_CONSUMER: "/processes#consumers",
-    Topic.TASKS: "/waiting#tasks",
-    Topic.SUBSCRIPTIONS: "/doctor#subscriptions",
-}
+SUBSCRIPTIONS_PAGE = "/doctor#subscriptions"
 
 
 class CheckFinding(NamedTuple):
     """The result of one `worker doctor` check: its severity, a description and a remedy.
 
     Attributes:
+        code: The stable name of the problem or of the passed check, such as `no-consumer`.
         subject: The part of the system that was checked, such as `broker`.
         state: `FINDING_OK`, `FINDING_WARNING`, `FINDING_WRONG` or `FINDING_UNKNOWN`.
         sentence: The description for the operator: a short headline, then the facts in further
@@ -51,9 +36,9 @@ class CheckFinding(NamedTuple):
             contains no such text.
         page: The path of the console page that shows the details.
         affected_commands: The number of commands that the problem affects now. Used for sorting.
-        topic: The kind of problem, if a tile of the console's overview depends on it.
     """
 
+    code: str
     subject: str
     state: str
     sentence: str
@@ -61,11 +46,6 @@ class CheckFinding(NamedTuple):
     redacted_sentence: str = ""
     page: str = ""
     affected_commands: int = 0
-    topic: Topic | None = None
-
-    def about(self, topic: Topic) -> "CheckFinding":
-        """Return a copy that has this topic, and leads to the topic's page."""
-        return self._replace(topic=topic, page=_PAGE_BY_TOPIC[topic])
 
     @property
     def headline(self) -> str:
@@ -80,14 +60,14 @@ class CheckFinding(NamedTuple):
 
     @property
     def problem_key(self) -> Hashable:
-        """A key that identifies the problem across repeated checks, even if its numbers change."""
-        if self.topic is Topic.SUBSCRIPTIONS:  # Several problems share this page.
-            return self.subject, self.state, self.remedy
-        return self.subject, self.state, self.page or self.remedy
+        """A key that tells problems with one code apart, and stays when their numbers change."""
+        has_own_page = self.page not in ("", SUBSCRIPTIONS_PAGE)
+        return self.code, self.state, self.page if has_own_page else self.remedy
 
     def to_dict(self) -> dict[str, str]:
         """Return this check result as a dictionary for JSON output and templates."""
         return {
+            "code": self.code,
             "subject": self.subject,
             "state": self.state,
             "sentence": self.sentence,
@@ -108,12 +88,13 @@ FindingIterator = Iterator[CheckFinding]
 class CheckSubject(str):
     """A string such as `broker` that names what `doctor` checks, and creates its check results."""
 
-    def ok(self, sentence: str) -> CheckFinding:
+    def ok(self, code: str, sentence: str) -> CheckFinding:
         """Create a check result with the state `ok`, for a `doctor` check that passed."""
-        return CheckFinding(self, FINDING_OK, sentence)
+        return CheckFinding(code, self, FINDING_OK, sentence)
 
     def warning(
         self,
+        code: str,
         sentence: str,
         remedy: str,
         *,
@@ -123,20 +104,27 @@ class CheckSubject(str):
     ) -> CheckFinding:
         """Create a check result with the state `warning`, for a problem that is not critical."""
         return CheckFinding(
-            self, FINDING_WARNING, sentence, remedy, redacted_sentence, page, affected_commands
+            code,
+            self,
+            FINDING_WARNING,
+            sentence,
+            remedy,
+            redacted_sentence,
+            page,
+            affected_commands,
         )
 
     def wrong(
-        self, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
+        self, code: str, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
     ) -> CheckFinding:
         """Create a check result with the state `wrong`, for a problem that must be fixed."""
         return CheckFinding(
-            self, FINDING_WRONG, sentence, remedy, page=page, affected_commands=affected_commands
+            code, self, FINDING_WRONG, sentence, remedy, "", page, affected_commands
         )
 
-    def unknown(self, sentence: str, remedy: str) -> CheckFinding:
+    def unknown(self, code: str, sentence: str, remedy: str) -> CheckFinding:
         """Create a check result with the state `unknown`, for a check that could not run."""
-        return CheckFinding(self, FINDING_UNKNOWN, sentence, remedy)
+        return CheckFinding(code, self, FINDING_UNKNOWN, sentence, remedy)
 
 
 SETTINGS_CHECK_SUBJECT = CheckSubject("settings")
@@ -156,6 +144,7 @@ CHECK_SUBJECTS_IN_REPORT_ORDER = (
 
 
 def build_warning_with_error(
+    code: str,
     *,
     summary: str,
     error_label: str,
@@ -168,18 +157,6 @@ def build_warning_with_error(
 
     The error may contain text from message bodies. The summary and the remedy must not.
     """
-    sentence = f"{summary} {error_label}: {_shorten(error)}." if error else summary
-    return BACKLOG_CHECK_SUBJECT.warning(
-        sentence, remedy, redacted_sentence=summary, page=page, affected_commands=affected_commands
-    )
-
-
-def _shorten(error: str) -> str:
-    """Return the start of an error's first line, without secrets, and its place in the code."""
-    line = " ".join(first_line_of_error(error).split()).rstrip(".")
-    match = _PLACE_IN_CODE.search(line)
-    place = match[0] if match else ""
-    message = line.removesuffix(place)
-    if len(message) <= MAX_ERROR_CHARACTERS:
-        return line
-    return f"{message[:MAX_ERROR_CHARACTERS]} [...]{place}"
+    sentence = f"{summary} {error_label}: {error_on_one_line(error)}." if error else summary
+    warning = BACKLOG_CHECK_SUBJECT.warning(code, sentence, remedy, redacted_sentence=summary)
+    return warning._replace(page=page, affected_commands=affected_commands)

@@ -8,11 +8,11 @@ from persistence.processes.states import ProcessState
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     DATABASE_CHECK_SUBJECT,
+    MAX_DELAY_SECONDS,
     FindingIterator,
 )
 from worker.runtime.units import format_duration
 
-MAX_INCOMING_DELAY_SECONDS = 60
 MAX_REPORTED_NAMES = 3
 # These take no incoming commands. All releases before 0.6 call themselves 0.1.0.
 _OLDER_RELEASES = ("0.1.", "0.6.")
@@ -22,6 +22,7 @@ def check_incoming_privileges(database: Database) -> FindingIterator:
     """Report that the worker's user may not take incoming commands."""
     if grant := build_missing_grant(database):
         yield DATABASE_CHECK_SUBJECT.wrong(
+            "incoming-privileges-missing",
             "Privileges on the table incoming_commands are missing. A consumer needs them.",
             f"Run this as the owner of the tables: `{grant}`.",
         )
@@ -32,10 +33,11 @@ def check_incoming_commands(work: WorkStatus) -> FindingIterator:
     if work.oldest_incoming is None:
         return
     summary = f"Incoming commands that have not been taken yet: {work.incoming:,}."
-    if work.oldest_incoming <= MAX_INCOMING_DELAY_SECONDS:
-        yield BACKLOG_CHECK_SUBJECT.ok(summary)
+    if work.oldest_incoming <= MAX_DELAY_SECONDS:
+        yield BACKLOG_CHECK_SUBJECT.ok("incoming-on-time", summary)
         return
     yield BACKLOG_CHECK_SUBJECT.wrong(
+        "incoming-late",
         f"Commands that were sent in transactions are late. {summary}"
         f" The oldest has waited for {format_duration(work.oldest_incoming)}.",
         _advise_on_late_commands(work),
@@ -66,11 +68,11 @@ def report_misaddressed_commands(
     work: WorkStatus, database: Database, component_name: str
 ) -> FindingIterator:
     """Report each name that has old incoming commands, and belongs to no known component."""
-    if (work.oldest_misaddressed or 0) <= MAX_INCOMING_DELAY_SECONDS:
+    if (work.oldest_misaddressed or 0) <= MAX_DELAY_SECONDS:
         return
     known_names = read_known_components(database)
     for command in read_misaddressed_commands(database, component_name)[:MAX_REPORTED_NAMES]:
-        if command.age <= MAX_INCOMING_DELAY_SECONDS:
+        if command.age <= MAX_DELAY_SECONDS:
             return
         summary = (
             "Incoming commands were sent to an unknown component. The oldest has waited for"
@@ -78,6 +80,7 @@ def report_misaddressed_commands(
         )
         # A warning, because the rows may be those of another component that is stopped.
         yield BACKLOG_CHECK_SUBJECT.warning(
+            "incoming-misaddressed",
             f"{summary}: {command.component!r}.",
             "If that is another component, start it. If the commands are meant for this one, and"
             " should still be applied, correct the sender's COMPONENT_NAME, and then run"

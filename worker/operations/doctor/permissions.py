@@ -38,11 +38,13 @@ def check_rabbitmq_permissions(
         )
         advice = "Set DECLARE=false, or grant it" if permission == "configure" else "Grant it"
         remedy = f"{advice}: {rabbitmqctl_set_permissions_command(settings, bindings)}"
-        yield BROKER_CHECK_SUBJECT.wrong(sentence, remedy)
+        yield BROKER_CHECK_SUBJECT.wrong("permission-missing", sentence, remedy)
     if missing_permissions:
         return
     required = "configure, write and read" if settings.declare else "write and read"
-    yield BROKER_CHECK_SUBJECT.ok(f"The user {user!r} has the {required} permissions.")
+    yield BROKER_CHECK_SUBJECT.ok(
+        "permissions-granted", f"The user {user!r} has the {required} permissions."
+    )
     if settings.keeps_order:
         yield from _check_lock_queue_permission(broker, settings, bindings)
 
@@ -106,6 +108,7 @@ def _check_lock_queue_permission(
             action = "read" if may_declare else "declare"
             command = rabbitmqctl_set_permissions_command(settings, bindings)
             yield BROKER_CHECK_SUBJECT.warning(
+                "lock-queue-forbidden",
                 f"The consumer may not {action} its lock queue. Without {name!r}, a takeover after"
                 " the failure of a broker node is slow, and can reorder commands.",
                 f"On a cluster, grant the permission: {command}",

@@ -112,12 +112,14 @@ def _warn_if_event_exchange_unbound(management: ManagementClient, exchange: str)
     )
     if bindings:
         yield TOPOLOGY_CHECK_SUBJECT.ok(
-            f"Bindings of the event exchange {exchange!r}: {len(bindings)}."
+            "events-bound", f"Bindings of the event exchange {exchange!r}: {len(bindings)}."
         )
     else:
         sentence = f"Events have no subscriber. No queue is bound to the exchange {exchange!r}."
         yield TOPOLOGY_CHECK_SUBJECT.warning(
-            sentence, "If other services need these events, bind their queues to the exchange."
+            "no-subscriber",
+            sentence,
+            "If other services need these events, bind their queues to the exchange.",
         )
 
 
@@ -142,9 +144,11 @@ def _warn_of_risky_queue_policy(
             "Remove this key from the policy, or give the queue a policy with a higher priority."
             " See docs/explanation/reliability.md."
         )
-        yield CheckFinding(TOPOLOGY_CHECK_SUBJECT, risk.state, sentence, remedy)
+        yield CheckFinding("unsafe-policy", TOPOLOGY_CHECK_SUBJECT, risk.state, sentence, remedy)
     if is_safe:
-        yield TOPOLOGY_CHECK_SUBJECT.ok(f"The queue {queue['name']!r} has no unsafe policy.")
+        yield TOPOLOGY_CHECK_SUBJECT.ok(
+            "policy-safe", f"The queue {queue['name']!r} has no unsafe policy."
+        )
 
 
 def _find_policy_key_risk(
@@ -178,9 +182,12 @@ def _warn_of_nondefault_priorities(queue: QueueDetails, noun: str) -> FindingIte
     parts = [f"{count:,} with priority {priority}" for priority, count in counts.items() if count]
     if parts:
         yield TOPOLOGY_CHECK_SUBJECT.warning(
+            "mixed-priorities",
             f"Message priorities change the order of {noun}."
             f" Ready in {name!r}: {', '.join(parts)}.",
             "Make all senders use priority 4, or none. See docs/reference/server-versions.md.",
         )
     else:
-        yield TOPOLOGY_CHECK_SUBJECT.ok(f"All {noun} in {name!r} have the default priority.")
+        yield TOPOLOGY_CHECK_SUBJECT.ok(
+            "default-priorities", f"All {noun} in {name!r} have the default priority."
+        )

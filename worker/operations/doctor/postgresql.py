@@ -1,7 +1,5 @@
 """Checks a PostgreSQL server for problems that grow over time, and for the safety of a failover."""
 
-from collections.abc import Iterable
-
 from persistence.config.hosts import may_connect_to_standby
 from persistence.engine import server
 from persistence.engine.database import Database
@@ -21,16 +19,20 @@ SMALL_TABLE_MAX_BYTES = 2**30
 def check_postgres_maintenance_needs(database: Database) -> FindingIterator:
     """Check sequences, table bloat and long transactions. For PostgreSQL only."""
     checks = (
-        (_find_nearly_exhausted_sequences, "No sequence is close to its maximum."),
-        (_find_lagging_sequences, "No sequence is behind its table."),
-        (_find_bloated_tables, "No table is bloated."),
-        (_find_long_transactions, "No long transaction blocks vacuum."),
+        (
+            _find_nearly_exhausted_sequences,
+            "sequences-have-room",
+            "No sequence is close to its maximum.",
+        ),
+        (_find_lagging_sequences, "sequences-current", "No sequence is behind its table."),
+        (_find_bloated_tables, "no-bloat", "No table is bloated."),
+        (_find_long_transactions, "no-long-transaction", "No long transaction blocks vacuum."),
     )
-    for find_problems, success_sentence in checks:
+    for find_problems, code, success_sentence in checks:
         problems = find_problems(database)
         yield from problems
         if not problems:
-            yield DATABASE_CHECK_SUBJECT.ok(success_sentence)
+            yield DATABASE_CHECK_SUBJECT.ok(code, success_sentence)
 
 
 def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
@@ -41,9 +43,11 @@ def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
         )
         remedy = f"Change its column to bigint, and run ALTER SEQUENCE {sequence} AS bigint."
         if used_fraction > SEQUENCE_USAGE_ERROR_FRACTION:
-            problems.append(DATABASE_CHECK_SUBJECT.wrong(sentence, remedy))
+            problems.append(DATABASE_CHECK_SUBJECT.wrong("sequence-running-out", sentence, remedy))
         elif used_fraction > SEQUENCE_USAGE_WARNING_FRACTION:
-            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
+            problems.append(
+                DATABASE_CHECK_SUBJECT.warning("sequence-running-out", sentence, remedy)
+            )
     return problems
 
 
@@ -51,6 +55,7 @@ def _find_lagging_sequences(database: Database) -> list[CheckFinding]:
     """Report each PostgreSQL sequence whose value is below the largest number in its column."""
     return [
         DATABASE_CHECK_SUBJECT.wrong(
+            "sequence-behind",
             f"A sequence is behind its table. {sequence} is at {last_value:,}, and the table has"
             f" values up to {largest:,}. Events can be published out of order.",
             f"Stop the workers, run SELECT setval('{sequence}', {largest}), and start them again.",
@@ -73,7 +78,7 @@ def _find_bloated_tables(database: Database) -> list[CheckFinding]:
                 f"End any long transactions, then run VACUUM {stats.table}."
                 " VACUUM FULL also frees disk space, but locks the table."
             )
-            problems.append(DATABASE_CHECK_SUBJECT.warning(sentence, remedy))
+            problems.append(DATABASE_CHECK_SUBJECT.warning("table-bloated", sentence, remedy))
     return problems
 
 
@@ -81,6 +86,7 @@ def _find_long_transactions(database: Database) -> list[CheckFinding]:
     """Report each transaction that has been open long enough to hold back vacuum."""
     return [
         DATABASE_CHECK_SUBJECT.warning(
+            "long-transaction",
             "A long transaction blocks vacuum."
             f" It has been open for {format_duration(seconds)}: {session}.",
             "End the session with SELECT pg_terminate_backend(PID), or a prepared transaction with"
@@ -94,6 +100,7 @@ def check_postgres_failover_setup(database: Database) -> FindingIterator:
     """Check that a PostgreSQL failover would lose no commits. May raise `PersistenceError`."""
     if may_connect_to_standby(database.url):
         yield DATABASE_CHECK_SUBJECT.warning(
+            "may-connect-to-standby",
             "DATABASE_URL may connect to a standby. It names several hosts, and the first that"
             " accepts the connection is used.",
             "Add target_session_attrs=read-write to DATABASE_URL.",
@@ -109,29 +116,28 @@ def check_replication_is_synchronous(replication: ReplicationStatus) -> CheckFin
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:
         return DATABASE_CHECK_SUBJECT.wrong(
+            "standby-missing",
             "Commits are blocked by a missing standby."
             f" synchronous_standby_names requires {setting.required} of"
-            f" {_join_names(setting.names)}. Connected: {_join_names(confirming) or 'none'}.",
+            f" {', '.join(setting.names)}. Connected: {', '.join(confirming) or 'none'}.",
             "Start the standby, or correct synchronous_standby_names."
             " See docs/how-to/database-failover.md.",
         )
     synchronous = setting.among(replication.standbys)
     if synchronous:
         return DATABASE_CHECK_SUBJECT.ok(
+            "replication-synchronous",
             f"Replication is synchronous: commits wait for {setting.required} of"
-            f" {_join_names(setting.names)}. Connected: {_join_names(synchronous)}."
+            f" {', '.join(setting.names)}. Connected: {', '.join(synchronous)}.",
         )
     slots = [f"slot {name}, not connected" for name in replication.idle_slots]
     standbys = [*replication.standbys, *slots]
     if standbys:
         return DATABASE_CHECK_SUBJECT.warning(
+            "replication-asynchronous",
             "A failover can lose acknowledged commands."
             f" PostgreSQL has standbys ({'; '.join(standbys)}), and none is synchronous.",
             "Name each standby that may be promoted in synchronous_standby_names. See"
             " docs/how-to/database-failover.md.",
         )
-    return DATABASE_CHECK_SUBJECT.ok("PostgreSQL reports no standby.")
-
-
-def _join_names(names: Iterable[str]) -> str:
-    return ", ".join(names)
+    return DATABASE_CHECK_SUBJECT.ok("no-standby", "PostgreSQL reports no standby.")

@@ -14,12 +14,7 @@ from persistence.processes.reports import (
     ProcessStatus,
 )
 from persistence.processes.states import ProcessState
-from worker.operations.doctor.findings import (
-    PROCESSES_CHECK_SUBJECT,
-    CheckFinding,
-    FindingIterator,
-    Topic,
-)
+from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.runtime.units import format_count_with_noun, format_duration
 from worker.settings import Settings
@@ -52,7 +47,7 @@ def report_unknown_queue_consumers(
             f" while nodes are down: {', '.join(queue.nodes_down)}."
         )
         remedy = "Start these nodes. Remove a node from the cluster only if it is lost for good."
-        return [PROCESSES_CHECK_SUBJECT.warning(sentence, remedy)]
+        return [PROCESSES_CHECK_SUBJECT.warning("lost-consumer-counted", sentence, remedy)]
     headline = "The command queue has an unknown consumer."
     remedy = (
         "Give each component its own COMPONENT_NAME or COMMAND_QUEUE."
@@ -66,7 +61,7 @@ def report_unknown_queue_consumers(
         remedy = f"Run `rabbitmqctl cluster_status`. {remedy}"
     else:
         sentence = f"{headline} Another program takes commands from the queue {name!r}."
-    return [PROCESSES_CHECK_SUBJECT.wrong(sentence, remedy)]
+    return [PROCESSES_CHECK_SUBJECT.wrong("unknown-consumer", sentence, remedy)]
 
 
 def _count_possible_own_consumers(processes: Sequence[ProcessStatus], settings: Settings) -> int:
@@ -104,13 +99,15 @@ def check_outbox_relay(work: WorkStatus) -> CheckFinding:
     backlog = f" Messages in the outbox: {work.outbox:,}." if work.outbox else ""
     if blocked := work.blocked_relays:
         return PROCESSES_CHECK_SUBJECT.wrong(
+            "relay-blocked",
             f"Events are not being published. {describe_process_problem(blocked[0])}.{backlog}",
             "Read its log for the cause.",
             page="/processes",
         )
     if work.relay_works:
-        return PROCESSES_CHECK_SUBJECT.ok("A relay is active.")
+        return PROCESSES_CHECK_SUBJECT.ok("relay-active", "A relay is active.")
     return PROCESSES_CHECK_SUBJECT.wrong(
+        "no-relay",
         f"No relay is active.{backlog}",
         f"Start `{cli_program_name()} relay` or `run`. If a relay is running,"
         f" {UNRESPONSIVE_PROCESS_REMEDY}.",
@@ -126,17 +123,19 @@ def check_consumer_processes(
     if running:
         states = describe_consumer_states(running)
         yield PROCESSES_CHECK_SUBJECT.ok(
-            f"{format_count_with_noun(len(running), 'consumer')}: {states}."
+            "consumers-running", f"{format_count_with_noun(len(running), 'consumer')}: {states}."
         )
     crashed = [process for process in processes if process.state is ProcessState.GONE]
     if crashed:
         yield _explain_crashed_processes(crashed)
     for consumer in _consumers_waiting_for_queue(consumers):
         yield PROCESSES_CHECK_SUBJECT.wrong(
+            "takeover-pending",
             f"Commands are not being applied. {describe_process_problem(consumer)}.",
             "It waits until RabbitMQ has requeued the messages of the previous consumer. Kill that"
             " process if it is frozen, and run `rabbitmqctl cluster_status`.",
-        ).about(Topic.STALLED_CONSUMER)
+            page="/processes#consumers",
+        )
     if settings.single_active_consumer is not False:
         yield from _examine_single_active_consumer(consumers, queued_commands)
 
@@ -161,7 +160,7 @@ def _explain_crashed_processes(crashed: Sequence[ProcessStatus]) -> CheckFinding
         remedy += " Its tasks run again when their leases expire."
     elif latest.role == ROLE_CONSUMER:
         remedy += " RabbitMQ requeues its unacknowledged messages."
-    return PROCESSES_CHECK_SUBJECT.warning(sentence, remedy, page="/processes")
+    return PROCESSES_CHECK_SUBJECT.warning("processes-crashed", sentence, remedy, page="/processes")
 
 
 def _examine_single_active_consumer(
@@ -176,11 +175,13 @@ def _examine_single_active_consumer(
     if len(active) > 1:
         names = ", ".join(map(str, active))
         yield PROCESSES_CHECK_SUBJECT.wrong(
+            "several-active-consumers",
             f"More than one consumer is active. Commands may be applied out of order by {names}.",
             "Give all of them the same SINGLE_ACTIVE_CONSUMER and DATABASE_URL.",
         )
     elif queued_commands and any(map(_is_saturated_by_io, active)):
         yield PROCESSES_CHECK_SUBJECT.warning(
+            "slow-handlers",
             f"The active consumer cannot keep up. Ready: {queued_commands:,}."
             " Its handlers spend most of their time waiting for I/O.",
             "Move calls to other systems into tasks. Or set `SINGLE_ACTIVE_CONSUMER=false` to run"
@@ -217,10 +218,14 @@ def check_readiness_endpoints(settings: Settings) -> FindingIterator:
         if problems:
             sentence = f"The process at port {port} is not ready. Reason: {'; '.join(problems)}."
             yield PROCESSES_CHECK_SUBJECT.wrong(
-                sentence, "Check the log of that process. See docs/how-to/runbooks.md."
+                "process-not-ready",
+                sentence,
+                "Check the log of that process. See docs/how-to/runbooks.md.",
             )
         else:
-            yield PROCESSES_CHECK_SUBJECT.ok(f"The process at port {port} is ready.")
+            yield PROCESSES_CHECK_SUBJECT.ok(
+                "process-ready", f"The process at port {port} is ready."
+            )
 
 
 def _fetch_readiness_problems(connection: HTTPConnection) -> list[str]:

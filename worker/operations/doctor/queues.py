@@ -33,7 +33,8 @@ def check_queue_existence_and_usage(
     """Report a missing queue or exchange, or else the messages and consumers of a queue."""
     name = state.declaration.name
     if state.exists is False:
-        yield explain_missing_queue_or_exchange(state.declaration, settings)
+        code = "queue-missing" if state.declaration.kind == "queue" else "exchange-missing"
+        yield explain_missing_queue_or_exchange(code, state.declaration, settings)
     elif name == settings.command_queue:
         yield from _check_command_queue_has_consumer(state)
     elif name == dead_letter_queue_name(settings) and state.messages:
@@ -41,6 +42,7 @@ def check_queue_existence_and_usage(
         if not state.consumers:
             remedy += f" {_advise_on_undeliverable_message(name, settings)}"
         yield BACKLOG_CHECK_SUBJECT.warning(
+            "dead-letter-queue-not-empty",
             f"The dead-letter queue is not empty. Ready in {name!r}: {state.messages:,}. RabbitMQ"
             " moves commands there that exceed the delivery limit or expire.",
             remedy,
@@ -61,10 +63,13 @@ def _advise_on_undeliverable_message(queue: str, settings: Settings) -> str:
     )
 
 
-def explain_missing_queue_or_exchange(declaration: Declaration, settings: Settings) -> CheckFinding:
+def explain_missing_queue_or_exchange(
+    code: str, declaration: Declaration, settings: Settings
+) -> CheckFinding:
     """Report that one of the component's own queues, or its exchange, does not exist."""
     if declaration.is_foreign:
         return TOPOLOGY_CHECK_SUBJECT.wrong(
+            "exchange-missing",
             f"The {declaration} is missing. Events wait in the outbox until it exists.",
             "Start the system that declares it: DECLARE_EVENT_EXCHANGE is false. If the exchange"
             " has never existed, check EVENT_EXCHANGE.",
@@ -76,7 +81,7 @@ def explain_missing_queue_or_exchange(declaration: Declaration, settings: Settin
             f"Import the output of `{cli_program_name()} doctor --definitions`, or run"
             f" `{cli_program_name()} declare` as a user with the configure permission."
         )
-    return TOPOLOGY_CHECK_SUBJECT.wrong(f"The {declaration} is missing.", remedy)
+    return TOPOLOGY_CHECK_SUBJECT.wrong(code, f"The {declaration} is missing.", remedy)
 
 
 def _check_command_queue_has_consumer(queue: DeclarationStatus) -> FindingIterator:
@@ -85,18 +90,25 @@ def _check_command_queue_has_consumer(queue: DeclarationStatus) -> FindingIterat
     if queue.exists is None:
         sentence = f"Cannot check the command queue. This user may not inspect {name!r}."
         yield PROCESSES_CHECK_SUBJECT.unknown(
-            sentence, "Grant the configure permission on the queue, or set MANAGEMENT_URL."
+            "command-queue-unchecked",
+            sentence,
+            "Grant the configure permission on the queue, or set MANAGEMENT_URL.",
         )
         return
     if queue.consumers:
-        yield PROCESSES_CHECK_SUBJECT.ok(f"Consumers attached to {name!r}: {queue.consumers}.")
+        yield PROCESSES_CHECK_SUBJECT.ok(
+            "consumer-attached", f"Consumers attached to {name!r}: {queue.consumers}."
+        )
     else:
         yield PROCESSES_CHECK_SUBJECT.wrong(
+            "no-consumer",
             f"The command queue has no consumer. Ready in {name!r}: {queue.messages:,}.",
             f"Start `{cli_program_name()} run`. If a consumer is running, check its /readyz and"
             " its log, or restart it.",
         )
-    yield BACKLOG_CHECK_SUBJECT.ok(f"Commands ready in {name!r}: {queue.messages:,}.")
+    yield BACKLOG_CHECK_SUBJECT.ok(
+        "commands-ready", f"Commands ready in {name!r}: {queue.messages:,}."
+    )
 
 
 def read_queue_or_exchange_state(
@@ -126,27 +138,34 @@ def check_queue_or_exchange_arguments(
 ) -> CheckFinding:
     """Check that an existing queue or exchange has the arguments that this release declares."""
     if declaration.is_foreign:
-        return TOPOLOGY_CHECK_SUBJECT.ok(f"Another system declares the {declaration}.")
+        return TOPOLOGY_CHECK_SUBJECT.ok(
+            "declared-by-others", f"Another system declares the {declaration}."
+        )
     comparison = _compare_declared_arguments(broker, declaration, management)
     if comparison is None:
         return TOPOLOGY_CHECK_SUBJECT.warning(
+            "arguments-unchecked",
             f"Cannot check the arguments of the {declaration}."
             " This needs the configure permission or the management API.",
             "Grant the permission, or set MANAGEMENT_URL.",
         )
     if comparison.has_legacy_arguments is None:
         return TOPOLOGY_CHECK_SUBJECT.wrong(
+            "wrong-arguments",
             f"The {declaration} has the wrong arguments. Difference: {comparison.difference}.",
             topology.advise_on_mismatch(declaration, comparison, settings),
         )
     if comparison.has_legacy_arguments:
         return TOPOLOGY_CHECK_SUBJECT.warning(
+            "legacy-arguments",
             f"The {declaration} can drop messages."
             " An earlier release declared it with other arguments.",
             f"Set a policy: {legacy_queue_policy_command(declaration.name, settings.amqp_url)}",
         )
     kind = declaration.arguments.get("x-queue-type", declaration.exchange_type)
-    return TOPOLOGY_CHECK_SUBJECT.ok(f"The {declaration} has the expected arguments ({kind}).")
+    return TOPOLOGY_CHECK_SUBJECT.ok(
+        "arguments-fit", f"The {declaration} has the expected arguments ({kind})."
+    )
 
 
 def _compare_declared_arguments(

@@ -101,13 +101,13 @@ class DoctorReport:
         except Exception as error:  # One broken check must not hide the results of the others.
             self._findings.append(_explain_aborted_check(subject, error))
 
-    def mark_unchecked(self, subject: CheckSubject, sentence: str, remedy: str) -> None:
+    def mark_unchecked(self, code: str, subject: CheckSubject, sentence: str, remedy: str) -> None:
         """Report a subject as `unknown`, and hide those of its checks that passed.
 
         A few passed checks would suggest that the subject is healthy. Problems stay visible.
         """
         self._unchecked_subjects.add(subject)
-        self._findings.append(subject.unknown(sentence, remedy))
+        self._findings.append(subject.unknown(code, sentence, remedy))
 
 
 def _severity_sort_key(finding: CheckFinding) -> tuple[int, int, int]:
@@ -129,5 +129,5 @@ def _explain_aborted_check(subject: CheckSubject, error: Exception) -> CheckFind
         reason = f"{type(error).__name__}: {error}"
         remedy = "This is a bug. Run the doctor with LOG_LEVEL=debug to get the traceback."
     return subject.unknown(
-        f"Some {subject} checks did not run. Error: {reason.rstrip('.')}.", remedy
+        "checks-aborted", f"Some {subject} checks did not run. Error: {reason.rstrip('.')}.", remedy
     )

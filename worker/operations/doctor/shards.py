@@ -27,6 +27,7 @@ def check_command_exchange(
     if settings.command_exchange is None:
         if settings.shard_keys:
             yield TOPOLOGY_CHECK_SUBJECT.warning(
+                "routing-unchecked",
                 "Cannot check the routing of commands. SHARD_KEYS is set, but COMMAND_EXCHANGE is"
                 " not, so the shard does not bind its queue.",
                 "Set COMMAND_EXCHANGE. See docs/how-to/shards.md.",
@@ -48,7 +49,9 @@ def check_command_exchange(
 
 def _explain_missing_exchange(exchange: Declaration, settings: Settings) -> CheckFinding:
     return TOPOLOGY_CHECK_SUBJECT.wrong(
-        f"The {exchange} is missing. Senders cannot reach any shard.", _advise_binding(settings)
+        "command-exchange-missing",
+        f"The {exchange} is missing. Senders cannot reach any shard.",
+        _advise_binding(settings),
     )
 
 
@@ -71,12 +74,15 @@ def _check_all_keys_are_bound(keys_by_queue: _KeysByQueue, settings: Settings) -
     unbound = ROUTING_KEYS.difference(*keys_by_queue.values())
     if unbound:
         yield TOPOLOGY_CHECK_SUBJECT.wrong(
+            "shard-keys-unbound",
             f"No shard has bound these routing keys: {format_keys(unbound)}. The exchange"
             f" {exchange!r} returns or drops their commands.",
             f"Check that the SHARD_KEYS of one shard list each key. {_advise_binding(settings)}",
         )
     else:
-        yield TOPOLOGY_CHECK_SUBJECT.ok(f"All routing keys of {exchange!r} are bound.")
+        yield TOPOLOGY_CHECK_SUBJECT.ok(
+            "shard-keys-bound", f"All routing keys of {exchange!r} are bound."
+        )
 
 
 def _check_no_key_is_shared(
@@ -91,6 +97,7 @@ def _check_no_key_is_shared(
     for first, second in combinations(shards, 2):
         if shared := keys_by_queue[first] & keys_by_queue[second]:
             yield TOPOLOGY_CHECK_SUBJECT.wrong(
+                "shard-keys-shared",
                 f"Two shards get the same commands. {first!r} and {second!r} are both bound with"
                 f" {format_keys(shared)}. If both list such a key, they both apply its commands.",
                 "Stop the shard that does not own the key, and follow"
@@ -103,12 +110,14 @@ def _check_own_bindings(keys_by_queue: _KeysByQueue, settings: Settings) -> Find
     bound = keys_by_queue.get(queue, set())
     if foreign := bound - settings.shard_keys:
         yield TOPOLOGY_CHECK_SUBJECT.wrong(
+            "foreign-keys-bound",
             f"The shard receives commands of other shards. The queue {queue!r} is bound with"
             f" {format_keys(foreign)}, which SHARD_KEYS lacks.",
             "Check that no other shard has this COMPONENT_NAME. Then delete these bindings.",
         )
     if missing := settings.shard_keys - bound:
         yield TOPOLOGY_CHECK_SUBJECT.wrong(
+            "own-keys-unbound",
             f"The shard misses commands. The queue {queue!r} is not bound with"
             f" {format_keys(missing)}.",
             _advise_binding(settings),

@@ -12,7 +12,6 @@ from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
-    Topic,
 )
 from worker.operations.doctor.processes import describe_process_problem
 from worker.operations.doctor.queue_status import QueueStatus
@@ -50,11 +49,15 @@ def report_broker_nodes_down(work: WorkStatus, queue: QueueStatus | None) -> Fin
     )
     affected = _count_affected_commands(work, queue)
     if is_a_process_affected or not queue.consumers:
-        yield BROKER_CHECK_SUBJECT.wrong(sentence, remedy, affected_commands=affected)
+        yield BROKER_CHECK_SUBJECT.wrong(
+            "broker-nodes-down", sentence, remedy, affected_commands=affected
+        )
     else:
         if 2 * count < queue.member_count:
             sentence += " The queue has a majority and a consumer, so commands are delivered."
-        yield BROKER_CHECK_SUBJECT.warning(sentence, remedy, affected_commands=affected)
+        yield BROKER_CHECK_SUBJECT.warning(
+            "broker-nodes-down", sentence, remedy, affected_commands=affected
+        )
 
 
 def _describe_quorum(online_count: int, member_count: int) -> str:
@@ -74,14 +77,17 @@ def report_stalled_consumer(
     """Report a consumer that does not apply its commands, or a handler that keeps timing out."""
     consumer = _find_stalled_consumer(work, queue, settings)
     if consumer:
-        problem, remedy = _explain_stall(consumer, work, progress, settings)
+        code, problem, remedy = _explain_stall(consumer, work, progress, settings)
     elif progress.timeouts:  # The next attempt has not begun yet.
         command_id = max(progress.timeouts, key=lambda each: len(progress.timeouts[each]))
-        problem = f"{_HANG_HEADLINE} {_describe_timeouts(command_id, progress)}"
+        code, problem = (
+            "handler-hangs",
+            f"{_HANG_HEADLINE} {_describe_timeouts(command_id, progress)}",
+        )
         remedy = _describe_hang_remedy(settings)
     else:
         return
-    yield _build_stall_finding(problem, remedy, work, progress, queue)
+    yield _build_stall_finding(code, problem, remedy, work, progress, queue)
 
 
 def _find_stalled_consumer(
@@ -111,24 +117,25 @@ def _active_consumers(work: WorkStatus) -> list[ProcessStatus]:
 
 def _explain_stall(
     consumer: ProcessStatus, work: WorkStatus, progress: ConsumerProgress, settings: Settings
-) -> tuple[str, str]:
-    """Return the headline and facts about a stalled consumer, and the remedy."""
+) -> tuple[str, str, str]:
+    """Return the code, the headline and facts about a stalled consumer, and the remedy."""
     assert consumer.trouble
     fact = f"{describe_process_problem(consumer)}."
     if consumer.trouble.state is ProcessState.NOT_REPORTING:
         remedy = "It is frozen, or its host is down. Kill it, so that another consumer takes over."
-        return f"A consumer is not responding. {fact}", remedy
+        return "consumer-unresponsive", f"A consumer is not responding. {fact}", remedy
     if consumer.command:
         parts = [_HANG_HEADLINE, fact]
         if consumer.command_type:
             parts.append(f"The command's type is {consumer.command_type}.")
         if consumer.command in progress.timeouts:
             parts.append(_describe_timeouts(consumer.command, progress))
-        return " ".join(parts), _describe_hang_remedy(settings)
+        return "handler-hangs", " ".join(parts), _describe_hang_remedy(settings)
     holders = describe_lock_holders(work)
     if holders and consumer.trouble.state in _LOCK_STATES:
-        return f"{LOCK_HEADLINE} {holders} {fact}", describe_lock_remedy(work)
-    return f"A consumer is stalled. {fact} {holders}".rstrip(), "Read its log for the cause."
+        return "consumer-locked", f"{LOCK_HEADLINE} {holders} {fact}", describe_lock_remedy(work)
+    problem = f"A consumer is stalled. {fact} {holders}".rstrip()
+    return "consumer-stalled", problem, "Read its log for the cause."
 
 
 def _describe_timeouts(command_id: UUID, progress: ConsumerProgress) -> str:
@@ -147,6 +154,7 @@ def _describe_hang_remedy(settings: Settings) -> str:
 
 
 def _build_stall_finding(
+    code: str,
     problem: str,
     remedy: str,
     work: WorkStatus,
@@ -162,11 +170,10 @@ def _build_stall_finding(
         parts.append(queue.describe_counts(_count_reported_unacknowledged(work)))
     if work.retries:
         parts.append(f"Waiting in the database: {work.retries:,}.")
+    affected = _count_affected_commands(work, queue)
     return PROCESSES_CHECK_SUBJECT.wrong(
-        " ".join(parts),
-        remedy,
-        affected_commands=_count_affected_commands(work, queue),
-    ).about(Topic.STALLED_CONSUMER)
+        code, " ".join(parts), remedy, page="/processes#consumers", affected_commands=affected
+    )
 
 
 def _count_reported_unacknowledged(work: WorkStatus) -> int:
@@ -219,6 +226,7 @@ def build_lock_blocked_commands_warning(work: WorkStatus) -> CheckFinding:
         f"{_name_most_affected_aggregate(work)} {describe_lock_holders(work)}"
     )
     return BACKLOG_CHECK_SUBJECT.warning(
+        "commands-locked",
         sentence.rstrip(),
         describe_lock_remedy(work),
         page="/waiting#locks",

@@ -18,10 +18,10 @@ from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
     FINDING_OK,
     PROCESSES_CHECK_SUBJECT,
+    SUBSCRIPTIONS_PAGE,
     TOPOLOGY_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
-    Topic,
 )
 from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.operations.doctor.queues import explain_missing_queue_or_exchange
@@ -42,7 +42,7 @@ def check_subscriptions(
 ) -> FindingIterator:
     """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
     for finding in _check_queue_and_exchanges(status, processes, bindings, settings):
-        yield finding if finding.state == FINDING_OK else finding.about(Topic.SUBSCRIPTIONS)
+        yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
 
 
 def _check_queue_and_exchanges(
@@ -64,6 +64,7 @@ def _check_queue_and_exchanges(
             yield _check_bindings(exchange, status.queue, is_refused, settings)
         for pattern in exchange.useless_patterns:
             yield TOPOLOGY_CHECK_SUBJECT.warning(
+                "wildcard-binding",
                 "A key has wildcards, but its exchange is direct."
                 f" {exchange.name!r} delivers no events that only fit {pattern!r}.",
                 "List one subscription for each routing key.",
@@ -72,6 +73,7 @@ def _check_queue_and_exchanges(
         # Another team chose this name, and the console shows backticks in a remedy as code.
         escaped_name = repr(name).replace("`", r"\x60")
         yield TOPOLOGY_CHECK_SUBJECT.warning(
+            "stale-binding",
             f"A binding has no subscription. The {status.queue.declaration} is bound to the"
             f" exchange {name!r}, whose events become dead letters.",
             f"Remove the bindings to {escaped_name}, unless a newer release needs them.",
@@ -96,16 +98,22 @@ def _read_refusals(processes: Sequence[ProcessStatus]) -> dict[str, bool]:
 def _check_queue(queue: DeclarationStatus, settings: Settings) -> FindingIterator:
     name = queue.declaration.name
     if queue.exists is False:
-        yield explain_missing_queue_or_exchange(queue.declaration, settings)
+        yield explain_missing_queue_or_exchange(
+            "subscription-queue-missing", queue.declaration, settings
+        )
     elif queue.exists is None:
         yield PROCESSES_CHECK_SUBJECT.unknown(
+            "subscription-queue-unchecked",
             f"Cannot check the subscription queue. This user may not inspect {name!r}.",
             "Grant the configure permission on that queue, or set MANAGEMENT_URL.",
         )
     elif queue.consumers:
-        yield BACKLOG_CHECK_SUBJECT.ok(f"Events ready in {name!r}: {queue.messages:,}.")
+        yield BACKLOG_CHECK_SUBJECT.ok(
+            "events-ready", f"Events ready in {name!r}: {queue.messages:,}."
+        )
     else:
         yield PROCESSES_CHECK_SUBJECT.wrong(
+            "no-subscription-consumer",
             f"The subscription queue has no consumer. Ready in {name!r}: {queue.messages:,}.",
             "The active consumer reads this queue, so resolve any problem of the consumers first."
             f" If none is running, start `{cli_program_name()} run`. If one is, its log gives the"
@@ -120,6 +128,7 @@ def _explain_missing_exchange(name: str, settings: Settings) -> CheckFinding:
     else:
         next_step = f"Then import the bindings of `{cli_program_name()} doctor --definitions`."
     return TOPOLOGY_CHECK_SUBJECT.wrong(
+        "subscription-exchange-missing",
         f"The subscribed exchange {name!r} is missing. None of its events arrive."
         " Events that are published before the queue is bound to it again are lost.",
         f"Start the system that declares {name!r}. {next_step} Ask the publisher to send the lost"
@@ -142,12 +151,12 @@ def _explain_refused_binding(
         sentence = (
             f"The consumer's latest attempt to bind failed. {subject} was missing or forbidden."
         )
-        return TOPOLOGY_CHECK_SUBJECT.warning(sentence, remedy)
+        return TOPOLOGY_CHECK_SUBJECT.warning("binding-refused", sentence, remedy)
     if exchange.unbound_keys == []:
         sentence = (
             f"{subject} is forbidden. Its bindings exist, but the consumer cannot recreate them."
         )
-        return TOPOLOGY_CHECK_SUBJECT.warning(sentence, remedy)
+        return TOPOLOGY_CHECK_SUBJECT.warning("binding-refused", sentence, remedy)
     if exchange.is_permitted is False:
         obstacle = "forbidden"
     elif exchange.exists:
@@ -155,7 +164,7 @@ def _explain_refused_binding(
     else:
         obstacle = "missing or forbidden"
     sentence = f"The consumer cannot bind its queue. {subject} is {obstacle}."
-    return TOPOLOGY_CHECK_SUBJECT.wrong(sentence, remedy)
+    return TOPOLOGY_CHECK_SUBJECT.wrong("binding-refused", sentence, remedy)
 
 
 def _check_bindings(
@@ -173,17 +182,21 @@ def _check_bindings(
         else:
             action = f"import the output of `{cli_program_name()} doctor --definitions`"
         return TOPOLOGY_CHECK_SUBJECT.wrong(
+            "binding-missing",
             "A binding is missing, so events are lost."
             f" There is no binding of the {queue_and_exchange} for {keys}.",
             f"To bind the queue to {exchange.name!r}, {action}.",
         )
     if exchange.unbound_keys is None and is_refused is None:
         return TOPOLOGY_CHECK_SUBJECT.warning(
+            "bindings-unchecked",
             "Cannot check the bindings of a subscription."
             f" Only the management API lists the bindings of the {queue_and_exchange}.",
             "Set MANAGEMENT_URL, or check with `rabbitmqctl list_bindings`.",
         )
-    return TOPOLOGY_CHECK_SUBJECT.ok(f"The bindings of the {queue_and_exchange} exist.")
+    return TOPOLOGY_CHECK_SUBJECT.ok(
+        "bindings-exist", f"The bindings of the {queue_and_exchange} exist."
+    )
 
 
 def check_ignored_events(
@@ -221,6 +234,7 @@ def warn_of_unmatched_exchanges(
         if not times:
             continue
         yield BACKLOG_CHECK_SUBJECT.warning(
+            "only-ignored-events",
             "A subscribed exchange delivers only events that are ignored."
             f" No event of {exchange!r} has matched {subscribed} in the last day. The latest was"
             f" dropped {format_duration(max(0.0, now - max(times)))} ago.",
@@ -228,7 +242,8 @@ def warn_of_unmatched_exchanges(
             " Subscribe to one of these as the name, to a varying routing key with `key=`, or to"
             " events without either with the name `None`. Then ask the publisher to send the"
             " dropped events again. If yours are only rare, there is nothing to do.",
-        ).about(Topic.SUBSCRIPTIONS)
+            page=SUBSCRIPTIONS_PAGE,
+        )
 
 
 def warn_of_other_versions(
@@ -252,10 +267,12 @@ def warn_of_other_versions(
         if other_at - subscribed_at <= MAX_SECONDS_BETWEEN_VERSIONS:
             continue
         yield BACKLOG_CHECK_SUBJECT.warning(
+            "only-other-versions",
             "A subscribed event arrives only in other versions."
             f" The subscription to {name!r} of the exchange {exchange!r} accepts version"
             f" {' or '.join(map(str, versions))}. Other versions are dropped; the latest arrived"
             f" {format_duration(max(0.0, now - other_at))} ago.",
             "Ask the publisher for the schema-version of these events, and subscribe to that"
             " version. If the header is no integer, subscribe with `version=None`.",
-        ).about(Topic.SUBSCRIPTIONS)
+            page=SUBSCRIPTIONS_PAGE,
+        )

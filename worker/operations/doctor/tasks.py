@@ -10,7 +10,7 @@ from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus, recent_attempts, running_task_processes
-from persistence.processes.task_reports import AttemptReport, is_overload_error
+from persistence.processes.task_reports import AttemptReport
 from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.task_rates import Pace, is_rate_exhausted
 from persistence.waiting.task_status import TaskTypeStatus
@@ -18,34 +18,26 @@ from worker.component import Component
 from worker.definition.task_handler import TaskHandlerClass, pace_of, rate_limit_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
+    MAX_DELAY_SECONDS,
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
-    Topic,
     build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
-from worker.operations.doctor.task_advice import (
-    Condition,
-    advise_fewer_calls,
-    advise_on_backlog,
-    advise_on_failures,
-    command_for_failed_tasks,
-    judge_condition,
-    warn_of_burst,
-)
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
 from worker.operations.task_control import old_process_warning
+from worker.operations.tasks import NO_TASK_PROCESS_NOTICE
 from worker.operations.waiting import describe_states
 from worker.runtime.units import format_count_with_noun, format_duration
 
-MAX_TASK_DELAY_SECONDS = 60
 # A short burst may fill all threads. It is reported once a task has waited for this long.
 MAX_WAIT_FOR_THREAD_SECONDS = 5
 # At this share of its rate limit, more threads would not make a class faster.
 SHARE_OF_EXHAUSTED_RATE = 0.8
-# Fewer deferrals a second are the normal use of `RetryLater`.
+# Fewer deferrals, a second or among all attempts, are the normal use of `RetryLater`.
 MIN_REPORTED_DEFERRAL_RATE = 1
+MIN_REPORTED_DEFERRAL_SHARE = 0.25
 
 
 def check_tasks(
@@ -73,42 +65,68 @@ def check_tasks(
     if not handler_by_type:
         return
 
-    yield BACKLOG_CHECK_SUBJECT.ok(_summarize_tasks(work.tasks))
+    yield BACKLOG_CHECK_SUBJECT.ok("task-counts", _summarize_tasks(work.tasks))
     running = running_task_processes(work.processes)
     has_rates = any(map(rate_limit_of, handler_by_type.values()))
     has_pauses = any(tasks.paused_at for tasks in work.tasks)
     if (has_rates or has_pauses) and (warning := old_process_warning(running)):
         sentence, _, remedy = warning.rpartition(". ")
-        yield PROCESSES_CHECK_SUBJECT.warning(f"{sentence}.", remedy, page="/processes")
+        yield PROCESSES_CHECK_SUBJECT.warning(
+            "old-task-process", f"{sentence}.", remedy, page="/processes"
+        )
     healthy_count = sum(process.trouble is None for process in running)
     if not healthy_count:
         known_tasks = [tasks for tasks in work.tasks if tasks.type in handler_by_type]
         yield _explain_missing_process(known_tasks, running)
         return
-    yield PROCESSES_CHECK_SUBJECT.ok(f"Running task processes: {healthy_count}.")
+    yield PROCESSES_CHECK_SUBJECT.ok(
+        "task-processes-running", f"Running task processes: {healthy_count}."
+    )
     for handler, tasks_of_handler in tasks_by_handler.items():
         types = [name for name, each in handler_by_type.items() if each is handler]
         attempts = recent_attempts(running, types)
-        condition = judge_condition(attempts, work.at.timestamp())
-        if condition is Condition.REFUSES and attempts.deferred >= MIN_REPORTED_DEFERRAL_RATE:
-            yield _explain_deferrals(handler, attempts)
+        yield from _check_deferrals(handler, attempts)
         thread_count = handler.concurrency * healthy_count
         pace = pace_of(handler)
         has_free_threads = sum(tasks.running for tasks in tasks_of_handler) < thread_count
         # Each of the two signs alone can miss: the first is one sample, the second a minute's mean.
         if pace and ((handler in throttled and has_free_threads) or _is_near_limit(attempts, pace)):
-            yield from _check_rate(handler, pace, tasks_of_handler, condition)
+            yield from _check_rate(handler, pace, tasks_of_handler, attempts)
         else:
-            yield from _check_threads(handler, tasks_of_handler, condition, thread_count)
+            yield from _check_threads(handler, tasks_of_handler, attempts, thread_count)
 
 
-def _explain_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> CheckFinding:
-    return BACKLOG_CHECK_SUBJECT.warning(
-        f"Many attempts of {handler.__qualname__} raise RetryLater. In the last minute,"
-        f" {attempts.deferred:,.1f} a second were deferred,"
-        f" and {attempts.succeeded:,.1f} succeeded.",
-        advise_fewer_calls(handler),
-        page="/waiting#tasks",
+def _check_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> FindingIterator:
+    limit = max(MIN_REPORTED_DEFERRAL_RATE, MIN_REPORTED_DEFERRAL_SHARE * attempts.per_second)
+    if attempts.deferred >= limit:
+        yield BACKLOG_CHECK_SUBJECT.warning(
+            "tasks-deferred",
+            f"Many attempts of {handler.__qualname__} raise RetryLater."
+            f" {_describe_rates(attempts)}",
+            f"If the called system gets too many calls, {_deploy_limit(handler)}. The tasks are"
+            " retried without your help.",
+            page="/waiting#tasks",
+        )
+
+
+def _describe_rates(attempts: AttemptReport) -> str:
+    return (
+        f"Attempts a second in the last minute: {attempts.succeeded:,.2f} succeeded,"
+        f" {attempts.failed:,.2f} failed, {attempts.deferred:,.2f} deferred."
+    )
+
+
+def _deploy_limit(handler: TaskHandlerClass | None) -> str:
+    name = f"{handler.__qualname__}.rate_limit" if handler else "rate_limit"
+    if handler and (rate := rate_limit_of(handler)):
+        return f"deploy a `{name}` below the present {rate}"
+    return f"deploy a `{name}`, such as `Rate(5, per=timedelta(seconds=1))`"
+
+
+def _advise_on_backlog(more_calls: str) -> str:
+    return (
+        "Check whether the called system is slow, or refuses calls. Only if it takes more calls,"
+        f" {more_calls}. Otherwise let the backlog drain, or create fewer tasks."
     )
 
 
@@ -116,11 +134,15 @@ def _explain_pause(
     tasks: TaskTypeStatus, seconds: float, handler: TaskHandlerClass | None
 ) -> CheckFinding:
     command = f"{cli_program_name()} resume {shlex.quote(tasks.type)}"
+    remedy = f"The audit shows who has paused it. When the reason is gone, run `{command}`."
+    if tasks.paused and handler and not rate_limit_of(handler):
+        remedy += " That is a burst of calls. If the called system limits them,"
+        remedy += f" first {_deploy_limit(handler)}."
     return BACKLOG_CHECK_SUBJECT.warning(
+        "tasks-paused",
         f"{tasks.type} is paused. The pause began {format_duration(seconds)} ago."
         f" Paused tasks: {tasks.paused:,}.",
-        f"The audit shows who has paused it. When the reason is gone, run `{command}`."
-        + (warn_of_burst(handler) if tasks.paused else ""),
+        remedy,
         page=f"{_page_of_type(tasks.type)}#tasks",
         affected_commands=tasks.paused,
     )
@@ -150,21 +172,21 @@ def _explain_missing_process(
     statuses: Sequence[TaskTypeStatus], troubled: Sequence[ProcessStatus]
 ) -> CheckFinding:
     """Report that no task process works: as `wrong` if tasks are due, otherwise as a warning."""
-    problem = "No task process is able to run tasks." if troubled else "No task process is running."
     if troubled:
-        problem += f" Cause: {describe_process_problem(troubled[0])}."
-    program = cli_program_name()
-    remedy = f"Start `{program} tasks` or `{program} run`."
-    if troubled:
+        code = "task-processes-unable"
+        cause = describe_process_problem(troubled[0])
+        problem = f"No task process is able to run tasks. Cause: {cause}."
         remedy = "Check the log of the task process, and restart it if it does not recover."
+    else:
+        code, problem = "no-task-process", NO_TASK_PROCESS_NOTICE
+        remedy = f"Start `{cli_program_name()} tasks` or `{cli_program_name()} run`."
     due_count = sum(tasks.due for tasks in statuses)
     if not due_count:
-        return PROCESSES_CHECK_SUBJECT.warning(f"{problem} No task is due yet.", remedy)
+        return PROCESSES_CHECK_SUBJECT.warning(code, f"{problem} No task is due yet.", remedy)
+    sentence = f"{problem} {_describe_due_tasks(statuses)}."
     return PROCESSES_CHECK_SUBJECT.wrong(
-        f"{problem} {_describe_due_tasks(statuses)}.",
-        remedy,
-        affected_commands=due_count,
-    ).about(Topic.TASKS)
+        code, sentence, remedy, page="/waiting#tasks", affected_commands=due_count
+    )
 
 
 def find_throttled_handlers(component: Component, database: Database) -> set[TaskHandlerClass]:
@@ -184,7 +206,7 @@ def _check_rate(
     handler: TaskHandlerClass,
     pace: Pace,
     statuses: Sequence[TaskTypeStatus],
-    condition: Condition,
+    attempts: AttemptReport,
 ) -> FindingIterator:
     """Warn if tasks have become due faster than the rate limit allows, so that the wait grows."""
     due_count = sum(tasks.due for tasks in statuses)
@@ -193,15 +215,13 @@ def _check_rate(
     if not is_growing or max(tasks.overdue for tasks in statuses) <= MAX_WAIT_FOR_THREAD_SECONDS:
         return
     name = handler.__qualname__
-    remedy = (
-        f"If the called system allows more calls, raise `{name}.rate_limit`. Otherwise let the"
-        " backlog drain, or create fewer tasks."
-    )
     yield BACKLOG_CHECK_SUBJECT.warning(
+        "tasks-rate-limited",
         f"The tasks of {name} wait for its rate limit ({rate_limit_of(handler)})."
         f" {_describe_due_tasks(statuses)}. They have become due faster than that, so the"
-        f" newest will wait for about {format_duration(seconds_needed)}.",
-        advise_on_backlog(handler, condition, remedy),
+        f" newest will wait for about {format_duration(seconds_needed)}."
+        f" {_describe_rates(attempts)}",
+        _advise_on_backlog(f"raise `{name}.rate_limit`"),
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
     )
@@ -210,7 +230,7 @@ def _check_rate(
 def _check_threads(
     handler: TaskHandlerClass,
     statuses: Sequence[TaskTypeStatus],
-    condition: Condition,
+    attempts: AttemptReport,
     thread_count: int,
 ) -> FindingIterator:
     """Report due tasks of one handler class that wait although task processes work."""
@@ -218,28 +238,29 @@ def _check_threads(
     due_count = sum(tasks.due for tasks in statuses)
     running_count = sum(tasks.running for tasks in statuses)
     name = handler.__qualname__
-    is_late = delay_seconds > MAX_TASK_DELAY_SECONDS
+    is_late = delay_seconds > MAX_DELAY_SECONDS
     if running_count >= thread_count and delay_seconds > MAX_WAIT_FOR_THREAD_SECONDS:
-        problem = f"All threads of {name} are busy ({thread_count:,})"
+        code, problem = "task-threads-busy", f"All threads of {name} are busy ({thread_count:,})"
     elif is_late and running_count:
+        code = "tasks-behind"
         problem = f"{name} is falling behind. Busy threads: {running_count} of {thread_count}"
     elif is_late:
         yield BACKLOG_CHECK_SUBJECT.wrong(
+            "tasks-not-started",
             f"The tasks of {name} are not being started. {_describe_due_tasks(statuses)}.",
             f"Check that the task processes run a release that has {name}. Check their log for"
             " attempts that timed out and still occupy a thread.",
+            page="/waiting#tasks",
             affected_commands=due_count,
-        ).about(Topic.TASKS)
+        )
         return
     else:
         return
-    remedy = (
-        f"Check whether the called system is slow. If it can take more load, raise"
-        f" `{name}.concurrency`, or start another `{cli_program_name()} tasks`."
-    )
+    more_calls = f"raise `{name}.concurrency`, or start another `{cli_program_name()} tasks`"
     yield BACKLOG_CHECK_SUBJECT.warning(
-        f"{problem}. {_describe_due_tasks(statuses)}.",
-        advise_on_backlog(handler, condition, remedy),
+        code,
+        f"{problem}. {_describe_due_tasks(statuses)}. {_describe_rates(attempts)}",
+        _advise_on_backlog(more_calls),
         page=_page_of_type(statuses[0].type),
         affected_commands=due_count,
     )
@@ -258,29 +279,31 @@ def _explain_failing_tasks(
             gives_up_at = (tasks.failing_since + period).astimezone(UTC)
             summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
     return build_warning_with_error(
-        summary=summary,
+        "tasks-failing",
+        summary=f"{summary} {_describe_rates(recent_attempts(work.processes, [tasks.type]))}",
         error_label="Most frequent error",
         error=tasks.error,
-        remedy=f"{_advise_on_failing_tasks(tasks, work, handler)} A task that still fails when its"
+        remedy=f"{_advise_on_failing_tasks(tasks, handler)} A task that still fails when its"
         " retries end becomes a dead letter.",
         page=f"{_page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     )
 
 
-def _advise_on_failing_tasks(
-    tasks: TaskTypeStatus, work: WorkStatus, handler: TaskHandlerClass | None
-) -> str:
+def _advise_on_failing_tasks(tasks: TaskTypeStatus, handler: TaskHandlerClass | None) -> str:
     if tasks.paused_at:
         return "Repair the cause, and then resume the type. Paused time does not count."
-    attempts = recent_attempts(work.processes, [tasks.type])
-    condition = judge_condition(attempts, work.at.timestamp())
-    # Without a limit, retrying all tasks would overload a system again that has since recovered.
-    if handler and not rate_limit_of(handler) and is_overload_error(tasks.error or ""):
-        condition = Condition.REFUSES
-    if condition is Condition.WORKS and not tasks.retrying:
-        return "Their next attempts are due or running. Check that their number falls."
-    return advise_on_failures(handler, tasks.type, condition)
+    pause = f"{cli_program_name()} pause {shlex.quote(tasks.type)}"
+    return (
+        f"Read the error. If the called system gets too many calls, {_deploy_limit(handler)}. If it"
+        f" is down, or a deployment has broken the task, `{pause}` stops the calls, so that no task"
+        f" is given up. After the repair, `{_command_for_failed('now', tasks.type)}` retries them"
+        " at once. That is a burst of calls: run it only if the called system takes them."
+    )
+
+
+def _command_for_failed(action: str, task_type: str) -> str:
+    return f"{cli_program_name()} waiting {action} --all --failed --type {shlex.quote(task_type)}"
 
 
 def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
@@ -291,14 +314,15 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
     )
     remedy = (
         "Run a task process of a release that has the handler. Or cancel the tasks that have"
-        f" failed, with `{command_for_failed_tasks('cancel', tasks.type)}`, and those that are"
+        f" failed, with `{_command_for_failed('cancel', tasks.type)}`, and those that are"
         f" due, with `{cli_program_name()} waiting cancel --group"
         f" {group_of_pending_tasks(tasks.type)}`. Neither cancels a task that is only planned."
     )
     page = _page_of_type(tasks.type)
-    if tasks.overdue <= MAX_TASK_DELAY_SECONDS:
-        return BACKLOG_CHECK_SUBJECT.warning(f"{sentence}.", remedy, page=page)
+    if tasks.overdue <= MAX_DELAY_SECONDS:
+        return BACKLOG_CHECK_SUBJECT.warning("unknown-task-type", f"{sentence}.", remedy, page=page)
     return BACKLOG_CHECK_SUBJECT.wrong(
+        "unknown-task-type",
         f"{sentence}. The oldest has been due for {format_duration(tasks.overdue)}.",
         remedy,
         page=page,
@@ -315,11 +339,12 @@ def check_schedule(schedule: ScheduleStatus) -> FindingIterator:
     run = schedule.last_run
     if run and run.state in ("failed", "retrying"):
         yield BACKLOG_CHECK_SUBJECT.warning(
+            "schedule-failed",
             describe_last_run(schedule.name, run),
             f"`{cli_program_name()} command {run.command_id}` shows the error. Repair the"
             " schedule's function. If the run has become a dead letter, replay that.",
             page=f"/command?id={run.command_id}",
         )
     elif run:
-        yield BACKLOG_CHECK_SUBJECT.ok(describe_last_run(schedule.name, run))
-    yield BACKLOG_CHECK_SUBJECT.ok(describe_next_run(schedule))
+        yield BACKLOG_CHECK_SUBJECT.ok("schedule-last-run", describe_last_run(schedule.name, run))
+    yield BACKLOG_CHECK_SUBJECT.ok("schedule-next-run", describe_next_run(schedule))

@@ -38,6 +38,7 @@ def check_topic_permissions(
             continue
         command = _build_grant_command(broker, settings, exchange, write_keys, read_keys)
         yield BROKER_CHECK_SUBJECT.wrong(
+            "topic-permission-missing",
             f"A RabbitMQ topic permission is missing. On the exchange {exchange!r}, the user"
             f" {user!r} may not {'; nor '.join(refusals)}.",
             "This command replaces the user's topic permissions on that exchange, so add any keys"

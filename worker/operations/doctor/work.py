@@ -12,6 +12,7 @@ from worker.operations.doctor.dead_letters import (
 )
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
+    MAX_DELAY_SECONDS,
     CheckFinding,
     FindingIterator,
     build_warning_with_error,
@@ -38,7 +39,6 @@ from worker.runtime.units import (
 )
 from worker.settings import Settings
 
-MAX_BACKLOG_DELAY_SECONDS = 60
 INBOX_PURGE_GRACE_DAYS = 1
 SECONDS_PER_DAY = 86400
 
@@ -59,20 +59,8 @@ def check_processes_and_backlogs(
     yield from check_consumer_processes(processes, queued_commands, settings)
     if work.locked:
         yield build_lock_blocked_commands_warning(work)
-    yield _check_backlog_delay(
-        summary=f"Messages in the outbox: {work.outbox:,}",
-        delay_label="The oldest event has waited for",
-        delay_seconds=work.oldest_event,
-        headline="Events are published late.",
-        process_role="relay",
-    )
-    yield _check_backlog_delay(
-        summary=_summarize_waiting(work),
-        delay_label="The next one is overdue by",
-        delay_seconds=work.overdue,
-        headline="Waiting commands are overdue.",
-        process_role="consumer",
-    )
+    yield _check_outbox_delay(work)
+    yield _check_waiting_delay(work)
     yield from check_incoming_commands(work)
     yield from report_misaddressed_commands(work, groups.database, settings.component_name)
     is_caused_by_hang = progress.timeouts and work.failure == INTERRUPTED_COMMAND_ERROR
@@ -102,7 +90,9 @@ def _build_returned_events_warning(returned: ReturnedEvents) -> CheckFinding:
         f"{first_step}. Then run `{republish_command(returned)}`. If nobody needs them, use the"
         " option --dismiss alone."
     )
-    return BACKLOG_CHECK_SUBJECT.warning(sentence, remedy, affected_commands=returned.events)
+    return BACKLOG_CHECK_SUBJECT.warning(
+        "events-missed", sentence, remedy, affected_commands=returned.events
+    )
 
 
 def _summarize_waiting(work: WorkStatus) -> str:
@@ -113,15 +103,27 @@ def _summarize_waiting(work: WorkStatus) -> str:
     return f"{summary} ({states})" if states else summary
 
 
-def _check_backlog_delay(
-    *, headline: str, summary: str, delay_label: str, delay_seconds: float | None, process_role: str
-) -> CheckFinding:
-    """Return a check result for a backlog: an error if its oldest entry is over a minute late."""
-    if not delay_seconds or delay_seconds <= MAX_BACKLOG_DELAY_SECONDS:
-        return BACKLOG_CHECK_SUBJECT.ok(f"{summary}.")
+def _check_outbox_delay(work: WorkStatus) -> CheckFinding:
+    summary = f"Messages in the outbox: {work.outbox:,}."
+    if not work.oldest_event or work.oldest_event <= MAX_DELAY_SECONDS:
+        return BACKLOG_CHECK_SUBJECT.ok("events-on-time", summary)
     return BACKLOG_CHECK_SUBJECT.wrong(
-        f"{headline} {summary}. {delay_label} {format_duration(delay_seconds)}.",
-        f"Check that a {process_role} is active, and read its log.",
+        "events-late",
+        f"Events are published late. {summary}"
+        f" The oldest event has waited for {format_duration(work.oldest_event)}.",
+        "Check that a relay is active, and read its log.",
+    )
+
+
+def _check_waiting_delay(work: WorkStatus) -> CheckFinding:
+    summary = f"{_summarize_waiting(work)}."
+    if not work.overdue or work.overdue <= MAX_DELAY_SECONDS:
+        return BACKLOG_CHECK_SUBJECT.ok("commands-on-time", summary)
+    return BACKLOG_CHECK_SUBJECT.wrong(
+        "commands-overdue",
+        f"Waiting commands are overdue. {summary}"
+        f" The next one is overdue by {format_duration(work.overdue)}.",
+        "Check that a consumer is active, and read its log.",
     )
 
 
@@ -131,12 +133,15 @@ def _check_inbox_retention(work: WorkStatus, settings: Settings) -> CheckFinding
     oldest_age_seconds = work.remembered or 0
     if oldest_age_seconds > (retention_days + INBOX_PURGE_GRACE_DAYS) * SECONDS_PER_DAY:
         return BACKLOG_CHECK_SUBJECT.warning(
+            "inbox-not-purged",
             f"The inbox is not being purged. Its oldest entry is"
             f" {format_duration(oldest_age_seconds)} old;"
             f" INBOX_RETENTION_DAYS is {retention_days:g}.",
             "The relay purges the inbox. Check that one is active, and read its log.",
         )
-    return BACKLOG_CHECK_SUBJECT.ok(f"The inbox keeps commands for {retention_days:g} days.")
+    return BACKLOG_CHECK_SUBJECT.ok(
+        "inbox-purged", f"The inbox keeps commands for {retention_days:g} days."
+    )
 
 
 def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> CheckFinding:
@@ -145,6 +150,7 @@ def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> Check
         work.failing_by_type, work.blocked, work.releases, work.failing_since
     )
     return build_warning_with_error(
+        "commands-failing",
         summary=f"{summary} New in the last minute: {work.newly_failing:,}.",
         error_label="Most frequent error",
         error=work.failure,

@@ -36,7 +36,7 @@ def test_the_rates_are_those_of_the_last_minute_and_the_last_success_stays(sqlit
         recent.add(CHARGE, result)
     report = recent.report()[CHARGE]
     rates = report.succeeded, report.deferred, report.failed, report.overloaded
-    assert rates == (0.1, 0.1, 0.2, 0.1)
+    assert rates == (0.1, 0.1, 0.2, 0)
 
     clock.now = 61
     later = recent.report()[CHARGE]
