@@ -37,7 +37,8 @@ def verdict(sqlite: Database) -> Verdict:
             wait_for(lambda: client.get("/", headers=head).json()["now"], "a look")
             page = client.get("/", headers=head | {"accept": "text/html"}).text
         colour, _, rest = page.partition('class="verdict ')[2].partition('">')
-        return colour, re.sub(r"<(?!a ).*?>", "", rest.partition("</p>")[0]).strip()
+        text = re.sub(r"<(?!a ).*?>", "", rest.partition("</p>")[0])
+        return colour, " ".join(text.split())
 
     return look
 
