@@ -193,8 +193,6 @@ def decode_history_row(row: Any) -> HistoryRow:
     headers = row.outcome["headers"]
     aggregate_type = row.outcome.get("aggregate_type", headers.get(AGGREGATE_TYPE_HEADER))
     aggregate_id = row.outcome.get("aggregate_id", headers.get(AGGREGATE_ID_HEADER))
-    if subject is None and aggregate_type and aggregate_id is not None:
-        subject = Subject(aggregate_type, str(aggregate_id))
     return command._replace(
         subject=subject,
         outcome=OutgoingMessage.from_stored(row.outcome),

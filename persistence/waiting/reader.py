@@ -77,7 +77,7 @@ _BODY_IF_SMALL_SQL_EXPRESSION = case(
 
 
 class WaitingCommandView(NamedTuple):
-    """A waiting command, as operators read it from the table.
+    """A waiting command's row, for operators. Its fields, but `command`, are keys of the JSON.
 
     Attributes:
         id: The `command_id`.
@@ -273,6 +273,11 @@ class WaitingCommands:
     def tasks_that_may_have_run(self, command_ids: Sequence[UUID]) -> set[UUID]:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
         return set(self._ids_meeting(command_ids, MAY_HAVE_RUN_CONDITION))
+
+    def count_planned(self, command_ids: Sequence[UUID]) -> int:
+        """Count those of the ids whose commands only wait for a date that has not come."""
+        is_planned = state_at(self.database.now()) == WaitState.PLANNED
+        return len(self._ids_meeting(command_ids, is_planned, is_awaited(retries)))
 
     def count_running_tasks(self, command_ids: Sequence[UUID]) -> int:
         """Count those of the ids that belong to tasks which a process is running."""

@@ -19,7 +19,7 @@ from persistence.waiting.encoding import (
 )
 from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.lookups import IS_LISTED_COMMAND
-from persistence.waiting.states import WaitState, is_running_task, state_at
+from persistence.waiting.states import is_running_task
 from persistence.waiting.store import (
     notify_consumer_of_due_command,
     notify_task_processes,
@@ -82,12 +82,6 @@ def reschedule(
         batch = moves[start : start + COMMANDS_PER_RESCHEDULE_TRANSACTION]
         moved_ids |= _move_in_one_transaction(database, component_name, batch, is_movable)
     return moved_ids
-
-
-def count_planned(database: Database, component_name: str, command_ids: Sequence[UUID]) -> int:
-    """Count those of the ids whose commands only wait for a date that has not come."""
-    is_planned = state_at(database.now()) == WaitState.PLANNED
-    return sum(1 for _ in _read_by_ids(database, component_name, command_ids, is_planned))
 
 
 def _move_in_one_transaction(

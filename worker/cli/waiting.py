@@ -10,7 +10,6 @@ import click
 
 from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from worker.cli import printing
 from worker.cli.aggregate_report import print_line
@@ -264,7 +263,7 @@ def _report_planned_commands(
     """Say how many of the selected commands are only planned, unless the user has named one."""
     if len(selection.ids) == 1:
         return
-    count = count_planned(*actions.scope, ids)
+    count = actions.waiting.count_planned(ids)
     if count:
         hint = "" if selection.ids else " --failed leaves them out."
         click.echo(waiting.planned_commands_notice(count) + hint)

@@ -18,7 +18,7 @@ from persistence.engine.errors import LockTimeout, StatementTimeout
 from persistence.inbox.encoding import Subject
 from persistence.inbox.reader import CommandReader
 from persistence.operations.lock_holders import find_lock_holders
-from persistence.processes.reports import ROLE_TASKS
+from persistence.processes.reports import list_processes, running_task_processes
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import Reason
 from persistence.waiting.lock_waits import LockBlockedWaitList
@@ -35,7 +35,8 @@ from worker.operations.report_items import (
     read_ended_commands,
     summarize_dead_letter,
 )
-from worker.operations.running_commands import RunningCommands
+from worker.operations.running_commands import list_running_commands
+from worker.operations.tasks import NO_TASK_PROCESS_NOTICE
 
 MAX_LOCK_HOLDERS_SHOWN = 3
 
@@ -98,7 +99,7 @@ class AggregateReport:
         """Yield the reasons why its work does not go on."""
         yield from self.lock_holders
         if self.lacks_task_process:
-            yield f"No task process is running. Start `{cli_program_name()} tasks`."
+            yield f"{NO_TASK_PROCESS_NOTICE} Start `{cli_program_name()} tasks`."
 
     def omissions(self) -> Iterator[str]:
         """Yield a sentence for each list of unfinished work that may be incomplete."""
@@ -138,8 +139,7 @@ def build_aggregate_report(
     all_waiting = WaitingCommands(database, component_name)
     tasks = _read_tasks(component, all_waiting, aggregate)
     commands = CommandReader(database, component_name)
-    ended = read_ended_commands(component, database, [aggregate])
-    reported = RunningCommands(database, component_name)
+    processes = list_processes(database, component_name)
 
     view = None
     is_view_unreadable = False
@@ -155,17 +155,18 @@ def build_aggregate_report(
         is_view_unreadable=is_view_unreadable,
         running=[
             command
-            for command in reported.of_aggregate(aggregate)
-            if command.is_running or commands.inbox_entry(UUID(str(command.id))) is None
+            for command_id, command in list_running_commands(processes).items()
+            if command.subject == (aggregate.type, str(aggregate.id))
+            and (command.is_running or commands.inbox_entry(command_id) is None)
         ],
         waiting=[describe_waiting_command(component, row) for row in waiting],
         waiting_count=wait_list.count(),
         lock_holders=_describe_lock_holders(database, aggregate, waiting),
         tasks=[describe_waiting_command(component, row) for row in tasks],
         has_unsearched_tasks=all_waiting.has_unsearched_tasks(),
-        lacks_task_process=bool(tasks) and not reported.has_live_process(ROLE_TASKS),
+        lacks_task_process=bool(tasks) and not running_task_processes(processes),
         letters=_read_dead_letters(component, database, aggregate, searched_letters),
-        commands=ended,
+        commands=read_ended_commands(component, database, [aggregate]),
     )
 
 

@@ -28,7 +28,6 @@ from worker.operations.report_items import (
     describe_recorded_command,
     describe_waiting_command,
     read_ended_commands,
-    subject_of,
 )
 
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
@@ -78,8 +77,7 @@ def _search_by_aggregate(
         command = describe_waiting_command(component, row)
         # A large body is not read, but the wait list tells the id.
         aggregate_id = id_by_type.get(command.aggregate_type or "")
-        subject = subject_of(command.aggregate_type, aggregate_id)
-        commands.append(replace(command, aggregate_id=aggregate_id, subject=subject))
+        commands.append(replace(command, aggregate_id=aggregate_id))
     commands += read_ended_commands(component, database, aggregates)
     reader = DeadLetterReader(database, component_name)
     recent = select_recent_dead_letters(reader)

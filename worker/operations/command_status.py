@@ -13,6 +13,7 @@ from persistence.inbox.reader import (
 )
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
+from persistence.processes.reports import list_processes
 from persistence.waiting.agendas import MAX_EXAMINED_PLANNED
 from persistence.waiting.reader import WaitingCommands
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
@@ -32,7 +33,7 @@ from worker.operations.report_items import (
     describe_waiting_command,
     summarize_dead_letter,
 )
-from worker.operations.running_commands import RunningCommands
+from worker.operations.running_commands import list_running_commands
 from worker.settings import Settings
 
 
@@ -177,9 +178,10 @@ def look_up_command(component: Component, database: Database, id_text: str) -> C
 
     # The last report of a process that has exited still names the command after it has ended.
     may_be_running = command.wait or not command.at
+    running = list_running_commands(list_processes(*scope)) if may_be_running else {}
     return CommandReport(
         command,
-        running=RunningCommands(*scope).find(command_id) if may_be_running else None,
+        running=running.get(command_id),
         is_incoming=not command.at and is_incoming(component, database, command_id),
         unsent_events=[describe_message(event) for event in events],
         dead_letters=[summarize_dead_letter(letter) for letter in letters],
@@ -202,7 +204,11 @@ def explain_unknown_command_id(settings: Settings) -> str:
 
 
 def _empty_report(component: Component, text: str) -> CommandReport:
-    return CommandReport(CommandView(id=_searched_id(component, text)))
+    """Give a UUID in its usual form, unless it may be a text id, which is compared exactly."""
+    uuid = parse_uuid(text)
+    aggregates = aggregate_lookup.possible_aggregates(component, text)
+    is_uuid = uuid and aggregate_lookup.has_only_uuids(aggregates)
+    return CommandReport(CommandView(id=str(uuid) if is_uuid else text))
 
 
 def _report_aggregates(
@@ -216,10 +222,3 @@ def _report_aggregates(
         for aggregate in aggregate_lookup.possible_aggregates(component, text, aggregate_type)
     ]
     return [report for report in reports if report.is_known]
-
-
-def _searched_id(component: Component, text: str) -> str:
-    """Return a UUID in its usual form, unless it may be a text id, which is compared exactly."""
-    uuid = parse_uuid(text)
-    aggregates = aggregate_lookup.possible_aggregates(component, text)
-    return str(uuid) if uuid and aggregate_lookup.has_only_uuids(aggregates) else text

@@ -53,6 +53,24 @@ class Note(NamedTuple):
     is_error: bool = False
 
 
+class CommandOrigin(NamedTuple):
+    """The source of a command that the component has created. The fields are keys of the JSON.
+
+    Attributes:
+        cause_id: For a follow-up, the command that has caused it.
+        schedule: For a run of a schedule, the name of that schedule.
+        planned_at: The time for which that run was planned.
+        exchange: For a foreign event, where it was published.
+        routing_key: Its routing key there.
+    """
+
+    cause_id: UUID | None = None
+    schedule: str | None = None
+    planned_at: datetime | None = None
+    exchange: str | None = None
+    routing_key: str | None = None
+
+
 @dataclass(frozen=True)
 class HistoryEvent:
     """An event that a command has saved. The field names are keys of the JSON output."""
@@ -93,12 +111,8 @@ class CommandView:
         attempt: The number of the attempt that ended it, or that it waits for.
         aggregate_type: The kind of its own aggregate, or of the one that a task names.
         aggregate_id: The id of that aggregate.
-        subject: The aggregate whose history has it. A task may inherit that from its cause.
-        cause_id: For a follow-up, the command that has caused it.
-        schedule: For a run of a schedule, the name of that schedule.
-        planned_at: The time for which that run was planned.
-        exchange: For a foreign event, where it was published.
-        routing_key: Its routing key there.
+        recorded_subject: Its subject in the inbox. A task may inherit that from its cause.
+        origin: Where it comes from, unless that is a sender.
         headers: Its headers that `CORRELATION_HEADERS` names, such as `user-id`.
         failed_at: The times of its first and its latest failed attempts.
         error: The error of its last failed attempt.
@@ -123,12 +137,8 @@ class CommandView:
     attempt: int | None = None
     aggregate_type: str | None = None
     aggregate_id: AggregateId | None = None
-    subject: Subject | None = None
-    cause_id: UUID | None = None
-    schedule: str | None = None
-    planned_at: datetime | None = None
-    exchange: str | None = None
-    routing_key: str | None = None
+    recorded_subject: Subject | None = None
+    origin: CommandOrigin = field(default_factory=CommandOrigin)
     headers: Mapping[str, str | int] = field(default_factory=dict)
     failed_at: Sequence[datetime] = ()
     error: str | None = None
@@ -145,6 +155,10 @@ class CommandView:
     @property
     def name(self) -> str:
         return self.type or self.reported_type or "(a command)"
+
+    @property
+    def subject(self) -> Subject | None:
+        return self.recorded_subject or subject_of(self.aggregate_type, self.aggregate_id)
 
     @property
     def is_running(self) -> bool:
@@ -169,57 +183,52 @@ class CommandView:
         """Yield the details for a timeline, which may be that of the aggregate `within`."""
         if self.subject and self.subject != within:
             yield _aggregate_note("for", *self.subject)
-        yield from self.origin_notes()
-        yield from self._progress_notes()
         if attempts := self._describe_attempts():
             yield Note("", attempts)
         if self.reason:
             yield Note("", self.reason)
-        yield from self._error_notes()
+        yield from self._common_notes()
 
     def facts(self) -> Iterator[Note]:
         """Yield all that is known of it, for a view of this command alone."""
         if self.type or self.reported_type:
             yield Note("type", self.name + " (internal)" * self.is_internal, self._page_of_type)
-        aggregate_type, aggregate_id = self.subject or (self.aggregate_type, self.aggregate_id)
+        aggregate_type, aggregate_id = self.subject or (None, self.aggregate_id)
         if aggregate_id is not None:
             yield _aggregate_note("aggregate", aggregate_type, aggregate_id)
         if self.at:
             yield _time_note("waiting since" if self.wait else "ended", self.at)
-            is_next = self.wait and not self.is_running
-            number = self.next_attempt or str(self.attempt)
-            yield Note("next attempt" if is_next else "attempt", number)
-        if self.wait and (blocker := self.wait.blocked_by):
-            yield _command_note("blocked by", blocker)
-        yield from self._progress_notes()
-        yield from self.origin_notes()
-        yield from self._error_notes()
+            label = "next attempt" if self.wait and not self.is_running else "attempt"
+            yield Note(label, self.next_attempt or str(self.attempt))
+        if self.wait and self.wait.blocked_by:
+            yield _command_note("blocked by", self.wait.blocked_by)
+        yield from self._common_notes()
         if task_state := self._describe_task():
             yield Note("task", task_state)
         elif self.outcome:
             yield Note("outcome", describe_outcome(self.outcome))
-        if self.outcome and (correlation_id := self.outcome["correlation_id"]):
-            yield _command_note("correlation id", correlation_id)
+        if self.outcome and self.outcome["correlation_id"]:
+            yield _command_note("correlation id", self.outcome["correlation_id"])
 
     def origin_notes(self) -> Iterator[Note]:
         """Yield where it comes from. A timeline shows a cause by nesting, if it has that."""
-        if self.exchange is not None:
-            key = f"routing key {self.routing_key}" if self.routing_key else "no routing key"
-            yield Note("from", f"exchange {self.exchange or '(default)'}, {key}")
-        if self.schedule:
-            time = f", for {format_utc_time(self.planned_at)} UTC" if self.planned_at else ""
-            yield Note("run of the schedule", self.schedule + time, "/waiting#schedules")
-        if self.cause_id and not self.depth:
-            yield _command_note("follow-up of", self.cause_id)
+        cause_id, schedule, planned_at, exchange, routing_key = self.origin
+        if exchange is not None:
+            key = f"routing key {routing_key}" if routing_key else "no routing key"
+            yield Note("from", f"exchange {exchange or '(default)'}, {key}")
+        if schedule:
+            time = f", for {format_utc_time(planned_at)} UTC" if planned_at else ""
+            yield Note("run of the schedule", schedule + time, "/waiting#schedules")
+        if cause_id and not self.depth:
+            yield _command_note("follow-up of", cause_id)
 
-    def _progress_notes(self) -> Iterator[Note]:
+    def _common_notes(self) -> Iterator[Note]:
+        yield from self.origin_notes()
         if self.headers:
             pairs = (f"{name} {value}" for name, value in self.headers.items())
             yield Note("headers", ", ".join(pairs))
         if self.wait and self.wait.due_at:
             yield _time_note("lease ends at" if self.is_running else "due at", self.wait.due_at)
-
-    def _error_notes(self) -> Iterator[Note]:
         if self.last_error:
             yield Note("last error", self.last_error, is_error=True)
 
@@ -260,6 +269,12 @@ def describe_outcome(message: Mapping[str, Any]) -> str:
         return str(message["type"])
     version = f"; the version is {headers['new-version']}" if "new-version" in headers else ""
     return f"{message['type']}, nothing was changed that subscribers hear of{version}"
+
+
+def subject_of(aggregate_type: str | None, aggregate_id: AggregateId | None) -> Subject | None:
+    if aggregate_type is None or aggregate_id is None:
+        return None
+    return Subject(aggregate_type, str(aggregate_id))
 
 
 def aggregate_page_url(aggregate_type: str | None, aggregate_id: AggregateId) -> str:

@@ -30,11 +30,10 @@ from worker.amqp.wire import (
 from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
 from worker.operations.command_json import Json, entry_json
-from worker.operations.command_view import CommandView
+from worker.operations.command_view import CommandView, subject_of
 from worker.operations.report_items import (
     describe_recorded_command,
     describe_waiting_command,
-    subject_of,
 )
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.units import format_utc_time
@@ -206,7 +205,7 @@ class Historian:
                 entries.append(entry)
             elif row.id in waiting:
                 entry = describe_waiting_command(self._component, waiting[row.id])
-                entries.append(replace(entry, subject=row.subject or entry.subject))
+                entries.append(replace(entry, recorded_subject=row.subject))
         return entries
 
 
@@ -229,7 +228,8 @@ def _arrange(entries: Sequence[CommandView]) -> list[CommandView]:
     known_ids = {entry.id for entry in entries}
     by_cause: dict[UUID | str | None, list[CommandView]] = defaultdict(list)
     for entry in sorted(entries, key=lambda entry: entry.due_at or entry.at or 0):
-        by_cause[entry.cause_id if entry.cause_id in known_ids else None].append(entry)
+        cause_id = entry.origin.cause_id
+        by_cause[cause_id if cause_id in known_ids else None].append(entry)
     arranged = []
     pending = by_cause[None][::-1]
     while pending:

@@ -31,7 +31,7 @@ from persistence.waiting.reader import WaitingCommandView
 from worker.amqp.wire import message_from_stored_command, select_correlation_headers
 from worker.component import Component
 from worker.operations import aggregate_lookup
-from worker.operations.command_view import CommandView, EntryKind, HistoryEvent
+from worker.operations.command_view import CommandOrigin, CommandView, EntryKind, HistoryEvent
 from worker.operations.events import describe_message
 from worker.operations.foreign_events import event_origin_fields
 from worker.operations.letters import cause_of_dead_letter
@@ -79,8 +79,14 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
     aggregate_id = aggregate_id_in_body(component, message)  # None if a list has omitted the body
     if row.is_task and (named := only_aggregate_named_by_task(component, row.command)):
         aggregate_type, aggregate_id = named.type, named.id
-    schedule = message.origin.name if isinstance(message.origin, FromSchedule) else None
     event_origin = event_origin_fields(message)
+    origin = CommandOrigin(
+        cause_id=message.cause_id,
+        schedule=message.origin.name if isinstance(message.origin, FromSchedule) else None,
+        planned_at=decoded.planned_at if isinstance(decoded, RunSchedule) else None,
+        exchange=event_origin["exchange"],
+        routing_key=event_origin["routing_key"],
+    )
     attempt = decode_attempt(message.headers, row.attempt)
     number = attempt.counted_attempts
     # A task is limited by a period, and not by a number of attempts.
@@ -90,17 +96,12 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
         state=row.wait_state,
         summary=explain_wait(row),
         type=message.type,
-        kind=_kind_of(component, message.type, event_origin["exchange"], schedule),
+        kind=_kind_of(component, message.type, origin),
         at=row.since,
         attempt=row.attempt,
         aggregate_type=aggregate_type,
         aggregate_id=aggregate_id,
-        subject=subject_of(aggregate_type, aggregate_id),
-        cause_id=message.cause_id,
-        schedule=schedule,
-        planned_at=decoded.planned_at if isinstance(decoded, RunSchedule) else None,
-        exchange=event_origin["exchange"],
-        routing_key=event_origin["routing_key"],
+        origin=origin,
         headers=select_correlation_headers(message.headers, settings.correlation_headers),
         failed_at=_parse_times(attempt.history),
         error=row.error,
@@ -121,20 +122,23 @@ def describe_recorded_command(
     details = row.details
     report = {} if row.events else json.loads(row.outcome.body)  # such as `CommandRejected`
     reported_type = report.get("command_type")
+    origin = CommandOrigin(
+        details.cause_id,
+        details.schedule,
+        details.planned_at,
+        details.exchange,
+        details.routing_key,
+    )
     correlation_headers = component.settings.correlation_headers
     command = replace(
         command,
         type=row.type,
         reported_type=reported_type,
-        kind=_kind_of(component, row.type or reported_type, details.exchange, details.schedule),
+        kind=_kind_of(component, row.type or reported_type, origin),
         aggregate_type=row.aggregate_type,
         aggregate_id=_typed_aggregate_id(component, row),
-        subject=row.subject,
-        cause_id=details.cause_id,
-        schedule=details.schedule,
-        planned_at=details.planned_at,
-        exchange=details.exchange,
-        routing_key=details.routing_key,
+        recorded_subject=row.subject,
+        origin=origin,
         headers=select_correlation_headers(row.outcome.headers, correlation_headers),
         failed_at=_parse_times(details.failed_at),
         error=details.error,
@@ -187,12 +191,6 @@ def describe_events(
     return list(events.values())
 
 
-def subject_of(aggregate_type: str | None, aggregate_id: AggregateId | None) -> Subject | None:
-    if aggregate_type is None or aggregate_id is None:
-        return None
-    return Subject(aggregate_type, str(aggregate_id))
-
-
 def _typed_aggregate_id(component: Component, row: HistoryRow) -> AggregateId | None:
     """Return an integer id as a number, as JSON has it. The inbox has every id as text."""
     if row.aggregate_id is None or not row.aggregate_type:
@@ -201,14 +199,12 @@ def _typed_aggregate_id(component: Component, row: HistoryRow) -> AggregateId | 
     return known[0].id if known and isinstance(known[0].id, int) else row.aggregate_id
 
 
-def _kind_of(
-    component: Component, message_type: str | None, exchange: str | None, schedule: str | None
-) -> EntryKind:
+def _kind_of(component: Component, message_type: str | None, origin: CommandOrigin) -> EntryKind:
     if _is_task_type(component, message_type):
         return EntryKind.TASK
-    if exchange is not None:
+    if origin.exchange is not None:
         return EntryKind.FOREIGN_EVENT
-    return EntryKind.SCHEDULE_RUN if schedule else EntryKind.COMMAND
+    return EntryKind.SCHEDULE_RUN if origin.schedule else EntryKind.COMMAND
 
 
 def _is_task_type(component: Component, message_type: str | None) -> bool:
@@ -223,7 +219,7 @@ def _summarize_success(command: CommandView, outcome: OutgoingMessage) -> str:
     if command.kind is EntryKind.TASK:
         return "succeeded"
     is_unchanged = outcome.type == CommandAccepted.__name__ and not command.events
-    return "had nothing to do" if is_unchanged and not command.schedule else ""
+    return "had nothing to do" if is_unchanged and not command.origin.schedule else ""
 
 
 def _parse_times(texts: Sequence[str]) -> list[datetime]:

@@ -150,14 +150,8 @@ def describe_states(counts: Mapping[WaitState, int], *, is_estimate: bool) -> st
 
     `is_estimate` tells whether the number of planned commands is estimated.
     """
-    return ", ".join(
-        describe_state(counts, state, is_estimate=is_estimate)
-        for state in WaitState
-        if counts.get(state)
-    )
-
-
-def describe_state(counts: Mapping[WaitState, int], state: WaitState, *, is_estimate: bool) -> str:
-    """Return a phrase such as `3 due` or `about 80,000 planned`."""
-    number = format_estimate(counts[state], is_estimate=is_estimate and state is WaitState.PLANNED)
-    return f"{number} {state}"
+    phrases = []
+    for state in filter(counts.get, WaitState):
+        is_rough = is_estimate and state is WaitState.PLANNED
+        phrases.append(f"{format_estimate(counts[state], is_estimate=is_rough)} {state}")
+    return ", ".join(phrases)

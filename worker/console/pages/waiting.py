@@ -14,7 +14,6 @@ from persistence.processes.reports import list_processes
 from persistence.waiting.counts import total_by_state
 from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.reader import WaitingCommands, WaitingCommandView
-from persistence.waiting.rescheduling import count_planned
 from persistence.waiting.states import WaitState
 from persistence.waiting.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
@@ -209,9 +208,7 @@ def _change_selected_commands(
         filters["cause"] = request.field("cause")
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = _confirmed_ids(request, matching, filters["cause"])
-    planned_count = 0
-    if len(requested_ids) != 1:
-        planned_count = count_planned(waiting.database, waiting.component_name, command_ids)
+    planned_count = 0 if len(requested_ids) == 1 else waiting.count_planned(command_ids)
     unchanged_ids = change(command_ids, **filters) if command_ids else []
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.
