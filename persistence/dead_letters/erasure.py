@@ -23,7 +23,7 @@ from persistence.engine.personal_data import (
 )
 from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import dead_letters
-from persistence.waiting.encoding import CAUSE_HEADER
+from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.erasure import redact_error_headers
 
 _KIND_OF_REUSED_ID = "command-id-reused"  # Such a message is not the command that has its id.
@@ -91,7 +91,7 @@ def read_dead_follow_ups(
 def _cause_in(stored_properties: str) -> str | None:
     match parse_column(stored_properties):
         case {"headers": dict(headers)}:
-            return str(headers.get(CAUSE_HEADER))
+            return RetryHeaders(headers).cause_text
     return None
 
 

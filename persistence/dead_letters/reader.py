@@ -21,7 +21,7 @@ from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.queries import select_filtered_by_component
 from persistence.tables import dead_letters
-from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
+from persistence.waiting.encoding import RetryHeaders, replay_order_in
 
 _dead_letter_columns = dead_letters.c
 _truncated_body_sql_expression = sa.func.substr(
@@ -35,9 +35,7 @@ _SELECT_WITH_SHORTENED_BODY = sa.select(
         for column in _dead_letter_columns
     )
 )
-_replay_origin_header_column = (
-    _dead_letter_columns.properties[("headers", REPLAY_ORIGIN_HEADER)].as_string().label("origin")
-)
+_replay_origin_header_column = replay_order_in(_dead_letter_columns.properties).label("origin")
 
 
 class DeadLetterReader:
@@ -203,7 +201,7 @@ class DeadLetterReader:
 def replay_origin_header_for(letter: DeadLetterView) -> str:
     """Build the `retry-origin` header, which keeps a command's replay order if it fails again."""
     headers = letter.properties.get("headers")
-    origin_header = headers.get(REPLAY_ORIGIN_HEADER) if isinstance(headers, dict) else None
+    origin_header = RetryHeaders(headers).replay_order if isinstance(headers, dict) else None
     first_attempt_at, first_letter_id = _replay_order_sort_key(origin_header, letter)
     return f"{first_attempt_at.isoformat()} {first_letter_id}"
 

@@ -17,7 +17,7 @@ from persistence.engine.queries import ColumnInListCondition, select_filtered_by
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
-from persistence.waiting.encoding import SCHEDULE_HEADER
+from persistence.waiting.encoding import holds_run
 
 TRUNCATED_BODY_BYTES = 64 * 1024  # the part of an oversized body that is kept, or listed
 DEAD_LETTER_KIND_UNSENDABLE = "unsendable"  # the kind of messages that could not be sent
@@ -127,10 +127,10 @@ class DeadLetterStore(InsertBuffer):
     def run_ids_among(self, command_ids: Iterable[UUID]) -> set[UUID]:
         """Return those of these command ids under which a run of a schedule is a dead letter."""
         column = _dead_letter_columns.command_id
-        # A sender's refused message can have such an id too, but not this header.
-        schedule = _dead_letter_columns.properties[("headers", SCHEDULE_HEADER)].as_string()
+        # A sender's refused message can have such an id too, but not the header of a run.
+        is_run = holds_run(_dead_letter_columns.properties)
         is_own = without_index(_dead_letter_columns.component) == self._component_name
-        query = select(column).where(ColumnInListCondition(column), is_own, schedule.is_not(None))
+        query = select(column).where(ColumnInListCondition(column), is_own, is_run)
         parameters = {"ids": list(command_ids)}
         return {row.command_id for row in self._transaction.read(query, parameters)}
 

@@ -17,6 +17,7 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from enum import Enum, auto
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -67,16 +68,14 @@ _CODE_IN_ERROR = re.compile(
     re.VERBOSE | re.MULTILINE,
 )
 
-# The properties and headers that hold only names, versions, times, or the state of the attempts.
+# The properties and headers that hold only names, versions or times.
 _OWN_PROPERTIES = ("type", "content_type", "content_encoding", "timestamp", "sent-as")
 _SENDER_PROPERTIES = ("user_id", "app_id", "reply_to")  # the same in all messages of a service
 _OWN_HEADER = re.compile(
-    r"retry-.*|(schema|expected|new|aggregate)-version|aggregate-type|type|deliver-at|x-delay"
+    r"(schema|expected|new|aggregate)-version|aggregate-type|type|deliver-at|x-delay"
     r"|traceparent|republished|unreadable-headers"
 )
-_ID_HEADERS = ("aggregate-id", "causation-id", "retry-cause", "tracestate")
-_ROUTING_KEY_HEADER = "retry-routing-key"
-_SCHEDULE_HEADER = "retry-schedule"
+_ID_HEADERS = ("aggregate-id", "causation-id", "tracestate")
 _BROKER_QUEUE_PREFIX = "amq."  # The rest of such a name is random.
 _BUILTIN_TYPES = {
     each.__name__
@@ -100,6 +99,15 @@ _OWN_PARAMETERS = (
 )
 
 
+class HeaderRole(Enum):
+    """What a header holds that the component has added to a stored command."""
+
+    OWN = auto()  # nothing of a person
+    SCHEDULE = auto()  # the same, but it marks the body as that of a run
+    NAME = auto()
+    ID = auto()
+
+
 class Declarations(NamedTuple):
     """The names and the schemas of the project's messages.
 
@@ -107,11 +115,13 @@ class Declarations(NamedTuple):
         names: The names of all fields and copied headers, and the keys of subscriptions.
         types: The names of all types, and of the component. A message may have them as values.
         outline_of: Returns the outline of a message's body, given its type and its headers.
+        role_of_header: Returns the role of a header of stored commands; None for any other name.
     """
 
     names: Collection[str] = frozenset()
     types: Collection[str] = frozenset()
     outline_of: Callable[[str, Mapping[str, Any]], Outline] = lambda _type, _headers: {}
+    role_of_header: Callable[[str], HeaderRole | None] = lambda _name: None
 
 
 NO_DECLARATIONS = Declarations()
@@ -187,7 +197,8 @@ class PersonSearch:
             properties = {"headers": properties}
         headers = _as_dict(properties.get("headers"))
         type_ = str(properties.get("type", ""))
-        if type_ == messages.RunSchedule.__name__ and _SCHEDULE_HEADER in headers:
+        roles = map(self._declarations.role_of_header, headers)
+        if type_ == messages.RunSchedule.__name__ and HeaderRole.SCHEDULE in roles:
             in_body = self._words_in_builtin_body(body)
         else:
             in_body = self._words_in_body(body, self._declarations.outline_of(type_, headers))
@@ -293,11 +304,12 @@ class PersonSearch:
 
     def _words_in_headers(self, headers: Mapping[str, Any]) -> Iterator[str]:
         for name, value in headers.items():
-            if name == _ROUTING_KEY_HEADER:
+            role = self._declarations.role_of_header(name)
+            if role is HeaderRole.NAME:
                 yield from self._words_in_name(str(value))
-            elif name in _ID_HEADERS:
+            elif role is HeaderRole.ID or name in _ID_HEADERS:
                 yield from self._words_in_json(value, {})
-            elif not _OWN_HEADER.fullmatch(name):
+            elif role is None and not _OWN_HEADER.fullmatch(name):
                 yield from self._words_in_member(name, value, {})
 
     def _words_in_builtin_body(self, body: str | bytes) -> list[str]:

@@ -6,18 +6,22 @@
 | `Dated`    | NULL   | key or NULL | its date           | NULL          |
 | `TaskWait` | NULL   | NULL        | never              | its time      |
 
-Other releases read the same rows, so none of this may change.
+Other releases read the same rows, so none of this may change. No other module knows the names of
+the headers: `RetryHeaders` and `decode_origin` read them, and `encode_headers` writes them.
 """
 
-from collections.abc import Mapping, Sequence
+import json
+from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime
-from typing import Any
+from operator import methodcaller
+from typing import Annotated, Any, TypedDict, Unpack
 from uuid import UUID
 
 import sqlalchemy as sa
 
 from persistence.config.masking import mask_secrets
 from persistence.engine.bulk import RowValues
+from persistence.engine.person_search import HeaderRole
 from persistence.tables import (
     DEADLINE_SQL,
     SAMPLED_ROW_SQL,
@@ -35,6 +39,7 @@ from persistence.waiting.kinds import (
     FromSchedule,
     FromSender,
     InList,
+    LastAttempt,
     NewWaitingCommand,
     Origin,
     Reason,
@@ -119,105 +124,224 @@ def encode_reply_addresses(addresses: Sequence[ReplyAddress]) -> list[list[str |
 
 # Headers
 
-ATTEMPT_NUMBER_HEADER = "retry-attempt"  # the number of this attempt: 2 for the first retry
-# The attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay.
-FIRST_COUNTED_ATTEMPT_HEADER = "retry-first"
-RETRY_HISTORY_HEADER = "retry-history"  # the times of the earlier attempts, separated by spaces
-CAUSE_HEADER = "retry-cause"  # in a stored follow-up: the id of the command that has caused it
-SCHEDULE_HEADER = "retry-schedule"  # in a stored run of a schedule: the name of the schedule
+_PREFIX = "retry-"
+_ATTEMPT = "retry-attempt"  # the number of this attempt: 2 for the first retry
+_FIRST = "retry-first"  # the attempt that `MAX_ATTEMPTS` counts from: 1, more after a replay
+_HISTORY = "retry-history"  # the times of the earlier attempts, separated by spaces
+_CAUSE = "retry-cause"  # in a stored follow-up: the id of the command that has caused it
+_SCHEDULE = "retry-schedule"  # in a stored run of a schedule: the name of the schedule
 # In a foreign event and in its command: where the event was published.
-EXCHANGE_HEADER = "retry-exchange"
-ROUTING_KEY_HEADER = "retry-routing-key"
-FOREIGN_EVENT_HEADER = "retry-event"  # marks a body as a foreign event, which is never a command
+_EXCHANGE = "retry-exchange"
+_ROUTING_KEY = "retry-routing-key"
+_EVENT = "retry-event"  # marks a body as a foreign event, which is never a command
 # A foreign event is stored with the subscription's name as type. This keeps the publisher's type.
-PUBLISHED_TYPE_HEADER = "retry-type"
-INTERNAL_COMMAND_HEADER = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
+_PUBLISHED_TYPE = "retry-type"
+_INTERNAL = "retry-internal"  # marks a stored follow-up as an `InternalCommand`
 # In a stored follow-up: a JSON list with the paths of its fields that have a constant default.
-DEFAULTS_HEADER = "retry-defaults"
-# In a stored task: 1 if its next failure makes it a dead letter, as after a replay of many.
-LAST_TASK_ATTEMPT_HEADER = "retry-last"
-# Its value after a `RetryLater` beyond `retry_for`. An early retry or a pause may leave time over.
-LAST_IF_TIME_IS_OVER = 2
+_DEFAULTS = "retry-defaults"
+_LAST = "retry-last"  # in a stored task: a `LastAttempt`
 # In the dead letter of a task, and so in its replay: its give-up task has been stored.
-GIVEN_UP_HEADER = "retry-given-up"
-GIVE_UP_REASON_HEADER = "retry-reason"  # in a give-up task: the reason of that dead letter
+_GIVEN_UP = "retry-given-up"
+_GIVE_UP_REASON = "retry-reason"  # in a give-up task: the reason of that dead letter
 # The last error of a command that was replayed or deferred. Its row has no error, as it does not
 # count as failing, but the history tells of it.
-EARLIER_ERROR_HEADER = "retry-error"
-# Header of a replayed command: the time of its first attempt, and the id of its first dead letter.
-REPLAY_ORIGIN_HEADER = "retry-origin"
+_ERROR = "retry-error"
+# In a replayed command: the time of its first attempt, and the id of its first dead letter.
+_REPLAY_ORDER = "retry-origin"
+
+_OF_ORIGIN = (_CAUSE, _SCHEDULE, _EXCHANGE, _ROUTING_KEY, _EVENT, _INTERNAL)
+_OF_COMMANDS = (
+    *(_ATTEMPT, _FIRST, _HISTORY, _REPLAY_ORDER, *_OF_ORIGIN),
+    *(_DEFAULTS, _LAST, _GIVEN_UP, _GIVE_UP_REASON, _ERROR),
+)
+
+
+class RetryHeaders:
+    """What the component has noted in the headers of a stored message. Each part is read on demand.
+
+    An exported dead letter can have been edited, so a header may have any value.
+    """
+
+    __slots__ = ("_headers",)
+
+    def __init__(self, headers: Mapping[str, Any]) -> None:
+        self._headers = headers
+
+    @property
+    def is_internal(self) -> bool:
+        return _INTERNAL in self._headers
+
+    @property
+    def is_foreign_event(self) -> bool:
+        return _EVENT in self._headers
+
+    @property
+    def is_given_up(self) -> bool:
+        return _GIVEN_UP in self._headers
+
+    @property
+    def has_waited(self) -> bool:
+        return _ATTEMPT in self._headers
+
+    @property
+    def cause_text(self) -> str:
+        return str(self._headers.get(_CAUSE))
+
+    @property
+    def give_up_reason(self) -> str:
+        return str(self._headers.get(_GIVE_UP_REASON, ""))
+
+    @property
+    def earlier_error(self) -> str | None:
+        return self._headers.get(_ERROR)
+
+    @property
+    def replay_order(self) -> str | None:
+        return self._headers.get(_REPLAY_ORDER)
+
+    @property
+    def last_attempt(self) -> LastAttempt:
+        value = self._headers.get(_LAST)
+        if not value:
+            return LastAttempt.NO
+        return LastAttempt.YES if value == LastAttempt.YES else LastAttempt.IF_TIME_IS_OVER
+
+    @property
+    def default_paths(self) -> set[str]:
+        try:
+            return set(json.loads(self._headers.get(_DEFAULTS, "[]")))
+        except (ValueError, TypeError):  # It was cut off or edited, so no field may be ignored.
+            return set()
+
+    def published_type(self, stored_type: str | None) -> object:
+        return self._headers.get(_PUBLISHED_TYPE, stored_type)
+
+    def attempt(self, number: int | None = None) -> CommandAttempt:
+        """Return the attempt that the command waits for. Pass its `number` if the inbox has it."""
+        if number is None:
+            stored_number = self._headers.get(_ATTEMPT)
+            number = stored_number if isinstance(stored_number, int) else 1
+        first = self._headers.get(_FIRST)
+        if not (isinstance(first, int) and first <= number):
+            first = 1
+        return CommandAttempt(number, first, str(self._headers.get(_HISTORY) or "").split())
 
 
 def decode_origin(headers: Mapping[str, Any]) -> Origin:
     """Return the origin of a stored command. A sender's own headers must never come here."""
-    if EXCHANGE_HEADER in headers:
-        return FromEvent(str(headers[EXCHANGE_HEADER]), str(headers.get(ROUTING_KEY_HEADER, "")))
-    if CAUSE_HEADER in headers:
+    if _EXCHANGE in headers:
+        return FromEvent(str(headers[_EXCHANGE]), str(headers.get(_ROUTING_KEY, "")))
+    if _CAUSE in headers:
         try:
-            return FromCommand(UUID(str(headers[CAUSE_HEADER])))
+            return FromCommand(UUID(str(headers[_CAUSE])))
         except ValueError:  # An exported dead letter can have been edited.
             return FromCommand(None)
-    if SCHEDULE_HEADER in headers:
-        return FromSchedule(str(headers[SCHEDULE_HEADER]))
+    if _SCHEDULE in headers:
+        return FromSchedule(str(headers[_SCHEDULE]))
     return FROM_SENDER
 
 
-def encode_origin(origin: Origin) -> dict[str, Any]:
-    """Return the headers that tell where a command comes from."""
-    match origin:
-        case FromCommand():
-            return {CAUSE_HEADER: str(origin.cause_id)}
-        case FromSchedule():
-            return {SCHEDULE_HEADER: origin.name, INTERNAL_COMMAND_HEADER: 1}
-        case FromEvent():
-            return {EXCHANGE_HEADER: origin.exchange, ROUTING_KEY_HEADER: origin.routing_key}
-        case FromSender():
-            return {}
+# This is asked of each message in the queue, so it runs no Python code.
+claimed_attempt_number: Callable[[Mapping[str, Any]], object] = methodcaller("get", _ATTEMPT)
+
+
+class _Changes(TypedDict, total=False):
+    origin: Origin
+    attempt: CommandAttempt
+    attempt_number: Annotated[int, _ATTEMPT]
+    is_internal: Annotated[bool, _INTERNAL]
+    is_foreign_event: Annotated[bool, _EVENT]
+    is_given_up: Annotated[bool, _GIVEN_UP]
+    give_up_reason: Annotated[str, _GIVE_UP_REASON]
+    earlier_error: Annotated[str, _ERROR]
+    replay_order: Annotated[str, _REPLAY_ORDER]
+    last_attempt: Annotated[LastAttempt, _LAST]
+    default_paths: Annotated[str, _DEFAULTS]
+    published_type: Annotated[str | None, _PUBLISHED_TYPE]
+
+
+def encode_headers(**changes: Unpack[_Changes]) -> dict[str, Any]:
+    """Return the headers that store these values, in their order. A false flag has no header."""
+    headers: dict[str, Any] = {}
+    for field, value in changes.items():
+        match value:
+            case FromCommand():
+                headers[_CAUSE] = str(value.cause_id)
+            case CommandAttempt():
+                headers[_ATTEMPT] = value.number
+                headers[_FIRST] = value.first
+                headers[_HISTORY] = " ".join(value.history)
+            case FromSchedule():
+                headers |= {_SCHEDULE: value.name, _INTERNAL: 1}
+            case FromEvent():
+                headers |= {_EXCHANGE: value.exchange, _ROUTING_KEY: value.routing_key}
+            case FromSender() | False:
+                pass
+            case _:
+                (name,) = _Changes.__annotations__[field].__metadata__
+                headers[name] = int(value) if isinstance(value, int) else value
+    return headers
+
+
+def is_retry_header(name: str) -> bool:
+    """Tell whether a name is reserved for these headers, also for those of other releases."""
+    return name.startswith(_PREFIX)
+
+
+def select_retry_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the headers that a command keeps, however many others it has."""
+    return {name: headers[name] for name in _OF_COMMANDS if name in headers}
+
+
+def select_long_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the headers whose text must not be cut to the usual length."""
+    return {_DEFAULTS: headers[_DEFAULTS]} if _DEFAULTS in headers else {}
+
+
+def select_errors(headers: Mapping[str, Any]) -> dict[str, str]:
+    """Return the headers that have the text of an error."""
+    names = (_ERROR, _GIVE_UP_REASON)
+    return {name: headers[name] for name in names if isinstance(headers.get(name), str)}
 
 
 def without_origin(headers: Mapping[str, Any]) -> dict[str, Any]:
     """Remove the headers by which a sender's message could pass for the component's own."""
-    names = (
-        CAUSE_HEADER,
-        SCHEDULE_HEADER,
-        EXCHANGE_HEADER,
-        ROUTING_KEY_HEADER,
-        FOREIGN_EVENT_HEADER,
-        INTERNAL_COMMAND_HEADER,
-    )
+    return {name: value for name, value in headers.items() if name not in _OF_ORIGIN}
+
+
+def without_failures(headers: Mapping[str, Any]) -> dict[str, Any]:
+    """Remove the headers that failed attempts and replays have added."""
+    names = (_ERROR, _LAST, _REPLAY_ORDER)
     return {name: value for name, value in headers.items() if name not in names}
 
 
-def decode_attempt(headers: Mapping[str, Any], number: int) -> CommandAttempt:
-    """Return the attempt that a stored command waits for. The inbox has its `number`."""
-    first = headers.get(FIRST_COUNTED_ATTEMPT_HEADER)
-    if not (isinstance(first, int) and first <= number):
-        first = 1
-    history = str(headers.get(RETRY_HISTORY_HEADER) or "").split()
-    return CommandAttempt(number, first, history)
-
-
-def encode_attempt(attempt: CommandAttempt) -> dict[str, Any]:
-    """Return the headers of a command that waits for this attempt."""
-    return {
-        ATTEMPT_NUMBER_HEADER: attempt.number,
-        FIRST_COUNTED_ATTEMPT_HEADER: attempt.first,
-        RETRY_HISTORY_HEADER: " ".join(attempt.history),
-    }
+def role_in_search(name: str) -> HeaderRole | None:
+    """Return how `forget` treats one of these headers; None for any other header."""
+    roles = {_ROUTING_KEY: HeaderRole.NAME, _CAUSE: HeaderRole.ID, _SCHEDULE: HeaderRole.SCHEDULE}
+    is_own = is_retry_header(name) and "\n" not in name
+    return roles.get(name, HeaderRole.OWN) if is_own else None
 
 
 # The same in SQL
 
 
-def _header(name: str) -> sa.ColumnElement[str]:
-    text: sa.ColumnElement[str] = retries.c.properties[("headers", name)].as_string()
+def _header(name: str, properties: sa.ColumnElement[Any]) -> sa.ColumnElement[str]:
+    text: sa.ColumnElement[str] = properties["headers", name].as_string()
     return text
 
 
 def holds_foreign_event(properties: sa.ColumnElement[Any]) -> sa.ColumnElement[bool]:
     """Return the condition that these stored properties are those of a foreign event."""
-    marker: sa.ColumnElement[str] = properties["headers", FOREIGN_EVENT_HEADER].as_string()
-    return marker.is_not(None)
+    return _header(_EVENT, properties).is_not(None)
+
+
+def holds_run(properties: sa.ColumnElement[Any]) -> sa.ColumnElement[bool]:
+    """Return the condition that these stored properties are those of a run of a schedule."""
+    return _header(_SCHEDULE, properties).is_not(None)
+
+
+def replay_order_in(properties: sa.ColumnElement[Any]) -> sa.ColumnElement[str]:
+    return _header(_REPLAY_ORDER, properties)
 
 
 # A partial index finds the rows of each of these five conditions.
@@ -228,10 +352,11 @@ IS_DEADLINE: sa.ColumnElement[bool] = sa.literal_column(f"({DEADLINE_SQL})")
 IS_UNDATED: sa.ColumnElement[bool] = sa.literal_column(f"({UNDATED_COMMAND_SQL})")
 IS_SAMPLED: sa.ColumnElement[bool] = sa.literal_column(f"(retries.{SAMPLED_ROW_SQL})")
 
-IS_FOLLOW_UP = _header(CAUSE_HEADER).is_not(None)
+CAUSE_TEXT = _header(_CAUSE, retries.c.properties)
+IS_FOLLOW_UP = CAUSE_TEXT.is_not(None)
 # A search for the name is much faster than parsing the JSON, and rules out most rows.
-_MAY_BE_REPLAYED = sa.cast(retries.c.properties, sa.Text).contains(REPLAY_ORIGIN_HEADER)
-IS_REPLAYED = _MAY_BE_REPLAYED & _header(REPLAY_ORIGIN_HEADER).is_not(None)
+_MAY_BE_REPLAYED = sa.cast(retries.c.properties, sa.Text).contains(_REPLAY_ORDER)
+IS_REPLAYED = _MAY_BE_REPLAYED & replay_order_in(retries.c.properties).is_not(None)
 HAS_DUE_TIME = retries.c.due_at != NEVER_DUE_TIMESTAMP
 NEXT_TIME = sa.func.coalesce(retries.c.task_due_at, retries.c.due_at)
 LIST_KEY = sa.func.coalesce(retries.c.line, retries.c.joins)
@@ -239,4 +364,4 @@ MESSAGE_TYPE = retries.c.properties["type"].as_string()
 DEADLINE_TYPE = IndexedType(retries.c.properties)  # the same, as the index of deadlines has it
 # The times of the failed attempts, in UTC and in ISO 8601, the first one first. NULL before any.
 # The inbox has only the time of the latest attempt.
-ATTEMPT_TIMES = sa.func.nullif(_header(RETRY_HISTORY_HEADER), "")
+ATTEMPT_TIMES = sa.func.nullif(_header(_HISTORY, retries.c.properties), "")

@@ -26,13 +26,12 @@ from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.agendas import part_of_rows
 from persistence.waiting.encoding import (
-    CAUSE_HEADER,
-    EARLIER_ERROR_HEADER,
-    GIVE_UP_REASON_HEADER,
+    CAUSE_TEXT,
     IS_FOLLOW_UP,
     IS_TASK,
     MESSAGE_TYPE,
     decode_reply_addresses,
+    select_errors,
 )
 from persistence.waiting.lookups import IS_LISTED_COMMAND
 from persistence.waiting.reader import is_command_of
@@ -73,11 +72,7 @@ def redact_error_headers(properties: Any, search: PersonSearch) -> Any:
     headers = properties.get("headers") if isinstance(properties, dict) else None
     if not isinstance(headers, dict):
         return properties
-    errors = {
-        name: search.redact_error(headers[name])
-        for name in (EARLIER_ERROR_HEADER, GIVE_UP_REASON_HEADER)
-        if isinstance(headers.get(name), str)
-    }
+    errors = {name: search.redact_error(text) for name, text in select_errors(headers).items()}
     return properties | {"headers": headers | errors}
 
 
@@ -157,8 +152,7 @@ class RowsOfAggregate:
     def _select_caused(self, row_ids: list[int], history: HistoryIds) -> Iterator[int]:
         """Yield the rows that the aggregate has caused. Releases before 0.6 tell only that."""
         causes = set(map(str, history.own))
-        cause = retries.c.properties["headers", CAUSE_HEADER].as_string().label("cause")
-        query = sa.select(retries.c.id, cause).where(_HAS_LISTED_ID)
+        query = sa.select(retries.c.id, CAUSE_TEXT.label("cause")).where(_HAS_LISTED_ID)
         for page in read_by_ids(self._database, query, row_ids):
             yield from (row.id for row in page if row.cause in causes)
 

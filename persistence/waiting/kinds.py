@@ -7,7 +7,7 @@ followed by its `Dated` commands whose date has come, ordered by date. The key o
 
 from dataclasses import dataclass
 from datetime import datetime
-from enum import StrEnum
+from enum import IntEnum, StrEnum
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -134,6 +134,15 @@ class CommandAttempt(NamedTuple):
 
     def next_attempt(self) -> "CommandAttempt":
         return self._replace(number=self.number + 1)
+
+
+class LastAttempt(IntEnum):
+    """Whether a task becomes a dead letter if its next attempt fails or defers. It is stored."""
+
+    NO = 0  # A failure is retried as long as `retry_for` lasts.
+    YES = 1  # It has no time left, as after a replay of many.
+    # After a `RetryLater` beyond `retry_for`. An early retry or a pause may leave time over.
+    IF_TIME_IS_OVER = 2
 
 
 class ReplyAddress(NamedTuple):

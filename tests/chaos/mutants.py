@@ -27,6 +27,7 @@ from persistence.inbox.store import Inbox
 from persistence.tables import retries
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import CommandCrashCounts
+from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.store import RowLockResult, WaitingCommandStore
 from tests.sample.thing import CommandHandler, Create
 from tests.support import hanging
@@ -250,8 +251,8 @@ def keep_results_of_ended_tasks() -> None:
 
 
 def give_up_after_each_replay() -> None:
-    """Leave no mark in a dead letter that its task has been given up."""
-    mutate(recording, "GIVEN_UP_HEADER", "retry-unused")
+    """Overlook the mark in a dead letter that its task has been given up."""
+    mutate(RetryHeaders, "is_given_up", False)
 
 
 MUTANTS: dict[str, Callable[[], None]] = {

@@ -4,12 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from persistence.waiting.encoding import (
-    FOREIGN_EVENT_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    PUBLISHED_TYPE_HEADER,
-    encode_origin,
-)
+from persistence.waiting.encoding import encode_headers, is_retry_header
 from persistence.waiting.kinds import FromEvent
 from schemas.envelope import Envelope
 from worker.amqp.wire import (
@@ -22,9 +17,9 @@ from worker.amqp.wire import (
 _MAX_HEADER_DEPTH = 10  # A table or an array that is nested deeper becomes text.
 _MAX_HEADER_TEXT_BYTES = 2**20  # more than a frame holds, so that no text is cut off
 
-# Our own headers, and those in which the broker records the way of one copy of a message.
-_NOT_PUBLISHED_HEADER_PATTERN = re.compile(
-    r"retry-.*|x-(delivery-count|acquired-count|death|(first|last)-death-.*|received-from"
+# The headers in which the broker records the way of one copy of a message.
+_BROKER_HEADER_PATTERN = re.compile(
+    r"x-(delivery-count|acquired-count|death|(first|last)-death-.*|received-from"
     r"|shovelled(-timestamp)?|opt-(rabbitmq|shovel).*|stream-offset|invalid-headers)",
     re.DOTALL,
 )
@@ -36,16 +31,16 @@ def as_foreign_event(message: ReceivedMessage, exchange: str, routing_key: str) 
     The `reply_to` is dropped: the publisher of an event gets no outcome.
     """
     headers = _published_headers(message.headers)
-    headers |= encode_origin(FromEvent(to_storable_text(exchange), to_storable_text(routing_key)))
-    headers[FOREIGN_EVENT_HEADER] = 1
-    headers[INTERNAL_COMMAND_HEADER] = 1  # If it becomes a dead letter, nothing is published.
+    origin = FromEvent(to_storable_text(exchange), to_storable_text(routing_key))
+    # It is internal, so that nothing is published if it becomes a dead letter.
+    headers |= encode_headers(origin=origin, is_foreign_event=True, is_internal=True)
     event = message._replace(headers=headers, reply_to=None, is_stored=True)
     return message_from_stored_command(event.to_stored_command())._replace(size=message.size)
 
 
 def published_type(event: ReceivedMessage) -> str | None:
     """Return the type that the publisher has given an event, also after `with_type`."""
-    type_ = event.headers.get(PUBLISHED_TYPE_HEADER, event.type)
+    type_ = event.retry_headers.published_type(event.type)
     return type_ if isinstance(type_, str) else None
 
 
@@ -53,7 +48,7 @@ def with_type(event: ReceivedMessage, type_: str | None) -> ReceivedMessage:
     """Give an event the type under which its dead letter is listed, and keep the publisher's."""
     if type_ == event.type:
         return event
-    headers = {**event.headers, PUBLISHED_TYPE_HEADER: published_type(event)}
+    headers = event.headers | encode_headers(published_type=published_type(event))
     return event._replace(type=type_, headers=headers)
 
 
@@ -76,7 +71,7 @@ def _published_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
     return {
         name: value
         for name, value in _to_json_object(headers, _MAX_HEADER_DEPTH).items()
-        if not _NOT_PUBLISHED_HEADER_PATTERN.fullmatch(name)
+        if not (is_retry_header(name) or _BROKER_HEADER_PATTERN.fullmatch(name))
     }
 
 

@@ -13,22 +13,11 @@ from pika import BasicProperties, DeliveryMode
 
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.waiting.encoding import (
-    ATTEMPT_NUMBER_HEADER,
-    CAUSE_HEADER,
-    DEFAULTS_HEADER,
-    EARLIER_ERROR_HEADER,
-    EXCHANGE_HEADER,
-    FIRST_COUNTED_ATTEMPT_HEADER,
-    FOREIGN_EVENT_HEADER,
-    GIVE_UP_REASON_HEADER,
-    GIVEN_UP_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    LAST_TASK_ATTEMPT_HEADER,
-    REPLAY_ORIGIN_HEADER,
-    RETRY_HISTORY_HEADER,
-    ROUTING_KEY_HEADER,
-    SCHEDULE_HEADER,
+    RetryHeaders,
     decode_origin,
+    is_retry_header,
+    select_long_headers,
+    select_retry_headers,
 )
 from persistence.waiting.kinds import FROM_SENDER, FromCommand, Origin
 
@@ -52,22 +41,7 @@ MAX_DEFAULTS_HEADER_BYTES = 2**16  # The newest fields come last, and must not b
 MAX_AMQP_TABLES_PER_HEADER = 3
 MAX_FIELDS_PER_AMQP_TABLE = 10
 
-_ALWAYS_KEPT_HEADERS = (
-    ATTEMPT_NUMBER_HEADER,
-    FIRST_COUNTED_ATTEMPT_HEADER,
-    RETRY_HISTORY_HEADER,
-    REPLAY_ORIGIN_HEADER,
-    CAUSE_HEADER,
-    SCHEDULE_HEADER,
-    EXCHANGE_HEADER,
-    ROUTING_KEY_HEADER,
-    FOREIGN_EVENT_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    DEFAULTS_HEADER,
-    LAST_TASK_ATTEMPT_HEADER,
-    GIVEN_UP_HEADER,
-    GIVE_UP_REASON_HEADER,
-    EARLIER_ERROR_HEADER,
+_ALWAYS_KEPT_HEADERS = (  # besides those of `select_retry_headers`
     SCHEMA_VERSION_HEADER,
     CAUSATION_HEADER,
     EXPECTED_VERSION_HEADER,
@@ -106,7 +80,7 @@ MAX_CORRELATION_HEADERS = 20  # Each one is added to every event.
 _VALID_HEADER_NAME_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}", re.ASCII)
 # Headers that the worker or the broker interprets, and names that a log field cannot have.
 _RESERVED_HEADER_NAME_PATTERN = re.compile(
-    r"x-.*|retry-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
+    r"x-.*|aggregate-.*|causation-id|schema-version|type|CC|BCC|traceparent|tracestate"
     r"|new-version|republished|self|exc_info|stack_info"
 )
 
@@ -131,6 +105,11 @@ class ReceivedMessage(NamedTuple):
     is_stored: bool = False
 
     @property
+    def retry_headers(self) -> RetryHeaders:
+        """What the component has noted in a stored message; nothing in a sender's message."""
+        return RetryHeaders(self.headers if self.is_stored else {})
+
+    @property
     def origin(self) -> Origin:
         """Who has created the command. Senders cannot fake that."""
         return decode_origin(self.headers) if self.is_stored else FROM_SENDER
@@ -144,12 +123,12 @@ class ReceivedMessage(NamedTuple):
     @property
     def is_internal(self) -> bool:
         """Whether it was stored as an internal command, even if this release lacks its type."""
-        return self.is_stored and INTERNAL_COMMAND_HEADER in self.headers
+        return self.is_stored and RetryHeaders(self.headers).is_internal
 
     @property
     def is_foreign_event(self) -> bool:
         """Whether the body is a foreign event, and not a command."""
-        return self.is_stored and FOREIGN_EVENT_HEADER in self.headers
+        return self.is_stored and RetryHeaders(self.headers).is_foreign_event
 
     def to_stored_command(self, **extra_headers: object) -> StoredCommand:
         """Convert the command to the form in which the database keeps it for a later attempt."""
@@ -166,11 +145,11 @@ class ReceivedMessage(NamedTuple):
             name: to_storable_scalar(value)
             for name, value in _limit_header_count(self.headers).items()
             if not name.startswith("x-")  # These belong to the broker.
-            and (self.is_stored or not name.startswith("retry-"))
+            and (self.is_stored or not is_retry_header(name))
         }
-        if DEFAULTS_HEADER in headers:
-            paths = self.headers[DEFAULTS_HEADER]
-            headers[DEFAULTS_HEADER] = to_storable_text(paths, MAX_DEFAULTS_HEADER_BYTES)
+        if self.is_stored:
+            for name, text in select_long_headers(self.headers).items():
+                headers[name] = to_storable_text(text, MAX_DEFAULTS_HEADER_BYTES)
         return StoredCommand(self.body, {**properties, "headers": {**headers, **extra_headers}})
 
 
@@ -206,7 +185,7 @@ def message_from_stored_command(command: StoredCommand) -> ReceivedMessage:
         headers = {}
     texts = _read_text_properties(properties, headers)
     timestamp = None
-    if FOREIGN_EVENT_HEADER in headers:  # Its envelope is kept whole.
+    if RetryHeaders(headers).is_foreign_event:  # Its envelope is kept whole.
         if isinstance(properties.get("timestamp"), int):
             timestamp = properties["timestamp"]
     elif len(headers) > MAX_HEADERS_PER_MESSAGE:
@@ -245,7 +224,7 @@ def _limit_header_count(headers: dict[str, Any]) -> dict[str, Any]:
     required = {name: headers[name] for name in _ALWAYS_KEPT_HEADERS if name in headers}
     return {
         to_storable_text(name, MAX_HEADER_NAME_BYTES): value
-        for name, value in (first | required).items()
+        for name, value in (first | select_retry_headers(headers) | required).items()
     }
 
 
@@ -299,7 +278,7 @@ def parse_correlation_header_names(text: str) -> tuple[str, ...]:
     for name in names:
         if not _VALID_HEADER_NAME_PATTERN.fullmatch(name):
             raise ValueError("Must be names of headers, separated by commas: user-id,session-id.")
-        if _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
+        if is_retry_header(name) or _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
             raise ValueError(f"The header {name} has a meaning of its own and is never copied.")
     return names
 
@@ -327,7 +306,7 @@ def _checked_name(name: object) -> str:
             " dots, dashes and underscores, as in user-id."
         )
     is_interpreted = name in (*_ALWAYS_KEPT_HEADERS, UNREADABLE_HEADER_MARKER)
-    if is_interpreted or _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
+    if is_interpreted or is_retry_header(name) or _RESERVED_HEADER_NAME_PATTERN.fullmatch(name):
         raise ValueError(f"The header {name} has a meaning of its own, and cannot be set this way.")
     return str.__str__(name)
 

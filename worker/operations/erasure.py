@@ -9,7 +9,7 @@ from uuid import UUID
 from persistence.engine.person_search import Declarations, Outline
 from persistence.inbox.encoding import Subject
 from persistence.inbox.erasure import read_subjects
-from persistence.waiting.encoding import FOREIGN_EVENT_HEADER, PUBLISHED_TYPE_HEADER, decode_origin
+from persistence.waiting.encoding import RetryHeaders, decode_origin, role_in_search
 from persistence.waiting.kinds import FromEvent
 from persistence.waiting.reader import WaitingCommands
 from schemas.base import MessageSchema
@@ -47,16 +47,17 @@ def declarations_of(component: Component) -> Declarations:
     for subscription in definition.subscriptions:
         names |= {subscription.key or "", *field_names_of_schema(subscription.schema)}
         types.add(subscription.name or "")
-    return Declarations(names, types, partial(_find_outline, component, schemas))
+    return Declarations(names, types, partial(_find_outline, component, schemas), role_in_search)
 
 
 def _find_outline(
     component: Component, schemas: _SchemasByTypeAndVersion, type_: str, headers: Mapping[str, Any]
 ) -> Outline:
     origin = decode_origin(headers)
-    if FOREIGN_EVENT_HEADER in headers and isinstance(origin, FromEvent):
+    retry_headers = RetryHeaders(headers)
+    if retry_headers.is_foreign_event and isinstance(origin, FromEvent):
         matcher = Matcher(component.definition.subscriptions, origin.exchange)
-        published_type = str(headers.get(PUBLISHED_TYPE_HEADER, type_))
+        published_type = str(retry_headers.published_type(type_))
         subscription = choose_version(matcher.find(published_type, origin.routing_key), headers)
         return _outline_of(subscription.schema) if subscription else {}
     version = read_schema_version(headers)

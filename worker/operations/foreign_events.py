@@ -6,7 +6,7 @@ from persistence.dead_letters.store import DeadLetterView
 from persistence.inbox.results import APPLIED, FAILED, REJECTED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.encoding import encode_origin
+from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromEvent
 from schemas.errors import Undecodable
 from worker.amqp import wire
@@ -35,7 +35,8 @@ def event_origin_fields(message: ReceivedMessage) -> dict[str, str | None]:
     """Return `exchange` and `routing_key` of a stored event or of its command; else two Nones."""
     origin = message.origin
     # An edited export can have only some of the headers.
-    if isinstance(origin, FromEvent) and encode_origin(origin).items() <= message.headers.items():
+    is_complete = encode_headers(origin=origin).items() <= message.headers.items()
+    if isinstance(origin, FromEvent) and is_complete:
         return {"exchange": origin.exchange, "routing_key": origin.routing_key}
     return {"exchange": None, "routing_key": None}
 

@@ -10,7 +10,7 @@ from typing import Any, get_type_hints
 from uuid import UUID
 
 from persistence.dead_letters.store import DeadLetterView
-from persistence.waiting.encoding import FOREIGN_EVENT_HEADER
+from persistence.waiting.encoding import RetryHeaders
 from schemas.fields.json_numbers import to_int_if_whole
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.showing import json_text
@@ -80,7 +80,7 @@ def _parse_fields(line: str) -> dict[str, Any]:
         properties = fields["properties"] = _with_integers(fields["properties"])
         headers = properties.get("headers")
         # Only a foreign event is stored with floats in its headers, and it keeps them.
-        if isinstance(headers, dict) and FOREIGN_EVENT_HEADER not in headers:
+        if isinstance(headers, dict) and not RetryHeaders(headers).is_foreign_event:
             properties["headers"] = _with_integers(headers)
     return fields
 

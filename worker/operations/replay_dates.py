@@ -7,7 +7,6 @@ from persistence.dead_letters.store import (
     DEAD_LETTER_KIND_WRONG_SHARD,
     DeadLetterView,
 )
-from persistence.waiting.encoding import ATTEMPT_NUMBER_HEADER
 from schemas.errors import Undecodable
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
@@ -50,5 +49,4 @@ def _has_waited(letter: DeadLetterView, decoded: DecodedMessage) -> bool:
     """Tell whether a command's wait is over: its date has come, or it was moved or cancelled."""
     if letter.kind == DEAD_LETTER_KIND_WRONG_SHARD:
         return False  # An older release may have replayed it there, without regard to its date.
-    was_stored = ATTEMPT_NUMBER_HEADER in decoded.message.headers
-    return was_stored or letter.kind == DEAD_LETTER_KIND_CANCELLED
+    return decoded.message.retry_headers.has_waited or letter.kind == DEAD_LETTER_KIND_CANCELLED

@@ -14,13 +14,8 @@ from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.operations.replays import ReplayedCommand, record_replayed_messages
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import (
-    EARLIER_ERROR_HEADER,
-    LAST_TASK_ATTEMPT_HEADER,
-    REPLAY_ORIGIN_HEADER,
-    encode_attempt,
-)
-from persistence.waiting.kinds import CommandAttempt, NewWaitingCommand, Reason
+from persistence.waiting.encoding import encode_headers
+from persistence.waiting.kinds import CommandAttempt, LastAttempt, NewWaitingCommand, Reason
 from worker.component import Component
 from worker.operations.aggregate_lookup import kept_aggregate_key
 from worker.operations.correcting import with_corrected_body
@@ -153,12 +148,15 @@ class DeadLetterResender:
         unit.inbox.record(entry._replace(type=decoded.message.type or "", subject=subject))
         is_task = isinstance(decoded.command, Task) or is_task_letter(self.component, letter)
         first_counted = entry.attempt if is_task or date else entry.attempt - self.used_attempts
-        headers = encode_attempt(CommandAttempt(entry.attempt, first_counted, history=[]))
-        headers[REPLAY_ORIGIN_HEADER] = replay_origin_header_for(letter)
-        headers[EARLIER_ERROR_HEADER] = last_error_of(letter)
+        headers = encode_headers(
+            attempt=CommandAttempt(entry.attempt, first_counted, history=[]),
+            replay_order=replay_origin_header_for(letter),
+            earlier_error=last_error_of(letter),
+        )
         if is_task:
             # Always set, because the dead letter may have this header from an earlier replay.
-            headers[LAST_TASK_ATTEMPT_HEADER] = int(self.is_last_task_attempt)
+            last = LastAttempt.YES if self.is_last_task_attempt else LastAttempt.NO
+            headers |= encode_headers(last_attempt=last)
         message = decoded.message.to_stored_command(**headers)
         new = NewWaitingCommand(message, entry.command_id, entry.attempt)
         if is_task:

@@ -5,9 +5,7 @@ from datetime import timedelta
 from random import uniform
 
 from persistence.inbox.store import InboxEntry
-from persistence.waiting.encoding import (
-    decode_attempt,
-)
+from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.kinds import CommandAttempt
 from worker.amqp.wire import ReceivedMessage, utc_now_iso
 
@@ -21,7 +19,7 @@ def current_attempt(message: ReceivedMessage, entry: InboxEntry | None) -> Comma
     """Return the number and history of a command's present attempt, from inbox and headers."""
     if entry is None:  # Then the headers do not count: a sender may have set them.
         return CommandAttempt(1, 1, [utc_now_iso()])
-    stored = decode_attempt(message.headers, entry.attempt)
+    stored = RetryHeaders(message.headers).attempt(entry.attempt)
     times = [*stored.history, utc_now_iso()]
     latest = times[FIRST_ATTEMPT_TIMESTAMPS_KEPT:][-LATEST_ATTEMPT_TIMESTAMPS_KEPT:]
     return stored._replace(history=[*times[:FIRST_ATTEMPT_TIMESTAMPS_KEPT], *latest])

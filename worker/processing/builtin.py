@@ -10,7 +10,6 @@ from persistence.inbox.results import RETRYING
 from persistence.operations import replays
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import decode_attempt
 from persistence.waiting.kinds import TaskWait
 from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
@@ -92,7 +91,7 @@ class BuiltinHandlers:
             reason += f" {UNKNOWN_RESULT_NOTICE}"
         if target.row.error:
             reason += f" Before that: {target.row.error}"
-        history = decode_attempt(target.message.headers, target.row.attempt or 1).history
+        history = target.message.retry_headers.attempt(target.row.attempt or 1).history
         dead_letter = build_dead_letter(
             target, DEAD_LETTER_KIND_CANCELLED, reason, attempts=history
         )

@@ -20,7 +20,6 @@ from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.processing.headers import (
     describe_unsupported_content_type,
-    read_default_paths,
     read_schema_version,
 )
 from worker.runtime.exceptions import as_failure
@@ -190,11 +189,11 @@ class CommandDecoder:
                 FAILURE_KIND_UNKNOWN_TYPE, "The schema-version is not an integer, such as 1."
             )
         if message.is_stored:
-            return self._decode_stored(message.type, version, content, message.headers)
+            return self._decode_stored(message.type, version, content, message)
         return self._codec.decode(message.type, content, version)
 
     def _decode_stored(
-        self, type_: str, version: int, content: dict[str, Any], headers: dict[str, Any]
+        self, type_: str, version: int, content: dict[str, Any], message: ReceivedMessage
     ) -> Command:
         """Decode a command that a newer release of the project may have stored with more fields."""
         try:
@@ -206,7 +205,7 @@ class CommandDecoder:
             unknown_paths = remove_unknown_fields(schema, content)
             if not unknown_paths:
                 raise
-            have_defaults = unknown_paths <= read_default_paths(headers)
+            have_defaults = unknown_paths <= message.retry_headers.default_paths
             # If a known field is missing too, it may have been renamed, and its value be lost.
             if not (have_defaults and has_all_fields(schema, content)):
                 raise UnknownFields(fault.kind, fault.reason, fault.errors) from None

@@ -18,13 +18,7 @@ from persistence.inbox.results import RETRYING
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import (
-    DEFAULTS_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    NEVER_DUE_TIMESTAMP,
-    encode_attempt,
-    encode_origin,
-)
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
     FromCommand,
@@ -192,7 +186,7 @@ class FollowUpEncoder:
 
         message_id = str(command_id)
         headers = self._inherited_headers(cause, type_, message_id)
-        headers |= encode_origin(origin)
+        headers |= encode_headers(origin=origin)
         headers |= _headers_of_schema(codec.newest_schema(command))
         properties = {
             "type": type_,
@@ -299,12 +293,12 @@ class FollowUpEncoder:
 def _headers_of_schema(schema: CommandSchema) -> dict[str, Any]:
     """Return the headers that all new stored commands of one class have."""
     headers: dict[str, Any] = {wire.SCHEMA_VERSION_HEADER: schema.version}
-    if issubclass(schema.message, InternalCommand):
-        headers[INTERNAL_COMMAND_HEADER] = 1
+    headers |= encode_headers(is_internal=issubclass(schema.message, InternalCommand))
     if defaults := constant_defaults(schema):
         paths = json.dumps([*defaults], separators=(",", ":"))
-        headers[DEFAULTS_HEADER] = wire.to_storable_text(paths, wire.MAX_DEFAULTS_HEADER_BYTES)
-    return headers | encode_attempt(FIRST_ATTEMPT)
+        text = wire.to_storable_text(paths, wire.MAX_DEFAULTS_HEADER_BYTES)
+        headers |= encode_headers(default_paths=text)
+    return headers | encode_headers(attempt=FIRST_ATTEMPT)
 
 
 def _require_unchanged(command: Command, command_id: UUID, read_back: Command, name: str) -> None:

@@ -1,12 +1,10 @@
 """Reads the headers and properties of a command: its date, versions, trace and content type."""
 
-import json
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from persistence.waiting.encoding import DEFAULTS_HEADER
 from schemas.errors import Undecodable
 from schemas.fields import Timestamp
 from schemas.fields.json_numbers import to_int_if_whole
@@ -39,14 +37,6 @@ def read_schema_version(headers: Mapping[str, Any]) -> int | None:
     return (
         _header_integer(headers[SCHEMA_VERSION_HEADER]) if SCHEMA_VERSION_HEADER in headers else 1
     )
-
-
-def read_default_paths(headers: Mapping[str, Any]) -> set[str]:
-    """Return the paths of a stored command's fields that have a constant default."""
-    try:
-        return set(json.loads(headers.get(DEFAULTS_HEADER, "[]")))
-    except (ValueError, TypeError):  # It was cut off or edited, so no field may be ignored.
-        return set()
 
 
 def read_expected_version(headers: Mapping[str, Any]) -> int | None:

@@ -8,10 +8,7 @@ from uuid import UUID
 
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import (
-    ATTEMPT_NUMBER_HEADER,
-    without_origin,
-)
+from persistence.waiting.encoding import claimed_attempt_number, encode_headers, without_origin
 from persistence.waiting.kinds import FromEvent, NewWaitingCommand, Reason
 from schemas.digests import command_digest, digests_of_int_and_float_spellings
 from schemas.json_body import parse_json_body
@@ -21,7 +18,7 @@ from worker.processing.decoding import DecodedMessage
 
 def is_legacy_retry_message(message: ReceivedMessage) -> bool:
     """Tell whether a message looks like a retry that an older release's relay has republished."""
-    return bool(message.headers.get(ATTEMPT_NUMBER_HEADER)) and (
+    return bool(claimed_attempt_number(message.headers)) and (
         message.is_stored or message.user_id is None
     )
 
@@ -42,7 +39,7 @@ def restore_missing_waiting_command(
     if not item.message.is_stored:
         headers = without_origin(headers)
     command = item.message._replace(is_stored=True, headers=headers).to_stored_command(
-        **{ATTEMPT_NUMBER_HEADER: entry.attempt}
+        **encode_headers(attempt_number=entry.attempt)
     )
     new = NewWaitingCommand(command, entry.command_id, entry.attempt)
     unit.waiting.append_at(new, list_key, now, Reason.ATTEMPT)

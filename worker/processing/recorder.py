@@ -33,7 +33,7 @@ from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt, encode_attempt
+from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import (
     CommandAttempt,
     FromCommand,
@@ -135,7 +135,7 @@ class Recorder:
     ) -> NewWaitingCommand:
         """Let the inbox await an attempt, and return the command that the caller must store."""
         self._record_inbox_entry(item, results.RETRYING, attempt_number=attempt.number)
-        message = item.message.to_stored_command(**encode_attempt(attempt))
+        message = item.message.to_stored_command(**encode_headers(attempt=attempt))
         addresses = self._unit.waiting.reply_addresses(item.row) if item.row else ()
         return NewWaitingCommand(
             message, item.command_id, attempt.number, error, reply_addresses=addresses
@@ -397,7 +397,6 @@ def _is_safe_to_parse(item: DecodedMessage) -> bool:
 
 def _with_origin_and_failures(details: Details, item: DecodedMessage) -> Details:
     """Add where a stored command comes from, and how its earlier attempts have failed."""
-    headers = item.message.headers
     changes: dict[str, Any] = {}
     origin = item.message.origin
     if isinstance(origin, FromEvent):
@@ -407,8 +406,9 @@ def _with_origin_and_failures(details: Details, item: DecodedMessage) -> Details
     elif isinstance(item.command, RunSchedule) and item.row:
         changes = {"schedule": item.command.schedule, "planned_at": item.command.planned_at}
     if item.row and details.error is None:
-        changes["error"] = item.row.error or headers.get(EARLIER_ERROR_HEADER)
-        changes["failed_at"] = decode_attempt(headers, item.row.attempt or 1).history
+        headers = item.message.retry_headers
+        changes["error"] = item.row.error or headers.earlier_error
+        changes["failed_at"] = headers.attempt(item.row.attempt or 1).history
     return details._replace(**changes)
 
 

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from domain.messages import RunSchedule
 from persistence.engine.errors import ConcurrentWrite
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.encoding import encode_attempt, encode_origin
+from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromSchedule
 from schemas.digests import command_digest
 from schemas.json_body import parse_json_body
@@ -71,11 +71,11 @@ def encode_run(component: Component, run: RunSchedule) -> EncodedFollowUp:
     """Encode a run for `store_follow_up`, due at its planned time."""
     type_, version, text = component.codec.encode(run)
     body = text.encode()
-    headers = {SCHEMA_VERSION_HEADER: version} | encode_origin(FromSchedule(run.schedule))
+    headers = encode_headers(origin=FromSchedule(run.schedule), attempt=FIRST_ATTEMPT)
     properties = {
         "type": type_,
         "message_id": str(run.command_id),
-        "headers": headers | encode_attempt(FIRST_ATTEMPT),
+        "headers": {SCHEMA_VERSION_HEADER: version} | headers,
     }
     digest = command_digest(type_, parse_json_body(body))
     message = StoredCommand(body, properties)

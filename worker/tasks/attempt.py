@@ -14,7 +14,6 @@ from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
-from persistence.waiting.encoding import ATTEMPT_NUMBER_HEADER, decode_attempt
 from persistence.waiting.task_claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
@@ -192,9 +191,7 @@ class AttemptRunner:
 
 def attempt_number(message: ReceivedMessage) -> int:
     """Return the number of the attempt that a stored task waits for, since its last replay."""
-    stored_number = message.headers.get(ATTEMPT_NUMBER_HEADER)
-    number = stored_number if isinstance(stored_number, int) else 1
-    return decode_attempt(message.headers, number).counted_attempts
+    return message.retry_headers.attempt().counted_attempts
 
 
 def call_method(

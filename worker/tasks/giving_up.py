@@ -10,17 +10,7 @@ from uuid import UUID
 from domain.ids import derive_command_id
 from domain.messages import Task
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.encoding import (
-    EARLIER_ERROR_HEADER,
-    GIVE_UP_REASON_HEADER,
-    GIVEN_UP_HEADER,
-    INTERNAL_COMMAND_HEADER,
-    LAST_TASK_ATTEMPT_HEADER,
-    REPLAY_ORIGIN_HEADER,
-    encode_attempt,
-    encode_origin,
-    without_origin,
-)
+from persistence.waiting.encoding import encode_headers, without_failures, without_origin
 from persistence.waiting.kinds import FromCommand
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component
@@ -40,18 +30,13 @@ def build_give_up_task(
 ) -> DecodedMessage | None:
     """Return the give-up task for a task that becomes a dead letter; None if it gets none."""
     new_type = give_up_type(task.type or "")
-    if new_type not in component.handler_by_task_type or GIVEN_UP_HEADER in task.headers:
+    if new_type not in component.handler_by_task_type or task.retry_headers.is_given_up:
         return None
     new_id = give_up_task_id(task_id)
     properties = task.to_stored_command().properties
-    headers = {
-        name: value
-        for name, value in without_origin(properties["headers"]).items()
-        if name not in (EARLIER_ERROR_HEADER, LAST_TASK_ATTEMPT_HEADER, REPLAY_ORIGIN_HEADER)
-    }
-    headers |= encode_origin(FromCommand(task_id)) | encode_attempt(FIRST_ATTEMPT)
-    headers[INTERNAL_COMMAND_HEADER] = 1
-    headers[GIVE_UP_REASON_HEADER] = to_storable_text(reason)
+    headers = without_failures(without_origin(properties["headers"]))
+    headers |= encode_headers(origin=FromCommand(task_id), attempt=FIRST_ATTEMPT)
+    headers |= encode_headers(is_internal=True, give_up_reason=to_storable_text(reason))
     properties |= {"type": new_type, "message_id": str(new_id), "headers": headers}
     body = task.body.replace(str(task_id).encode(), str(new_id).encode())
     return inspect_message(component, message_from_stored_command(StoredCommand(body, properties)))
@@ -61,4 +46,4 @@ def given_up_task_and_reason(decoded: Task, message: ReceivedMessage) -> tuple[T
     """Return the arguments of the method: the task under its own id, and the reason."""
     task = copy(decoded)
     object.__setattr__(task, "command_id", message.cause_id)
-    return task, str(message.headers.get(GIVE_UP_REASON_HEADER, ""))
+    return task, message.retry_headers.give_up_reason

@@ -13,14 +13,14 @@ from persistence.inbox.encoding import Details, Subject
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import (
-    EARLIER_ERROR_HEADER,
-    GIVEN_UP_HEADER,
-    LAST_IF_TIME_IS_OVER,
-    LAST_TASK_ATTEMPT_HEADER,
-    encode_attempt,
+from persistence.waiting.encoding import encode_headers
+from persistence.waiting.kinds import (
+    CommandAttempt,
+    LastAttempt,
+    NewWaitingCommand,
+    TaskWait,
+    WaitingCommand,
 )
-from persistence.waiting.kinds import CommandAttempt, NewWaitingCommand, TaskWait, WaitingCommand
 from persistence.waiting.task_claims import ClaimedTask
 from persistence.waiting.task_pauses import paused_time
 from worker.amqp.wire import message_from_stored_command
@@ -184,7 +184,8 @@ class _AttemptRecorder:
         self, item: DecodedMessage, wait: TaskWait, deferred: Deferred
     ) -> CommandResult:
         time_left = self._time_left(item, wait)
-        if item.message.headers.get(LAST_TASK_ATTEMPT_HEADER) and time_left <= timedelta(0):
+        may_be_last = item.message.retry_headers.last_attempt is not LastAttempt.NO
+        if may_be_last and time_left <= timedelta(0):
             return self._give_up(item, AttemptFailed.from_error(RetryLater(deferred.after)))
         attempt = uncounted_attempt(item.message, self._unit.inbox.get(item.command_id))
         retry = decide_after_deferral(self._unit.now(), time_left, deferred.after)
@@ -193,7 +194,7 @@ class _AttemptRecorder:
 
     def _time_left(self, item: DecodedMessage, wait: TaskWait) -> timedelta:
         """Return the rest of `retry_for`. The time in which the type was paused does not count."""
-        if item.message.headers.get(LAST_TASK_ATTEMPT_HEADER) == 1:
+        if item.message.retry_headers.last_attempt is LastAttempt.YES:
             return timedelta(0)
         task_type = item.message.type or ""
         now = self._unit.now()
@@ -208,10 +209,10 @@ class _AttemptRecorder:
         number = attempt.number
         self._await_attempt(item, number, self._commands.subject_of(item))
         locked = self._locked[item.command_id]
-        headers = encode_attempt(attempt)
-        headers[LAST_TASK_ATTEMPT_HEADER] = LAST_IF_TIME_IS_OVER if retry.is_last else 0
+        last = LastAttempt.IF_TIME_IS_OVER if retry.is_last else LastAttempt.NO
+        headers = encode_headers(attempt=attempt, last_attempt=last)
         if error is None and locked.error:
-            headers[EARLIER_ERROR_HEADER] = locked.error
+            headers |= encode_headers(earlier_error=locked.error)
         message = item.message.to_stored_command(**headers)
         self._unit.tasks.schedule_retry(locked.id, message, number, retry.due_at, error)
         self._locked[item.command_id] = locked._replace(attempt=number)
@@ -229,16 +230,14 @@ class _AttemptRecorder:
     def _record_dead_letter(self, item: DecodedMessage, failure: FailedForGood) -> CommandResult:
         assert item.command_id is not None
         attempt = current_attempt(item.message, self._unit.inbox.get(item.command_id))
-        headers = {}
         # A result for another shard proves that the work was done, so nothing is given up.
         may_give_up = failure.is_readable and failure.kind != DEAD_LETTER_KIND_WRONG_SHARD
-        if may_give_up and self._store_give_up_task(item, failure.reason):
-            headers[GIVEN_UP_HEADER] = 1
+        is_given_up = may_give_up and self._store_give_up_task(item, failure.reason)
         dead_letter = DeadLetter(
             kind=failure.kind,
             reason=failure.reason,
             errors=dict(failure.errors),
-            command=item.message.to_stored_command(**headers),
+            command=item.message.to_stored_command(**encode_headers(is_given_up=is_given_up)),
             command_id=item.command_id,
             type=item.message.type,
             traceback=failure.traceback,

@@ -6,7 +6,7 @@ from uuid import UUID
 
 from domain.ids import is_derived_command_id
 from domain.messages import Command, InternalCommand
-from persistence.waiting.encoding import INTERNAL_COMMAND_HEADER, encode_origin
+from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromCommand
 from schemas.base import CommandSchema
 from schemas.codec import MessageCodec
@@ -26,10 +26,8 @@ def encode_command(
     is_internal = isinstance(command, InternalCommand)
     if not is_internal and not has_derived_id(command):
         return message
-    headers = message.headers | encode_origin(FromCommand(command.command_id))
-    if is_internal:
-        headers[INTERNAL_COMMAND_HEADER] = 1
-    return message._replace(headers=headers, is_stored=True)
+    headers = encode_headers(origin=FromCommand(command.command_id), is_internal=is_internal)
+    return message._replace(headers=message.headers | headers, is_stored=True)
 
 
 def has_derived_id(command: Command) -> bool:

@@ -14,7 +14,7 @@ from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, retries
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_origin
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_headers
 from persistence.waiting.kinds import FromCommand
 from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import with_tasks, with_yearly_schedule
@@ -254,7 +254,7 @@ CUSTOMER = uuid4()
 )
 def test_the_fields_in_which_a_task_names_an_aggregate(aggregate_id, content, expected):
     component = compose(settings(), with_tasks.AGGREGATES, task_handlers=with_tasks.TASK_HANDLERS)
-    headers = encode_origin(FromCommand(uuid4())) | {"retry-internal": 1}
+    headers = encode_headers(origin=FromCommand(uuid4()), is_internal=True)
     properties = {"type": "task.Removed", "headers": headers}
     stored = StoredCommand(json.dumps(content).encode(), properties)
     aggregate = AggregateReference("booking", aggregate_id)

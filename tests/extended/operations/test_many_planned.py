@@ -9,7 +9,6 @@ import pytest
 from benchmarks.copies import copy_planned
 from persistence.tables import ROWS_PER_SAMPLED_ROW, inbox, retries
 from persistence.waiting import agendas, reader
-from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 from persistence.waiting.task_claims import Lease, TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
@@ -124,7 +123,7 @@ def test_a_rare_type_and_a_failed_task_are_found_behind_all_others(shop):
 def test_a_replayed_task_that_was_moved_behind_all_others_has_still_failed(shop):
     replayed = rows(shop.database, retries)[-1]
     properties = replayed["properties"]
-    headers = properties["headers"] | {REPLAY_ORIGIN_HEADER: "2026-01-01T00:00:00+00:00 1"}
+    headers = properties["headers"] | {"retry-origin": "2026-01-01T00:00:00+00:00 1"}
     shop.change(replayed["id"], properties=properties | {"headers": headers})
 
     failed = printed("waiting", "list", "--failed")

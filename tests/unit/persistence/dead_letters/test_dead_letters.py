@@ -31,7 +31,6 @@ from persistence.fingerprint import hash_dead_letter_cause
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import REPLAY_ORIGIN_HEADER
 from tests.support.component import rows
 
 NOW = datetime.now(UTC)
@@ -250,9 +249,9 @@ def test_letters_are_in_the_order_in_which_their_commands_were_first_tried(datab
     last = store(database, died_at=NOW + timedelta(minutes=9))
     third = store(database, attempts=[at(3), at(8)])
     second = store(database, attempts=[at(2), at(8)])
-    replayed = {"properties": {"headers": {REPLAY_ORIGIN_HEADER: f"{at(1)} 7"}}}
+    replayed = {"properties": {"headers": {"retry-origin": f"{at(1)} 7"}}}
     first = store(database, attempts=[at(7)], **replayed)
-    odd = {"properties": {"headers": {REPLAY_ORIGIN_HEADER: f"{at(0)} first"}}}
+    odd = {"properties": {"headers": {"retry-origin": f"{at(0)} first"}}}
     fourth = store(database, died_at=NOW + timedelta(minutes=4), **odd)
     assert views(database).in_order(ALL_DEAD_LETTERS) == [first, second, third, fourth, last]
 

@@ -15,7 +15,6 @@ from structlog.testing import capture_logs
 from persistence.engine.database import Database
 from persistence.inbox.senders import SenderCountKey, add_sender_counts, read_sender_counts
 from persistence.tables import senders
-from persistence.waiting.encoding import ATTEMPT_NUMBER_HEADER
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component
 from tests.support.intake import FakeIntake
@@ -88,12 +87,10 @@ def test_what_was_written_is_not_written_again(harness):
 
 
 def test_what_we_send_again_and_what_is_no_command_is_not_counted(harness):
-    harness.hear(app_id="shop", headers={ATTEMPT_NUMBER_HEADER: 2})
+    harness.hear(app_id="shop", headers={"retry-attempt": 2})
     harness.senders.count([read("thing.Odd", {}, app_id="shop")])
     assert harness.counted() == {}
-    harness.hear(
-        app_id="shop", user_id="shop", headers={ATTEMPT_NUMBER_HEADER: 2}
-    )  # which is not ours
+    harness.hear(app_id="shop", user_id="shop", headers={"retry-attempt": 2})  # which is not ours
     assert harness.counted() == {(1, "shop"): 1}
 
 

@@ -13,7 +13,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import dead_letters, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, RETRY_HISTORY_HEADER
+from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.sample.thing_table import things
 from tests.support.batch_harness import BatchHarness, Bug, NotToday, failing, unwritable, waiting
 from tests.support.component import rows
@@ -265,7 +265,7 @@ def test_the_history_of_a_retry_has_the_first_and_the_last_few_attempts(harness)
     for _ in range(15):
         harness.apply(received)
         received = harness.next_attempt()
-        history = received.message.headers[RETRY_HISTORY_HEADER].split()
+        history = received.message.headers["retry-history"].split()
         lengths.append(len(history))
         first.add(history[0])
     assert lengths == [*range(1, 11), *[10] * 5]
