@@ -94,12 +94,13 @@ long: setup ## the long tests, too, and which lines no test goes through: over a
 check: lint ## lint, and each test that needs no server and no seconds: a minute
 	@$(PYTHON) -m pytest -m "not server and not slow" --numprocesses auto --maxprocesses $(PROCESSES) --dist worksteal -q
 
-lint: setup ## formatting, lint, types, who may import whom and use which table, whom a change of messages breaks, the docs
+lint: setup ## formatting, lint, types, who may import whom and use which table or header, whom a change of messages breaks, the docs
 	@$(PYTHON) -m ruff format --check
 	@$(PYTHON) -m ruff check
 	@$(PYTHON) -m mypy
 	@$(PYTHON) .venv/bin/lint-imports --no-logo
 	@$(PYTHON) -m tools.table_owners
+	@$(PYTHON) -m tools.header_owner
 	@env -u COMPONENT_NAME -u COMMAND_QUEUE -u EVENT_EXCHANGE $(PYTHON) -m worker catalog check
 	@$(MKDOCS) build --strict # --quiet would silence the warnings that it counts, too
 

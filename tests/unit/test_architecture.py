@@ -11,6 +11,7 @@ import pytest
 
 from persistence.tables import WORKER_TABLES
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
+from tools.header_owner import find_header_names
 from tools.table_owners import OWNER_BY_TABLE, find_foreign_tables
 
 STANDARD_LIBRARY = sys.stdlib_module_names | {"annotationlib"}  # which is new in Python 3.14
@@ -111,6 +112,33 @@ def test_only_its_owner_may_build_sql_on_a_table(source):
     for path in ("persistence/inbox/new.py", "worker/new.py"):
         (error,) = find_foreign_tables(Path(path), source)
         assert error.startswith(f"{path}:1: Only persistence/waiting may use the table `retries`.")
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "headers['retry-last']",
+        "name.startswith('retry-')",
+        "name.startswith(b'retry-')",
+        "re.compile(r'x-.*|retry-.*')",
+        "headers[f'retry-{name}']",
+        "column.like('%retry-origin%')",
+        "from persistence.waiting.encoding import _LAST as LAST",
+        "from persistence.waiting.encoding import _OF_ORIGIN",
+        "from persistence.waiting import encoding; encoding._PREFIX",
+        "import persistence.waiting.encoding as stored; stored._CAUSE",
+    ],
+)
+def test_only_the_package_of_waiting_commands_knows_the_retry_headers(source):
+    assert list(find_header_names(Path("persistence/waiting/new.py"), source)) == []
+    for path in ("persistence/inbox/new.py", "worker/new.py"):
+        (error,) = find_header_names(Path(path), source)
+        assert error.startswith(f"{path}:1: Only persistence/waiting may know the names")
+
+
+@pytest.mark.parametrize("source", ['"""Keeps `retry-origin`."""', "key = 'delayed-retry-type'"])
+def test_a_docstring_and_a_key_of_the_broker_are_no_retry_headers(source):
+    assert list(find_header_names(Path("worker/new.py"), source)) == []
 
 
 def test_the_first_line_of_every_module_says_what_it_is():
