@@ -120,6 +120,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.savepoints = Savepoints.NONE
         self.needed_savepoints = False
         self._is_written = False
+        self._is_discarded = False  # about the current command
         self._batch_time: datetime | None = None
         self._build_context: Callable[[], CommandContext] | None = None
         self._identity_maps: dict[type[Any], IdentityMap[Any]] = {}
@@ -280,6 +281,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 `use_savepoints`.
         """
         self._build_context = build_context
+        self._is_discarded = False
         self._saved_events.clear()
         self.follow_ups.clear()
         for identity_map in self._identity_maps.values():
@@ -290,8 +292,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             self._session.begin_command()
         return _Command(self._end_command, self._undo_command_in_memory)
 
+    def discard_command(self) -> None:
+        """Have the running command undone when its block ends. Only the worker may call this."""
+        self._is_discarded = True
+
     def _end_command(self) -> None:
-        """Keep the changes of a command that has succeeded without a savepoint."""
+        """Keep the changes of a command that has succeeded without a savepoint, or discard them."""
+        if self._is_discarded:
+            self._undo_command_in_memory(None)
+            return
         if self._session is None:
             return
         # A failed flush has rolled back the transaction, also if the handler has caught its error.
@@ -302,13 +311,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session.delayed.objects.is_used:
             self._session.delayed.objects.end_command()
 
-    def _undo_command_in_memory(self, error: Exception) -> None:
-        """Restore the aggregates after a command has raised, without using the database."""
-        if _rejection_from_database_error(error) and self._session:
+    def _undo_command_in_memory(self, error: Exception | None) -> None:
+        """Restore the aggregates after a command has raised or was discarded, without SQL."""
+        if error is not None and _rejection_from_database_error(error) and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if not self._is_undoable_in_memory():
+            cause = "it was discarded" if error is None else type(error).__name__
             raise errors.LightSavepointsRequired(
-                f"The command cannot be undone in memory: {type(error).__name__}."
+                f"The command cannot be undone in memory: {cause}."
             ) from error
         self._saved_events.clear()
         if self._session:
@@ -325,11 +335,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def _run_command_in_savepoint(self) -> Iterator[None]:
         """Run a command in a savepoint, and write its changes before the savepoint ends."""
         try:
-            with self.session.begin_nested():
+            with self.session.begin_nested() as savepoint:
                 self.session.begin_command(writes_rows_singly=self.savepoints is Savepoints.FULL)
                 try:
                     yield
-                    self._write_command()
+                    if self._is_discarded:
+                        self.needed_savepoints |= not self._is_undoable_in_memory()
+                        savepoint.rollback()
+                    else:
+                        self._write_command()
                 except Exception:
                     self.needed_savepoints |= not self._is_undoable_in_memory()
                     raise
@@ -340,12 +354,19 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 raise refusal or errors.StatementRefused(reason) from None
             if refusal and self.savepoints is Savepoints.LIGHT:
                 raise errors.SavepointsRequired("The database has refused a statement.") from error
-            self._saved_events.clear()
-            for identity_map in self._identity_maps.values():
-                identity_map.undo_command(to_savepoint=True)
+            self._restore_aggregates_to_savepoint()
             if refusal:
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
             raise
+        if self._is_discarded:
+            if self._transaction.connection.invalidated:  # The handler has caught a `SystemExit`.
+                raise errors.StatementRefused("A statement has ended the connection.")
+            self._restore_aggregates_to_savepoint()
+
+    def _restore_aggregates_to_savepoint(self) -> None:
+        self._saved_events.clear()
+        for identity_map in self._identity_maps.values():
+            identity_map.undo_command(to_savepoint=True)
 
     def _write_command(self) -> None:
         if not self.session.is_active:

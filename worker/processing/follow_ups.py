@@ -34,7 +34,7 @@ from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage, too_large_error
 from worker.processing.headers import DELIVER_AT_HEADER, valid_trace_headers
-from worker.processing.ownership import require_own_follow_up, require_own_result
+from worker.processing.ownership import require_own_commands
 from worker.processing.read_back import find_changed_field
 from worker.processing.subjects import (
     only_named_subject,
@@ -127,11 +127,7 @@ class FollowUpEncoder:
             self._encode_one(follow_up, command_id, cause.command_id, message, now)
             for follow_up, command_id in zip(follow_ups, ids, strict=True)
         ]
-        # One such command of a schedule becomes a dead letter later, so that the others are kept.
-        if self._settings.shard_keys and not isinstance(cause, RunSchedule):
-            require_own = require_own_result if isinstance(cause, Task) else require_own_follow_up
-            for each in encoded:
-                require_own(self._component, each.command)
+        require_own_commands(self._component, cause, (each.command for each in encoded))
         return encoded
 
     def encode_command(

@@ -1,10 +1,15 @@
-"""Decides which aggregates and commands belong to this shard."""
+"""Decides which aggregates and commands belong to this shard.
 
-from collections.abc import Iterable, Mapping, Sequence
+Callers need not ask whether the component is a shard. If it is none, everything belongs to it.
+"""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
+from domain.follow_ups import FollowUp
 from domain.ids import AggregateId, is_possible_id
-from domain.messages import Command, Task
+from domain.messages import Command, RunSchedule, Task
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.shard_keys import remember_shard_keys
 from worker.amqp.shards import ROUTING_KEYS, format_keys, routing_key
@@ -53,6 +58,26 @@ def describe_foreign_reference(component: Component, command: Command) -> str | 
     return foreign
 
 
+def foreign_reference_finder(component: Component) -> Callable[[Command], str | None] | None:
+    """Return `describe_foreign_reference` for a shard; None if no command needs the check."""
+    is_shard = component.settings.shard_keys
+    return partial(describe_foreign_reference, component) if is_shard else None
+
+
+def event_types_of_other_shards(component: Component) -> frozenset[str]:
+    """Return the types by which a shard knows the others' events. It does not know their names."""
+    return frozenset(component.codec.event_types() if component.settings.shard_keys else ())
+
+
+def require_own_commands(component: Component, cause: Command, commands: Iterable[Command]) -> None:
+    """Raise `WrongShard` if one of the commands that `cause` returns names another shard."""
+    # One such command of a schedule becomes a dead letter later, so that the others are kept.
+    if component.settings.shard_keys and not isinstance(cause, RunSchedule):
+        require_own = require_own_result if isinstance(cause, Task) else require_own_follow_up
+        for command in commands:
+            require_own(component, command)
+
+
 def require_own_follow_up(component: Component, command: Command) -> None:
     """Raise `WrongShard` for a follow-up that names an aggregate of another shard."""
     if foreign := describe_foreign_reference(component, command):
@@ -75,32 +100,50 @@ def require_own_result(component: Component, command: Command) -> None:
 
 def require_own_changes(component: Component, events: Sequence[SavedEvent]) -> None:
     """Raise `WrongShard` if a handler has saved an aggregate that no command could reach here."""
+    if not component.settings.shard_keys:
+        return
     changed = ((event.aggregate_type, event.aggregate_id) for event in events)
     if foreign := _describe_foreign(component, changed):
         raise WrongShard(f"The handler has saved {foreign}.")
 
 
-def keeps_scheduled(component: Component, command: Command) -> bool:
-    """Tell whether this shard keeps the result of a schedule: an own command, or any task."""
-    return isinstance(command, Task) or _is_routed_here(component, command)
+def keep_scheduled(
+    component: Component,
+    returned: Sequence[FollowUp],
+    call_again: Callable[[], Sequence[FollowUp]],
+) -> Sequence[FollowUp]:
+    """Return the own commands among the results of a schedule, and all tasks."""
+    if not component.settings.shard_keys:
+        return returned
+    commands = [each.command for each in returned]
+    require_same_aggregates(component, commands, lambda: [each.command for each in call_again()])
+    return [
+        each
+        for each in returned
+        if isinstance(each.command, Task) or _is_routed_here(component, each.command)
+    ]
 
 
 def keeps_translated(component: Component, command: Command) -> bool:
     """Tell whether this shard keeps the result of a subscription. Only one keeps a task."""
+    if not component.settings.shard_keys:
+        return True
     if isinstance(command, Task):
         return routing_key(command.command_id) in _own_keys(component)
     return _is_routed_here(component, command)
 
 
 def require_same_aggregates(
-    component: Component, first: Sequence[Command], second: Sequence[Command | None]
+    component: Component, first: Sequence[Command], call_again: Callable[[], list[Command | None]]
 ) -> None:
     """Check that two calls of a function that every shard runs have chosen the same aggregates.
 
     Raises:
         WrongShard: They differ, so a command could be kept by several shards, or by none.
     """
-    ids = [set(map(component.aggregate_id, commands)) for commands in (first, second)]
+    if not component.settings.shard_keys:
+        return
+    ids = [set(map(component.aggregate_id, commands)) for commands in (first, call_again())]
     if ids[0] != ids[1]:
         raise WrongShard(
             "The function names another aggregate each time that it is called, so the shards"

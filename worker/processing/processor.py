@@ -41,7 +41,7 @@ from worker.processing.decoding import (
     NotDecoded,
 )
 from worker.processing.log_lines import command_log_line
-from worker.processing.ownership import describe_foreign_reference
+from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recovery import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.settlement import Observer, Settlement
@@ -442,14 +442,13 @@ class Processor:
         )
 
     def _context(self, now: datetime) -> BatchContext:
-        find_foreign_aggregate = partial(describe_foreign_reference, self._component)
         return BatchContext(
             now,
             self._settings.max_attempts,
             self._settings.keeps_order,
             self._component.why_not_allowed,
             self._component.codec.internal_command_types,
-            find_foreign_aggregate if self._settings.shard_keys else None,
+            foreign_reference_finder(self._component),
         )
 
     def _until_deadline(self, batch: MessageBatch) -> Iterator[DecodedMessage]:

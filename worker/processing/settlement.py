@@ -34,7 +34,7 @@ from persistence.waiting.kinds import (
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.component import Component
-from worker.definition.schedule import Schedule, find_schedule_of_run
+from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import (
     attempts,
@@ -66,7 +66,7 @@ from worker.processing.follow_ups import (
     store_follow_ups,
 )
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
-from worker.processing.recorder import Recorder
+from worker.processing.recorder import EncodedEvents, Recorder
 from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
@@ -76,10 +76,6 @@ from worker.runtime.standard_logging import running_command
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000
-
-
-class _NothingChanged(Exception):
-    """Undoes the side effects of a handler that has returned `unchanged()`, as a rejection does."""
 
 
 class Observer(Protocol):
@@ -212,47 +208,37 @@ class Settlement:
     ) -> tuple[OutgoingMessage, Details]:
         """Apply a command, add its events and follow-ups to the batch, and return its outcome.
 
-        A command that raises leaves nothing behind.
+        A command that raises leaves nothing behind, and one that returns `unchanged()` leaves only
+        its follow-ups.
         """
         if expected_version is not None:
-            version = self._dispatcher.version(command)
-            if version != expected_version:
-                raise VersionConflict(f"The version is {version}, not {expected_version}.")
+            self._require_version(command, expected_version)
         unit = self._unit
         message = item.message
         follow_ups: Sequence[EncodedFollowUp] = ()
-        further_events: Sequence[OutgoingMessage] = ()
         private_events: Sequence[OutgoingMessage] = ()
-        encoded = None
-        try:
-            # The command is undone if anything in the block raises.
-            with unit.command(partial(self._context_of, item)), self._guard:
-                # The project's handler runs here. Its first published event is the outcome.
-                returned = self._dispatcher.handle(command)
-                version = self._dispatcher.version(command)
-                events = unit.saved_events()
-                if self._settings.shard_keys:
-                    ownership.require_own_changes(self._component, events)
-                by_reaction = self._react(events) if self._reactions else None
-                if unit.follow_ups or by_reaction:
-                    follow_ups = self._encode_follow_ups(
-                        unit.follow_ups, command, message, by_reaction
-                    )
-                if type(returned[0]) is CommandAccepted:
-                    _require_nothing_saved(events)
-                    raise _NothingChanged
-                if self._private_kinds and self._has_private(events):
-                    events, private_events = self._set_private_events_aside(events, message)
-                    returned = _with_outcome_first(returned, events, command, message)
-                if type(returned[0]) is not CommandAccepted:
-                    encoded = self._recorder.encode_events(events, returned[0], message, version)
-        except _NothingChanged:
+        # The command is undone if anything in the block raises.
+        with unit.command(partial(self._context_of, item)), self._guard:
+            # The project's handler runs here. Its first published event is the outcome.
+            returned = self._dispatcher.handle(command)
             version = self._dispatcher.version(command)
-        if encoded is None:
-            outcome = self._recorder.record_acceptance(command, message, version)
-        else:
-            outcome = encoded.outcome
-            further_events = self._recorder.record_events(encoded)
+            events = unit.saved_events()
+            ownership.require_own_changes(self._component, events)
+            if unit.follow_ups or self._reactions:
+                follow_ups = self._collect_follow_ups(command, message, events)
+            is_unchanged = type(returned[0]) is CommandAccepted
+            if is_unchanged:
+                _require_nothing_saved(events)
+                unit.discard_command()
+            elif self._private_kinds and self._has_private(events):
+                events, private_events = self._set_private_events_aside(events, message)
+                returned = _with_outcome_first(returned, events, command, message)
+            encoded = None
+            if type(returned[0]) is not CommandAccepted:
+                encoded = self._recorder.encode_events(events, returned[0], message, version)
+        if is_unchanged:
+            version = self._dispatcher.version(command)
+        outcome, further_events = self._record_outcome(command, message, encoded, version)
         details = NO_DETAILS
         if follow_ups or further_events or private_events:
             subject = subject_of_command(self._component, command)
@@ -261,6 +247,35 @@ class Settlement:
         if self._observer:
             self._observer.applied(returned)
         return outcome, details
+
+    def _require_version(self, command: Command, expected_version: int) -> None:
+        version = self._dispatcher.version(command)
+        if version != expected_version:
+            raise VersionConflict(f"The version is {version}, not {expected_version}.")
+
+    def _collect_follow_ups(
+        self, command: Command, message: ReceivedMessage, events: Sequence[SavedEvent]
+    ) -> Sequence[EncodedFollowUp]:
+        """Call the reactions to a command's events, and encode their results and its follow-ups."""
+        by_reaction = {}
+        for reaction in self._reactions:
+            if follow_ups := reaction.follow_ups(events):
+                by_reaction[reaction.name] = follow_ups
+        if not (self._unit.follow_ups or by_reaction):
+            return ()
+        return self._encode_follow_ups(self._unit.follow_ups, command, message, by_reaction)
+
+    def _record_outcome(
+        self,
+        command: Command,
+        message: ReceivedMessage,
+        encoded: EncodedEvents | None,
+        version: int | None,
+    ) -> tuple[OutgoingMessage, Sequence[OutgoingMessage]]:
+        """Publish the events, or else `CommandAccepted`. Return the outcome and the others."""
+        if encoded is None:
+            return self._recorder.record_acceptance(command, message, version), ()
+        return encoded.outcome, self._recorder.record_events(encoded)
 
     def _has_private(self, events: Sequence[SavedEvent]) -> bool:
         return any(saved.aggregate_type in self._private_kinds for saved in events)
@@ -285,15 +300,6 @@ class Settlement:
     def _current_attempt(self, item: DecodedMessage) -> CommandAttempt:
         return attempts.current_attempt(item.message, self._unit.inbox.get(item.command_id))
 
-    def _react(self, events: Sequence[SavedEvent]) -> dict[str, list[FollowUp]]:
-        """Call the reactions to a command's events; return their results, by their names."""
-        by_reaction = {}
-        for reaction in self._reactions:
-            follow_ups = reaction.follow_ups(events)
-            if follow_ups:
-                by_reaction[reaction.name] = follow_ups
-        return by_reaction
-
     def _run_schedule(
         self, run: RunSchedule, message: ReceivedMessage
     ) -> tuple[OutgoingMessage, Details]:
@@ -308,26 +314,14 @@ class Settlement:
             )
         else:
             with self._guard:
-                returned = schedule.follow_ups(run.planned_at)
-                kept = self._own_results(schedule, run, returned)
+                call = partial(schedule.follow_ups, run.planned_at)
+                returned = call()
+                kept = ownership.keep_scheduled(self._component, returned, call_again=call)
                 follow_ups = self._encode_follow_ups(kept, run, message)
             self.left_to_other_shards[schedule.name] += len(returned) - len(kept)
         follow_up_ids = store_follow_ups(self._unit, self._component, follow_ups, subject=None)
         outcome = self._recorder.record_acceptance(run, message, version=None)
         return outcome, Details(follow_up_ids=follow_up_ids)
-
-    def _own_results(
-        self, schedule: Schedule, run: RunSchedule, returned: Sequence[FollowUp]
-    ) -> Sequence[FollowUp]:
-        """Leave out the commands that other shards keep. Each of them runs the schedule, too."""
-        if not self._settings.shard_keys:
-            return returned
-        commands = [result.command for result in returned]
-        repeated = [result.command for result in schedule.follow_ups(run.planned_at)]
-        ownership.require_same_aggregates(self._component, commands, repeated)
-        return [
-            each for each in returned if ownership.keeps_scheduled(self._component, each.command)
-        ]
 
     def _encode_follow_ups(
         self,

@@ -66,8 +66,7 @@ class EventTranslator:
         settings = component.settings
         self._max_bytes = settings.max_message_bytes
         self._component = component
-        self._is_shard = bool(settings.shard_keys)
-        self._own_event_types = frozenset(component.codec.event_types())
+        self._types_of_other_shards = ownership.event_types_of_other_shards(component)
         self._encoder = FollowUpEncoder(component)
         exchanges = {each.exchange for each in subscriptions}
         self._matchers = {exchange: Matcher(subscriptions, exchange) for exchange in exchanges}
@@ -122,8 +121,7 @@ class EventTranslator:
         settings = self._component.settings
         if exchange != settings.event_exchange:
             return False
-        # A shard does not know the names of the others.
-        if settings.shard_keys and published_type(event) in self._own_event_types:
+        if published_type(event) in self._types_of_other_shards:
             return True
         return event.app_id == settings.component_name
 
@@ -132,7 +130,7 @@ class EventTranslator:
             return EventFate.FAILED
         if item.command is None:
             return EventFate.SKIPPED
-        if self._is_shard and not ownership.keeps_translated(self._component, item.command):
+        if not ownership.keeps_translated(self._component, item.command):
             return EventFate.OTHER_SHARD
         return EventFate.TRANSLATED
 
@@ -147,9 +145,11 @@ class EventTranslator:
             command = subscription.function(event)
             if command is None:
                 return _ignored_event(message)
-            if self._is_shard:
-                repeated = subscription.function(self._read(message, subscription))
-                ownership.require_same_aggregates(self._component, [command], [repeated])
+            ownership.require_same_aggregates(
+                self._component,
+                [command],
+                call_again=lambda: [subscription.function(self._read(message, subscription))],
+            )
             return self._encode_command(command, command_id, message)
         except Undecodable as fault:
             fault.__cause__ = fault.__context__ = fault.__traceback__ = None  # frees the message
