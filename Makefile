@@ -101,6 +101,7 @@ lint: setup ## formatting, lint, types, who may import whom and use which table 
 	@$(PYTHON) .venv/bin/lint-imports --no-logo
 	@$(PYTHON) -m tools.table_owners
 	@$(PYTHON) -m tools.header_owner
+	@! grep -rnE --include='*.html' '^.{141}' worker # no line of a template is longer
 	@env -u COMPONENT_NAME -u COMMAND_QUEUE -u EVENT_EXCHANGE $(PYTHON) -m worker catalog check
 	@$(MKDOCS) build --strict # --quiet would silence the warnings that it counts, too
 

@@ -246,6 +246,8 @@ claimed_attempt_number: Callable[[Mapping[str, Any]], object] = methodcaller("ge
 
 
 class _Changes(TypedDict, total=False):
+    """The arguments of `encode_headers`. One that is stored in a single header has its name."""
+
     origin: Origin
     attempt: CommandAttempt
     attempt_number: Annotated[int, _ATTEMPT]
@@ -318,8 +320,7 @@ def without_failures(headers: Mapping[str, Any]) -> dict[str, Any]:
 def role_in_search(name: str) -> HeaderRole | None:
     """Return how `forget` treats one of these headers; None for any other header."""
     roles = {_ROUTING_KEY: HeaderRole.NAME, _CAUSE: HeaderRole.ID, _SCHEDULE: HeaderRole.SCHEDULE}
-    is_own = is_retry_header(name) and "\n" not in name
-    return roles.get(name, HeaderRole.OWN) if is_own else None
+    return roles.get(name, HeaderRole.OWN) if is_retry_header(name) else None
 
 
 # The same in SQL

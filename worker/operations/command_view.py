@@ -177,7 +177,7 @@ class CommandView:
     @property
     def last_error(self) -> str | None:
         error = self.error or self.other_error
-        return error and mask_secrets(error)
+        return error and mask_secrets(str(error))  # An edited export may have any value.
 
     def notes(self, within: Subject | None = None) -> Iterator[Note]:
         """Yield the details for a timeline, which may be that of the aggregate `within`."""

@@ -25,7 +25,6 @@ from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import HistoryRow
 from persistence.inbox.results import FAILED, REJECTED
 from persistence.stored_messages import OutgoingMessage
-from persistence.waiting.encoding import EARLIER_ERROR_HEADER, decode_attempt
 from persistence.waiting.kinds import FromSchedule
 from persistence.waiting.reader import WaitingCommandView
 from worker.amqp.wire import message_from_stored_command, select_correlation_headers
@@ -87,7 +86,7 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
         exchange=event_origin["exchange"],
         routing_key=event_origin["routing_key"],
     )
-    attempt = decode_attempt(message.headers, row.attempt)
+    attempt = message.retry_headers.attempt(row.attempt)
     number = attempt.counted_attempts
     # A task is limited by a period, and not by a number of attempts.
     of_maximum = f"{number} of {max(number, settings.max_attempts)}"
@@ -105,7 +104,7 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
         headers=select_correlation_headers(message.headers, settings.correlation_headers),
         failed_at=_parse_times(attempt.history),
         error=row.error,
-        other_error=message.headers.get(EARLIER_ERROR_HEADER),
+        other_error=message.retry_headers.earlier_error,
         wait=row,
         next_attempt=str(row.attempt) if row.is_task else of_maximum,
         is_internal=message.is_internal,
