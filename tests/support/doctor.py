@@ -17,7 +17,8 @@ from tools.servers import install_programs, server_folder
 from worker.amqp.broker import Broker
 from worker.amqp.topology import declare
 from worker.console.pages import status
-from worker.operations import doctor
+from worker.definition import advice, async_clients, code_warnings
+from worker.operations import doctor, verification
 from worker.operations.doctor import examine
 from worker.operations.doctor.findings import CheckFinding
 from worker.settings import Settings
@@ -37,9 +38,10 @@ def codes_in(path: Path) -> set[str]:
 
 
 DOCTOR_FOLDER = Path(doctor.__file__).parent
-CODES = {
-    code for path in (*DOCTOR_FOLDER.glob("*.py"), Path(status.__file__)) for code in codes_in(path)
-}
+_OTHER_FILES = [
+    Path(module.__file__) for module in (advice, async_clients, code_warnings, status, verification)
+]
+CODES = {code for path in (*DOCTOR_FOLDER.glob("*.py"), *_OTHER_FILES) for code in codes_in(path)}
 
 
 class ManagedBroker:

@@ -8,8 +8,12 @@ T = TypeVar("T")
 
 
 class Advice(NamedTuple):
-    """A problem in a project's code, and what to write instead. Both are whole sentences."""
+    """A problem in a project's code, and what to write instead. Both are whole sentences.
 
+    `code` is the stable name of the problem in the doctor's findings.
+    """
+
+    code: str
     problem: str
     remedy: str
 
@@ -26,6 +30,7 @@ def never_raising(check: Callable[[T], list[Advice]]) -> Callable[[T], list[Advi
             return check(subject)
         except Exception as error:  # It inspects a project's objects, which can be anything.
             problem = f"A check of your code was skipped. {check.__name__} has raised {error!r}."
-            return [Advice(problem, "Report this as a bug. The component is not affected.")]
+            remedy = "Report this as a bug. The component is not affected."
+            return [Advice("check-skipped", problem, remedy)]
 
     return guarded

@@ -51,7 +51,7 @@ def _advise(handler: type[Any], place: str, client_class: type[Any]) -> Advice:
         " effect."
     )
     remedy = _LIMITER_ADVICE if _is_limiter(client_class) else _remedy(client_class.__name__)
-    return Advice(problem, remedy)
+    return Advice("shared-client", problem, remedy)
 
 
 def _remedy(class_name: str) -> str:

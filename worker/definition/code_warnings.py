@@ -68,4 +68,4 @@ def _advise(limit: IgnoredLimit, addition: str = "") -> Advice:
             " and remove it here."
         )
     problem = f"{limit.place} has a limit that is not enforced: {limit.written}."
-    return Advice(problem, " ".join(remedies))
+    return Advice("limit-not-enforced", problem, " ".join(remedies))

@@ -74,6 +74,7 @@ class StoredAggregateWarning(NamedTuple):
     sentence: str
     remedy: str
     headline: str = "Stored aggregates do not match their class."
+    code: str = "aggregates-mismatch"
 
 
 def spot_check_stored_aggregates(
@@ -115,7 +116,8 @@ def _build_stored_aggregate_warning(
             f"{example.place} has a routing key of another shard {scope}.",
             f"No command reaches them. Run `{cli_program_name()} verify`, and see"
             " docs/how-to/shards.md.",
-            "Stored aggregates belong to another shard.",
+            headline="Stored aggregates belong to another shard.",
+            code="foreign-aggregates",
         )
     if isinstance(example, WrongType):
         rows = "" if example.aggregate_id is None else f" That is so {scope}."

@@ -266,9 +266,8 @@ def check_stored_aggregates_can_load(component: Component, database: Database) -
     shard_keys = component.settings.shard_keys
     warnings = spot_check_stored_aggregates(component.aggregates, database, shard_keys)
     for warning in warnings:
-        code = "foreign-aggregates" if "shard" in warning.headline else "aggregates-mismatch"
         yield DATABASE_CHECK_SUBJECT.warning(
-            code, f"{warning.headline} {warning.sentence}", warning.remedy
+            warning.code, f"{warning.headline} {warning.sentence}", warning.remedy
         )
     if not warnings:
         yield DATABASE_CHECK_SUBJECT.ok(

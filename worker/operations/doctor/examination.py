@@ -18,8 +18,7 @@ from worker.amqp.declarations import queue_and_exchange_declarations, subscripti
 from worker.amqp.management import ManagementClient
 from worker.component import Component
 from worker.composition import compose, import_definition
-from worker.definition.code_warnings import ignored_limit_warnings
-from worker.definition.task_handler import shared_client_warnings
+from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
 from worker.operations.doctor import database
 from worker.operations.doctor.broker import (
@@ -292,13 +291,8 @@ def examine_settings(settings: Settings) -> FindingIterator:
             "settings-valid",
             f"The settings are valid. Aggregates of {settings.component_name}: {names}.",
         )
-        for advice in ignored_limit_warnings(component.definition):
-            yield SETTINGS_CHECK_SUBJECT.warning(
-                "limit-not-enforced", advice.problem, advice.remedy
-            )
-        for handler in component.definition.task_handlers:
-            for advice in shared_client_warnings(handler):
-                yield SETTINGS_CHECK_SUBJECT.warning("shared-client", advice.problem, advice.remedy)
+        for advice in code_warnings(component.definition):
+            yield SETTINGS_CHECK_SUBJECT.warning(advice.code, advice.problem, advice.remedy)
     if settings.prefetch_count < settings.batch_size:
         sentence = (
             "PREFETCH_COUNT limits the size of batches."

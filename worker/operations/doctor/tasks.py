@@ -15,6 +15,7 @@ from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.task_rates import Pace, is_rate_exhausted
 from persistence.waiting.task_status import TaskTypeStatus
 from worker.component import Component
+from worker.definition.give_up import is_give_up_type
 from worker.definition.task_handler import TaskHandlerClass, pace_of, rate_limit_of
 from worker.operations.doctor.findings import (
     BACKLOG_CHECK_SUBJECT,
@@ -293,12 +294,17 @@ def _explain_failing_tasks(
 def _advise_on_failing_tasks(tasks: TaskTypeStatus, handler: TaskHandlerClass | None) -> str:
     if tasks.paused_at:
         return "Repair the cause, and then resume the type. Paused time does not count."
+    retry = (
+        f"After the repair, `{_command_for_failed('now', tasks.type)}` retries them at once."
+        " That is a burst of calls: run it only if the called system takes them."
+    )
+    if is_give_up_type(tasks.type):  # Neither a pause nor a rate limit applies to it.
+        return f"Read the error of the method under `@on_give_up`. {retry}"
     pause = f"{cli_program_name()} pause {shlex.quote(tasks.type)}"
     return (
         f"Read the error. If the called system gets too many calls, {_deploy_limit(handler)}. If it"
         f" is down, or a deployment has broken the task, `{pause}` stops the calls, so that no task"
-        f" is given up. After the repair, `{_command_for_failed('now', tasks.type)}` retries them"
-        " at once. That is a burst of calls: run it only if the called system takes them."
+        f" is given up. {retry}"
     )
 
 

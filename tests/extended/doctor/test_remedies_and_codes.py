@@ -1,0 +1,36 @@
+"""The code and the remedy of a finding fit the thing that it is about."""
+
+from dataclasses import replace
+
+import pytest
+
+from persistence.aggregates.verification import ForeignAggregate
+from persistence.operations.status import read_work_status
+from persistence.waiting.task_status import TaskTypeStatus
+from tests.support.component import settings
+from tests.support.doctor import with_code
+from worker.composition import compose
+from worker.operations import verification
+from worker.operations.doctor import database
+from worker.operations.doctor.tasks import check_tasks
+
+
+def test_the_code_of_foreign_aggregates_does_not_depend_on_the_headline(sqlite, monkeypatch):
+    problem = ForeignAggregate("entities", "7")
+    warning = verification._build_stored_aggregate_warning(problem, 1, 1)
+    reworded = warning._replace(headline="Stored aggregates belong elsewhere.")
+    monkeypatch.setattr(database, "spot_check_stored_aggregates", lambda *_: [reworded])
+    (finding,) = database.check_stored_aggregates_can_load(compose(settings()), sqlite)
+    assert finding.code == "foreign-aggregates"
+
+
+@pytest.mark.parametrize(
+    ("task_type", "can_be_slowed"), [("task.Charge", True), ("task.Charge:give-up", False)]
+)
+def test_no_pause_or_rate_limit_is_advised_for_give_up_tasks(sqlite, task_type, can_be_slowed):
+    tasks = TaskTypeStatus(task_type, failing=1)
+    work = replace(read_work_status(sqlite, "tests"), tasks=[tasks])
+    (finding,) = with_code(check_tasks(work, {}), "tasks-failing")
+    assert (f"pause {task_type}`" in finding.remedy) is can_be_slowed
+    assert ("rate_limit" in finding.remedy) is can_be_slowed
+    assert f"waiting now --all --failed --type {task_type}`" in finding.remedy
