@@ -2,7 +2,7 @@
 
 import pytest
 
-from worker.operations.doctor.findings import build_warning_with_error
+from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT
 
 PLACE = " (at shop/order.py:12 in pay)"
 
@@ -20,14 +20,7 @@ PLACE = " (at shop/order.py:12 in pay)"
     ],
 )
 def test_the_quoted_error(error, quoted):
-    finding = build_warning_with_error(
-        "commands-failing",
-        summary="Failed.",
-        error_label="Error",
-        error=error,
-        remedy="",
-        page="",
-        affected_commands=1,
-    )
+    warning = BACKLOG_CHECK_SUBJECT.warning("commands-failing", "Failed.", "")
+    finding = warning.with_error("Error", error)
     assert finding.facts == f"Error: {quoted}."
     assert finding.redacted().sentence == "Failed."

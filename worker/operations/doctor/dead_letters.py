@@ -4,12 +4,7 @@ from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.operations.status import WorkStatus
-from worker.operations.doctor.findings import (
-    BACKLOG_CHECK_SUBJECT,
-    CheckFinding,
-    FindingIterator,
-    build_warning_with_error,
-)
+from worker.operations.doctor.findings import BACKLOG_CHECK_SUBJECT, CheckFinding, FindingIterator
 from worker.runtime.units import format_count_with_noun, format_duration
 
 
@@ -57,15 +52,13 @@ def build_dead_letter_group_warning(group: DeadLetterGroup, work: WorkStatus) ->
     if group.on_hold:
         sentences.append(f"The cause is {group.hold}. Owner: {group.owner or 'none'}.")
     hold_command = f"{cli_program_name()} dead group {group.id} --hold 8h"
-    return build_warning_with_error(
+    return BACKLOG_CHECK_SUBJECT.warning(
         "dead-letter-cause",
-        summary=" ".join(sentences),
-        error_label="Reason",
-        error=group.reason,
-        remedy=f"{_describe_repair(group)} To silence this warning, run `{hold_command}`.",
+        " ".join(sentences),
+        f"{_describe_repair(group)} To silence this warning, run `{hold_command}`.",
         page=f"/groups/{group.id}",
         affected_commands=work.new_letters.get(group.id, 0),
-    )
+    ).with_error("Reason", group.reason)
 
 
 def _describe_repair(group: DeadLetterGroup) -> str:

@@ -32,10 +32,10 @@ class CheckFinding(NamedTuple):
         sentence: The description for the operator: a short headline, then the facts in further
             sentences.
         remedy: What the operator should do.
-        redacted_sentence: The sentence without text from message bodies. Empty if the sentence
-            contains no such text.
         page: The path of the console page that shows the details.
         affected_commands: The number of commands that the problem affects now. Used for sorting.
+        redacted_sentence: The sentence without text from message bodies. Empty if the sentence
+            contains no such text.
     """
 
     code: str
@@ -43,9 +43,9 @@ class CheckFinding(NamedTuple):
     state: str
     sentence: str
     remedy: str = ""
-    redacted_sentence: str = ""
     page: str = ""
     affected_commands: int = 0
+    redacted_sentence: str = ""
 
     @property
     def headline(self) -> str:
@@ -77,6 +77,16 @@ class CheckFinding(NamedTuple):
             "facts": self.facts,
         }
 
+    def with_error(self, label: str, error: str | None) -> "CheckFinding":
+        """Return a copy whose description ends with an error, except when it is redacted.
+
+        The error may contain text from message bodies. The description and the remedy must not.
+        """
+        if not error:
+            return self
+        sentence = f"{self.sentence} {label}: {error_on_one_line(error)}."
+        return self._replace(sentence=sentence, redacted_sentence=self.sentence)
+
     def redacted(self) -> "CheckFinding":
         """Return a copy of this check result whose description quotes no message bodies."""
         return self._replace(sentence=self.redacted_sentence or self.sentence)
@@ -93,34 +103,16 @@ class CheckSubject(str):
         return CheckFinding(code, self, FINDING_OK, sentence)
 
     def warning(
-        self,
-        code: str,
-        sentence: str,
-        remedy: str,
-        *,
-        redacted_sentence: str = "",
-        page: str = "",
-        affected_commands: int = 0,
+        self, code: str, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
     ) -> CheckFinding:
         """Create a check result with the state `warning`, for a problem that is not critical."""
-        return CheckFinding(
-            code,
-            self,
-            FINDING_WARNING,
-            sentence,
-            remedy,
-            redacted_sentence,
-            page,
-            affected_commands,
-        )
+        return CheckFinding(code, self, FINDING_WARNING, sentence, remedy, page, affected_commands)
 
     def wrong(
         self, code: str, sentence: str, remedy: str, *, page: str = "", affected_commands: int = 0
     ) -> CheckFinding:
         """Create a check result with the state `wrong`, for a problem that must be fixed."""
-        return CheckFinding(
-            code, self, FINDING_WRONG, sentence, remedy, "", page, affected_commands
-        )
+        return CheckFinding(code, self, FINDING_WRONG, sentence, remedy, page, affected_commands)
 
     def unknown(self, code: str, sentence: str, remedy: str) -> CheckFinding:
         """Create a check result with the state `unknown`, for a check that could not run."""
@@ -141,22 +133,3 @@ CHECK_SUBJECTS_IN_REPORT_ORDER = (
     PROCESSES_CHECK_SUBJECT,
     BACKLOG_CHECK_SUBJECT,
 )
-
-
-def build_warning_with_error(
-    code: str,
-    *,
-    summary: str,
-    error_label: str,
-    error: str | None,
-    remedy: str,
-    page: str,
-    affected_commands: int,
-) -> CheckFinding:
-    """Create a warning that ends with an error, and whose redacted text is only the summary.
-
-    The error may contain text from message bodies. The summary and the remedy must not.
-    """
-    sentence = f"{summary} {error_label}: {error_on_one_line(error)}." if error else summary
-    warning = BACKLOG_CHECK_SUBJECT.warning(code, sentence, remedy, redacted_sentence=summary)
-    return warning._replace(page=page, affected_commands=affected_commands)

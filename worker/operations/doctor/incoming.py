@@ -79,11 +79,11 @@ def report_misaddressed_commands(
             f" {format_duration(command.age)}. No process has run under its name in the last day"
         )
         # A warning, because the rows may be those of another component that is stopped.
-        yield BACKLOG_CHECK_SUBJECT.warning(
+        warning = BACKLOG_CHECK_SUBJECT.warning(
             "incoming-misaddressed",
             f"{summary}: {command.component!r}.",
             "If that is another component, start it. If the commands are meant for this one, and"
             " should still be applied, correct the sender's COMPONENT_NAME, and then run"
             f" `{build_readdressing(database, component_name, command.row_id, known_names)}`.",
-            redacted_sentence=f"{summary}.",
         )
+        yield warning._replace(redacted_sentence=f"{summary}.")

@@ -23,7 +23,6 @@ from worker.operations.doctor.findings import (
     PROCESSES_CHECK_SUBJECT,
     CheckFinding,
     FindingIterator,
-    build_warning_with_error,
 )
 from worker.operations.doctor.processes import describe_process_problem
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
@@ -279,16 +278,14 @@ def _explain_failing_tasks(
             period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
             gives_up_at = (tasks.failing_since + period).astimezone(UTC)
             summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
-    return build_warning_with_error(
+    return BACKLOG_CHECK_SUBJECT.warning(
         "tasks-failing",
-        summary=f"{summary} {_describe_rates(recent_attempts(work.processes, [tasks.type]))}",
-        error_label="Most frequent error",
-        error=tasks.error,
-        remedy=f"{_advise_on_failing_tasks(tasks, handler)} A task that still fails when its"
+        f"{summary} {_describe_rates(recent_attempts(work.processes, [tasks.type]))}",
+        f"{_advise_on_failing_tasks(tasks, handler)} A task that still fails when its"
         " retries end becomes a dead letter.",
         page=f"{_page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
-    )
+    ).with_error("Most frequent error", tasks.error)
 
 
 def _advise_on_failing_tasks(tasks: TaskTypeStatus, handler: TaskHandlerClass | None) -> str:

@@ -15,7 +15,6 @@ from worker.operations.doctor.findings import (
     MAX_DELAY_SECONDS,
     CheckFinding,
     FindingIterator,
-    build_warning_with_error,
 )
 from worker.operations.doctor.incoming import check_incoming_commands, report_misaddressed_commands
 from worker.operations.doctor.processes import (
@@ -149,14 +148,12 @@ def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> Check
     summary = describe_failing_commands(
         work.failing_by_type, work.blocked, work.releases, work.failing_since
     )
-    return build_warning_with_error(
+    return BACKLOG_CHECK_SUBJECT.warning(
         "commands-failing",
-        summary=f"{summary} New in the last minute: {work.newly_failing:,}.",
-        error_label="Most frequent error",
-        error=work.failure,
-        remedy=f"Fix the cause: a command becomes a dead letter after {max_attempts:,} attempts."
+        f"{summary} New in the last minute: {work.newly_failing:,}.",
+        f"Fix the cause: a command becomes a dead letter after {max_attempts:,} attempts."
         " If the failures began with a deployment, roll it back."
         f" `{cli_program_name()} waiting groups --failed` lists all errors.",
         page="/waiting?failed=1",
         affected_commands=work.failing + work.blocked,
-    )
+    ).with_error("Most frequent error", work.failure)
