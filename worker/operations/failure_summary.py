@@ -1,12 +1,15 @@
-"""Describe failing commands in the same words for `doctor`, the overview and the handover."""
+"""Describe failing commands and tasks alike for `doctor`, the overview and the handover."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from datetime import UTC, datetime
+from urllib.parse import urlencode
 
 from persistence.config.masking import mask_secrets
+from persistence.operations.status import WorkStatus
 from persistence.processes.releases import RunningRelease, has_unknown_version
-from worker.runtime.units import format_count_with_noun, format_duration
+from persistence.waiting.task_status import TaskTypeStatus
+from worker.runtime.units import format_count_with_noun, format_duration, format_utc_time
 
 MAX_NAMED_TYPES = 3
 # Failures that begin within this time after a start of the consumers are related to that start.
@@ -27,31 +30,37 @@ def error_on_one_line(error: str) -> str:
     return " ".join(_LINE_BREAK.sub(" ", mask_secrets(error)).split()).rstrip(".")
 
 
-def describe_failing_commands(
-    count_by_type: Mapping[str, int],
-    blocked: int,
-    releases: Sequence[RunningRelease],
-    failing_since: datetime | None,
-) -> str:
+def describe_failing_commands(work: WorkStatus) -> str:
     """Return a headline, and sentences with the types, the blocked commands and the releases.
 
     The text quotes no error, so every user may see it.
     """
-    total = sum(count_by_type.values())
+    total = sum(work.failing_by_type.values())
     sentences = [
         f"{format_count_with_noun(total, 'command')} failed and will be retried.",
-        _describe_types(count_by_type),
+        _describe_types(work.failing_by_type),
     ]
-    if blocked:
+    if blocked := work.blocked:
         verb = "is" if blocked == 1 else "are"
         sentences.append(
             f"{format_count_with_noun(blocked, 'more command')} {verb} blocked behind"
             f" {'it' if total == 1 else 'them'} ({total + blocked:,} in total)."
         )
-    sentences += map(_describe_release, releases)
-    if releases:
-        sentences.append(_describe_start(releases[0].started_at, failing_since))
+    sentences += map(_describe_release, work.releases)
+    if work.releases:
+        sentences.append(_describe_start(work.releases[0].started_at, work.failing_since))
     return " ".join(sentences)
+
+
+def describe_failing_tasks(tasks: TaskTypeStatus) -> str:
+    """Return a headline, and a sentence with the type. The text quotes no error."""
+    counted = format_count_with_noun(tasks.failing, "task")
+    return f"{counted} failed and will be retried. Type: {tasks.type}."
+
+
+def page_of_type(task_type: str) -> str:
+    """Return the path of the console page that lists the tasks of one type."""
+    return f"/waiting?{urlencode({'type': task_type})}"
 
 
 def _describe_types(count_by_type: Mapping[str, int]) -> str:
@@ -76,11 +85,10 @@ def _describe_release(release: RunningRelease) -> str:
 
 def _describe_start(started_at: datetime, failing_since: datetime | None) -> str:
     """Return a sentence on when the consumers started, and whether the failures began then."""
-    start = f"The consumers were started at {started_at.astimezone(UTC):%Y-%m-%d %H:%M:%S} UTC"
+    start = f"The consumers were started at {format_utc_time(started_at)} UTC"
     if failing_since is None:
         return f"{start}."
     delay_seconds = (failing_since - started_at).total_seconds()
     if 0 <= delay_seconds <= MAX_SECONDS_FROM_START_TO_FAILURE:
         return f"{start}, and these failures began {format_duration(delay_seconds)} later."
-    first_time = f"{failing_since.astimezone(UTC):%Y-%m-%d %H:%M:%S} UTC"
-    return f"{start}. The oldest failing command dates from {first_time}."
+    return f"{start}. The oldest failing command dates from {format_utc_time(failing_since)} UTC."

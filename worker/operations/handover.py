@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
-from typing import NamedTuple
-from urllib.parse import urlencode
 
 from persistence.dead_letters.grouping import DeadLetterGroup, DeadLetterGroups
 from persistence.dead_letters.selection import DeadLetterSelection
@@ -16,8 +14,13 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import Reason
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule
-from worker.operations.failure_summary import describe_failing_commands, first_line_of_error
-from worker.operations.processes import list_process_incidents
+from worker.operations.failure_summary import (
+    describe_failing_commands,
+    describe_failing_tasks,
+    first_line_of_error,
+    page_of_type,
+)
+from worker.operations.processes import HandoverIncident, list_process_incidents
 from worker.operations.schedule_status import describe_next_run, read_schedule_status
 from worker.runtime.units import format_count_with_noun
 
@@ -26,24 +29,6 @@ MAX_HANDOVER_ROWS_PER_QUERY = 200  # the limit for dead-letter groups, and for a
 
 # These audit parameters contain no text from senders, so every user may see them.
 _AUDIT_PARAMETERS_IN_HANDOVER = ("group", "letters", "commands", "failed", "type", "queue")
-
-
-class HandoverIncident(NamedTuple):
-    """One incident in the on-call handover report, such as an outage or an operator's action.
-
-    Attributes:
-        at: When the incident began; for a schedule, the time of its next run.
-        kind: The category, such as `outage`, `new cause` or `action`.
-        what: A description in plain text. It quotes no message body and no error.
-        page: The path of the console page that has the details.
-        reason: The reason of a dead letter, or an error. It can contain text from senders.
-    """
-
-    at: datetime
-    kind: str
-    what: str
-    page: str
-    reason: str = ""
 
 
 def list_incidents(
@@ -55,8 +40,7 @@ def list_incidents(
     )
     work = read_work_status(database, component_name)
     locked_since = min((wait_list.since for wait_list in work.locked), default=None)
-    process_incidents = list_process_incidents(recent_processes, since, locked_since)
-    incidents = [HandoverIncident(*each) for each in process_incidents]
+    incidents = list_process_incidents(recent_processes, since, locked_since)
 
     groups = DeadLetterGroups(database, component_name)
     for recent in groups.largest(MAX_HANDOVER_ROWS_PER_QUERY, DeadLetterSelection(since=since)):
@@ -110,9 +94,7 @@ def _failing_command_incidents(
     yield HandoverIncident(
         at=min(first_attempts, default=work.at),
         kind="failing commands",
-        what=describe_failing_commands(
-            work.failing_by_type, work.blocked, work.releases, work.failing_since
-        ),
+        what=describe_failing_commands(work),
         page="/waiting?failed=1",
         reason=first_line_of_error(work.failure or ""),
     )
@@ -141,12 +123,11 @@ def _failing_task_incidents(work: WorkStatus) -> Iterator[HandoverIncident]:
     for tasks in work.tasks:
         if not tasks.failing:
             continue
-        counted = format_count_with_noun(tasks.failing, "task")
         yield HandoverIncident(
             at=tasks.failing_since or work.at,
             kind="failing tasks",
-            what=f"{counted} failed and will be retried. Type: {tasks.type}.",
-            page=f"/waiting?{urlencode({'type': tasks.type})}&failed=1",
+            what=describe_failing_tasks(tasks),
+            page=f"{page_of_type(tasks.type)}&failed=1",
             reason=first_line_of_error(tasks.error or ""),
         )
 

@@ -99,20 +99,22 @@ def is_stuck_in_its_command(process: ProcessStatus) -> bool:
     return bool(period and process.command and period.command_id == process.command)
 
 
-class ProcessIncident(NamedTuple):
-    """An outage, a lock, a hanging handler, or the start or end of a process.
+class HandoverIncident(NamedTuple):
+    """One incident in the on-call handover report, such as an outage or an operator's action.
 
     Attributes:
-        at: When the incident began.
-        kind: `outage`, `process` or `death`.
-        what: A description without text from senders.
+        at: When the incident began; for a schedule, the time of its next run.
+        kind: The category, such as `outage`, `new cause` or `action`.
+        what: A description in plain text. It quotes no message body and no error.
         page: The path of the console page that has the details.
+        reason: The reason of a dead letter, or an error. It can contain text from senders.
     """
 
     at: datetime
     kind: str
     what: str
     page: str = _PROCESSES_PAGE
+    reason: str = ""
 
 
 @dataclass(frozen=True)
@@ -144,7 +146,7 @@ class _Period:
 
 def list_process_incidents(
     processes: Sequence[ProcessStatus], since: datetime, locked_since: datetime | None = None
-) -> list[ProcessIncident]:
+) -> list[HandoverIncident]:
     """Return the incidents that the processes have reported since a time, in no special order.
 
     Args:
@@ -234,7 +236,7 @@ def _explains(cause: _Period, period: _Period) -> bool:
     return period.names <= cause.names and cause.contains(period)
 
 
-def _describe_period(period: _Period) -> ProcessIncident:
+def _describe_period(period: _Period) -> HandoverIncident:
     names = ", ".join(sorted(period.names))
     duration = format_duration((period.ended_at - period.began_at).total_seconds())
     # After a few seconds at a lock, a consumer goes on with other commands while the lock lasts.
@@ -242,23 +244,23 @@ def _describe_period(period: _Period) -> ProcessIncident:
         duration = f"at least {duration}"
     else:
         duration += f"; ended at {_format_time(period.ended_at)}"
-    return ProcessIncident(period.began_at, "outage", f"{names}: {period.label} for {duration}")
+    return HandoverIncident(period.began_at, "outage", f"{names}: {period.label} for {duration}")
 
 
-def _describe_lock(period: _Period, locked_since: datetime | None) -> ProcessIncident:
+def _describe_lock(period: _Period, locked_since: datetime | None) -> HandoverIncident:
     """Describe retries at a database lock. The consumer is not the cause, so it is not named."""
     duration = format_duration((period.ended_at - period.began_at).total_seconds())
     has_ended = locked_since is None or period.ended_at < locked_since - _TOLERANCE
     state = f"ended at {_format_time(period.ended_at)}" if has_ended else "still blocked"
     description = f"Commands had to wait for a lock for {duration}; {state}"
-    return ProcessIncident(period.began_at, "outage", description, "/waiting#locks")
+    return HandoverIncident(period.began_at, "outage", description, "/waiting#locks")
 
 
 def _format_time(time: datetime) -> str:
     return f"{time.astimezone(UTC):%H:%M:%S} UTC"
 
 
-def _describe_hang(command_id: UUID, hung: Sequence[ProcessStatus]) -> ProcessIncident:
+def _describe_hang(command_id: UUID, hung: Sequence[ProcessStatus]) -> HandoverIncident:
     """Describe all timeouts of one command's handler, given the processes that they ended."""
     periods = [each for process in hung for each in _periods_of(process)]
     starts = [period.began_at for period in periods if period.command_id == command_id]
@@ -273,18 +275,18 @@ def _describe_hang(command_id: UUID, hung: Sequence[ProcessStatus]) -> ProcessIn
     command_type = next((process.command_type for process in hung if process.command_type), None)
     if command_type:
         description += f". Type: {command_type}"
-    return ProcessIncident(began_at, "death", description, f"/command?id={command_id}")
+    return HandoverIncident(began_at, "death", description, f"/command?id={command_id}")
 
 
-def _describe_start_and_end(process: ProcessStatus) -> Iterator[ProcessIncident]:
+def _describe_start_and_end(process: ProcessStatus) -> Iterator[HandoverIncident]:
     """Yield the start of a process, and its end unless the entry of a hang covers it."""
     description = f"{process} started with {describe_release(process)}"
-    yield ProcessIncident(process.began_at, "process", description)
+    yield HandoverIncident(process.began_at, "process", description)
     if process.has_stopped:
-        yield ProcessIncident(process.seen_at, "process", f"{process} stopped")
+        yield HandoverIncident(process.seen_at, "process", f"{process} stopped")
     elif process.state is ProcessState.GONE and not process.hung_command:
         description = f"{process} exited abnormally"
         if not process.is_replaced:
             silence = format_duration(process.silent)
             description = f"{process} has not responded for {silence}: it is frozen or was killed"
-        yield ProcessIncident(process.seen_at, "death", description)
+        yield HandoverIncident(process.seen_at, "death", description)

@@ -3,7 +3,7 @@
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 from enum import StrEnum
 from itertools import islice
 from uuid import UUID
@@ -14,6 +14,7 @@ from persistence.engine.database import Database
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule, next_runs, past_runs
+from worker.runtime.units import format_utc_time
 
 # The last run is looked for among this many planned times. An outage skips some.
 MAX_SEARCHED_RUNS = 100
@@ -132,23 +133,20 @@ def _find_last_run(
 def describe_last_run(name: str, run: LastRun) -> str:
     """Return a sentence with the time and the result of a schedule's last run."""
     result = _TEXT_BY_STATE.get(run.state, f"was {run.state}")
-    return f"The last run of the schedule {name}, for {_format_time(run.planned_at)}, {result}."
+    planned_at = format_utc_time(run.planned_at)
+    return f"The last run of the schedule {name}, for {planned_at} UTC, {result}."
 
 
 def describe_next_run(schedule: ScheduleStatus) -> str:
     """Return a sentence with the time and the state of a schedule's next run."""
     sentence = (
         f"The next run of the schedule {schedule.name} ({schedule.cron}, {schedule.zone})"
-        f" is planned for {_format_time(schedule.planned_at)}"
+        f" is planned for {format_utc_time(schedule.planned_at)} UTC"
     )
     if schedule.state is RunState.NOT_STORED:
         sentence += "; no consumer has stored it yet"
     elif schedule.state is RunState.ENDED:
         sentence += "; it was cancelled, or has run early"
     elif schedule.due_at and schedule.due_at != schedule.planned_at:
-        sentence += f"; it was moved to {_format_time(schedule.due_at)}"
+        sentence += f"; it was moved to {format_utc_time(schedule.due_at)} UTC"
     return f"{sentence}."
-
-
-def _format_time(time: datetime) -> str:
-    return f"{time.astimezone(UTC):%Y-%m-%d %H:%M:%S} UTC"

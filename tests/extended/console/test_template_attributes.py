@@ -18,7 +18,7 @@ from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.lock_waits import LockBlockedWaitList
 from persistence.waiting.reader import WaitingCommandView
 from worker.console.templating import JINJA_ENVIRONMENT
-from worker.operations.handover import HandoverIncident
+from worker.operations.processes import HandoverIncident
 
 ATTRIBUTES_BY_CLASS = {
     AuditEntry: "id action parameters actor os_user at",

@@ -4,7 +4,6 @@ import shlex
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from datetime import UTC, timedelta
-from urllib.parse import urlencode
 
 from persistence.config.project import cli_program_name
 from persistence.engine.database import Database
@@ -25,6 +24,7 @@ from worker.operations.doctor.findings import (
     FindingIterator,
 )
 from worker.operations.doctor.processes import describe_process_problem
+from worker.operations.failure_summary import describe_failing_tasks, page_of_type
 from worker.operations.schedule_status import ScheduleStatus, describe_last_run, describe_next_run
 from worker.operations.task_control import old_process_warning
 from worker.operations.tasks import NO_TASK_PROCESS_NOTICE
@@ -143,7 +143,7 @@ def _explain_pause(
         f"{tasks.type} is paused. The pause began {format_duration(seconds)} ago."
         f" Paused tasks: {tasks.paused:,}.",
         remedy,
-        page=f"{_page_of_type(tasks.type)}#tasks",
+        page=f"{page_of_type(tasks.type)}#tasks",
         affected_commands=tasks.paused,
     )
 
@@ -222,7 +222,7 @@ def _check_rate(
         f" newest will wait for about {format_duration(seconds_needed)}."
         f" {_describe_rates(attempts)}",
         _advise_on_backlog(f"raise `{name}.rate_limit`"),
-        page=_page_of_type(statuses[0].type),
+        page=page_of_type(statuses[0].type),
         affected_commands=due_count,
     )
 
@@ -261,7 +261,7 @@ def _check_threads(
         code,
         f"{problem}. {_describe_due_tasks(statuses)}. {_describe_rates(attempts)}",
         _advise_on_backlog(more_calls),
-        page=_page_of_type(statuses[0].type),
+        page=page_of_type(statuses[0].type),
         affected_commands=due_count,
     )
 
@@ -270,8 +270,7 @@ def _explain_failing_tasks(
     tasks: TaskTypeStatus, work: WorkStatus, handler: TaskHandlerClass | None
 ) -> CheckFinding:
     """Create the warning about tasks of one type whose latest attempt has failed."""
-    counted = format_count_with_noun(tasks.failing, "task")
-    summary = f"{counted} failed and will be retried. Type: {tasks.type}."
+    summary = describe_failing_tasks(tasks)
     if tasks.failing_since:
         summary += f" First attempt: {format_duration(work.age(tasks.failing_since))} ago."
         if handler and not tasks.paused_at:
@@ -283,7 +282,7 @@ def _explain_failing_tasks(
         f"{summary} {_describe_rates(recent_attempts(work.processes, [tasks.type]))}",
         f"{_advise_on_failing_tasks(tasks, handler)} A task that still fails when its"
         " retries end becomes a dead letter.",
-        page=f"{_page_of_type(tasks.type)}&failed=1",
+        page=f"{page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     ).with_error("Most frequent error", tasks.error)
 
@@ -321,7 +320,7 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
         f" due, with `{cli_program_name()} waiting cancel --group"
         f" {group_of_pending_tasks(tasks.type)}`. Neither cancels a task that is only planned."
     )
-    page = _page_of_type(tasks.type)
+    page = page_of_type(tasks.type)
     if tasks.overdue <= MAX_DELAY_SECONDS:
         return BACKLOG_CHECK_SUBJECT.warning("unknown-task-type", f"{sentence}.", remedy, page=page)
     return BACKLOG_CHECK_SUBJECT.wrong(
@@ -331,10 +330,6 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
         page=page,
         affected_commands=tasks.due,
     )
-
-
-def _page_of_type(task_type: str) -> str:
-    return f"/waiting?{urlencode({'type': task_type})}"
 
 
 def check_schedule(schedule: ScheduleStatus) -> FindingIterator:

@@ -145,12 +145,9 @@ def _check_inbox_retention(work: WorkStatus, settings: Settings) -> CheckFinding
 
 def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> CheckFinding:
     """Name the types and the error of the failing commands, the blocked ones, and the release."""
-    summary = describe_failing_commands(
-        work.failing_by_type, work.blocked, work.releases, work.failing_since
-    )
     return BACKLOG_CHECK_SUBJECT.warning(
         "commands-failing",
-        f"{summary} New in the last minute: {work.newly_failing:,}.",
+        f"{describe_failing_commands(work)} New in the last minute: {work.newly_failing:,}.",
         f"Fix the cause: a command becomes a dead letter after {max_attempts:,} attempts."
         " If the failures began with a deployment, roll it back."
         f" `{cli_program_name()} waiting groups --failed` lists all errors.",
