@@ -1,10 +1,11 @@
 """Measures the database and the broker, for the samples of the overview."""
 
+from collections.abc import Callable
 from functools import partial
 from time import monotonic
+from typing import TypeVar
 
 from persistence.config.masking import mask_secrets
-from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.engine.queries import count_per_interval
@@ -13,7 +14,7 @@ from persistence.waiting.counts import read_longest_wait_seconds
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
 from worker.amqp.management import ManagementClient
-from worker.amqp.topology import DeclarationStatus, inspect_declaration
+from worker.amqp.topology import inspect_declaration
 from worker.component import Component
 from worker.console.samples import MetricsSample
 from worker.operations.aggregate_lookup import find_aggregate
@@ -25,20 +26,22 @@ from worker.operations.doctor.findings import (
     DATABASE_CHECK_SUBJECT,
     TOPOLOGY_CHECK_SUBJECT,
 )
-from worker.operations.doctor.queue_status import QueueStatus, read_queue_status
+from worker.operations.doctor.queue_status import read_queue_status
 from worker.operations.doctor.queues import check_queue_existence_and_usage
 from worker.operations.doctor.report import DoctorReport
 from worker.operations.doctor.subscription_status import (
     SubscriptionStatus,
     read_subscription_status,
 )
-from worker.operations.doctor.subscriptions import check_ignored_events, check_subscriptions
+from worker.operations.doctor.subscriptions import check_ignored_events
 from worker.operations.doctor.tasks import check_tasks, find_throttled_handlers
 from worker.operations.doctor.work import check_processes_and_backlogs
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
 MANAGEMENT_API_RETRY_SECONDS = 60.0
+
+T = TypeVar("T")
 
 
 class DatabaseProbe:
@@ -53,15 +56,14 @@ class DatabaseProbe:
     def measure(self, report: DoctorReport, sample: MetricsSample, interval: float) -> None:
         """Fill in the sample and the report. Rates are means over the last `interval` seconds."""
         name = self._settings.component_name
-        groups = DeadLetterGroups(self._database, name)
         try:
             result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
             report.add_findings(DATABASE_CHECK_SUBJECT, [check_schema_version(self._database)])
             work = read_work_status(self._database, name, self._find_aggregate)
-            report.add_findings(
-                BACKLOG_CHECK_SUBJECT,
-                check_processes_and_backlogs(work, report.queue_status, groups, self._settings),
+            findings = check_processes_and_backlogs(
+                work, report.queue_status, self._database, self._settings
             )
+            report.add_findings(BACKLOG_CHECK_SUBJECT, findings)
             if self._component:
                 throttled = find_throttled_handlers(self._component, self._database)
                 task_findings = check_tasks(work, self._component.handler_by_task_type, throttled)
@@ -71,6 +73,7 @@ class DatabaseProbe:
                 report.add_findings(BACKLOG_CHECK_SUBJECT, event_findings)
             sample.oldest_waiting = read_longest_wait_seconds(self._database, name)
             sample.rates = {result: count / interval for result, count in result_counts.items()}
+            report.processes = work.processes
             sample.work = work
             sample.dead = sum(work.dead_letters.values())
             sample.relay = work.relay_works
@@ -112,45 +115,31 @@ class BrokerProbe:
             report.add_findings(
                 TOPOLOGY_CHECK_SUBJECT, check_queue_existence_and_usage(state, settings)
             )
-        status = self._read_queue_status(states[settings.command_queue])
+        status = self._read(partial(read_queue_status, states[settings.command_queue]))
         report.queue_status = status
         if status:
             sample.queued = status.ready
             sample.consumers = status.consumers
             sample.held = status.unacknowledged
-
-    def _read_queue_status(self, queue: DeclarationStatus) -> QueueStatus | None:
-        """Read a queue's message counts, skipping the management API for a while if it fails."""
-        if monotonic() >= self._retry_management_at:
-            try:
-                return read_queue_status(queue, self._management)
-            except ManagementApiError:
-                self._retry_management_at = monotonic() + MANAGEMENT_API_RETRY_SECONDS
-        return read_queue_status(queue, None)
+        if report.subscription_status and report.subscription_status.queue.exists:
+            sample.queued_events = report.subscription_status.queue.messages
 
     def _read_subscription_status(self, broker: Broker) -> SubscriptionStatus:
-        """Inspect the queue of subscriptions, skipping the management API for a while if it fails.
+        """Inspect the queue of subscriptions.
 
         Permissions are not probed: the console's user needs none on foreign exchanges.
         """
         queue = subscription_queue_declaration(self._settings.component_name)
+        return self._read(lambda api: read_subscription_status(broker, api, queue, self._bindings))
+
+    def _read(self, read: Callable[[ManagementClient | None], T]) -> T:
+        """Read with the management API. If that fails, read without it for a while."""
         if monotonic() >= self._retry_management_at:
             try:
-                return read_subscription_status(broker, self._management, queue, self._bindings)
+                return read(self._management)
             except ManagementApiError:
                 self._retry_management_at = monotonic() + MANAGEMENT_API_RETRY_SECONDS
-        return read_subscription_status(broker, None, queue, self._bindings)
-
-    def check_subscriptions(self, report: DoctorReport, sample: MetricsSample) -> None:
-        """Record the findings about subscriptions, which need the broker's and database's data."""
-        status = report.subscription_status
-        if status is None:
-            return
-        if status.queue.exists:
-            sample.queued_events = status.queue.messages
-        processes = sample.work.processes if sample.work else []
-        findings = check_subscriptions(status, processes, self._bindings, self._settings)
-        report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
+        return read(None)
 
     def disconnect(self) -> None:
         """Close the connection. The next measurement opens a new one."""

@@ -10,9 +10,14 @@ from persistence.engine.errors import PersistenceError
 from worker.component import Component
 from worker.console.probes import BrokerProbe, DatabaseProbe
 from worker.console.samples import SAMPLES_PER_POINT_IN_24H_PLOT, MetricsSample, SampleHistory
-from worker.operations.doctor.findings import PROCESSES_CHECK_SUBJECT, CheckFinding
+from worker.operations.doctor.findings import (
+    PROCESSES_CHECK_SUBJECT,
+    TOPOLOGY_CHECK_SUBJECT,
+    CheckFinding,
+)
 from worker.operations.doctor.processes import check_readiness_endpoints
 from worker.operations.doctor.report import DoctorReport
+from worker.operations.doctor.subscriptions import check_subscriptions
 from worker.settings import Settings
 
 SAMPLE_INTERVAL_SECONDS = 5.0
@@ -101,9 +106,11 @@ class MetricsSampler(Thread):
         """
         report = DoctorReport()
         sample = MetricsSample(datetime.now(UTC))
-        self._measure_broker(report, sample)
+        self._broker_probe.measure(report, sample)
         self._measure_database(report, sample)
-        self._broker_probe.check_subscriptions(report, sample)
+        if status := report.subscription_status:
+            findings = check_subscriptions(status, report.processes, self._settings)
+            report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
         report.add_findings(PROCESSES_CHECK_SUBJECT, check_readiness_endpoints(self._settings))
         self.first_seen_at = {
             finding.problem_key: self.first_seen_at.get(finding.problem_key, sample.at)
@@ -118,9 +125,6 @@ class MetricsSampler(Thread):
             self.last_hour.append(sample)
         self._day.append_mean_if_due(sample, self._hour)
         self.latest = sample
-
-    def _measure_broker(self, report: DoctorReport, sample: MetricsSample) -> None:
-        self._broker_probe.measure(report, sample)
 
     def _measure_database(self, report: DoctorReport, sample: MetricsSample) -> None:
         """Measure the database. The first time, also read the past for the plots."""

@@ -12,6 +12,7 @@ from tests.support.console import TestClient, console, console_of, serving
 from tests.support.lending import AGGREGATES, Lending, lending_component
 from tests.support.overview import read_tiles
 from worker.console import sampling
+from worker.console.probes import BrokerProbe
 from worker.console.tokens import ConsoleAccessToken
 
 HTML = {"accept": "text/html"}
@@ -109,7 +110,7 @@ def test_live_events_leave_out_the_outcomes_that_were_never_published(lending):
 
 
 def test_deadlines_that_are_not_due_leave_the_overview_green(lending, client, monkeypatch):
-    monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", lambda *_: None)
+    monkeypatch.setattr(BrokerProbe, "measure", lambda *_: None)
     monkeypatch.setattr(sampling, "SAMPLE_INTERVAL_SECONDS", 100.0)  # It includes all commands.
     lending.processor.apply([lending.delivery("loan.Lend", loan_id=n) for n in range(20)])
     sampler = client.app.state.console.sampler

@@ -17,6 +17,7 @@ from tests.support.messages import CREATE, create, read
 from tests.support.processes import SIGN
 from tests.support.waiting import wait_for
 from worker.console import sampling
+from worker.console.probes import BrokerProbe
 from worker.console.samples import MetricsSample
 from worker.console.tokens import ConsoleAccessToken
 from worker.operations.doctor.report import DoctorReport
@@ -46,7 +47,7 @@ def verdict(sqlite: Database) -> Verdict:
 @pytest.fixture
 def at_work(sqlite: Database, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Let a relay work, and the broker be as it should."""
-    monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", lambda *_: None)
+    monkeypatch.setattr(BrokerProbe, "measure", lambda *_: None)
     with RelaySession(sqlite, "tests") as session:
         assert session.acquire()
         yield
@@ -58,10 +59,10 @@ def test_all_is_well_where_nothing_is_wrong(at_work, verdict: Verdict):
 
 
 def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
-    def look(self: sampling.MetricsSampler, report: DoctorReport, sample: MetricsSample) -> None:
+    def look(self: BrokerProbe, report: DoctorReport, sample: MetricsSample) -> None:
         sample.consumers, sample.queued = 1, 0
 
-    monkeypatch.setattr(sampling.MetricsSampler, "_measure_broker", look)
+    monkeypatch.setattr(BrokerProbe, "measure", look)
     for number, is_active in enumerate([True, False]):
         store_status_report(
             sqlite, "tests", replace(SIGN, id=UUID(int=number), is_active=is_active)

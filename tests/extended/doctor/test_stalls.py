@@ -4,7 +4,6 @@ from dataclasses import replace
 from datetime import timedelta
 from uuid import UUID, uuid4
 
-from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.operations.status import read_work_status
 from persistence.processes.reports import (
@@ -27,10 +26,9 @@ COMMAND = UUID(int=7)
 
 def findings(database: Database, queue: QueueStatus) -> list[CheckFinding]:
     work = read_work_status(database, "tests")
-    groups = DeadLetterGroups(database, "tests")
     report = DoctorReport()
     report.add_findings(
-        BACKLOG_CHECK_SUBJECT, check_processes_and_backlogs(work, queue, groups, settings())
+        BACKLOG_CHECK_SUBJECT, check_processes_and_backlogs(work, queue, database, settings())
     )
     return report.findings
 

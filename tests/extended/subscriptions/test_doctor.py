@@ -136,9 +136,9 @@ def test_the_report_of_the_consumer_completes_the_view_of_another_user(
     now = datetime.now(UTC)
     reported = vars(SIGN) | {"subscriptions": report, "is_active": True}
     consumer = ProcessStatus(**reported, began_at=now, seen_at=now, hung_command=None, silent=1)
-    status = SubscriptionStatus(QUEUE, [ForeignExchangeStatus("carrier", **seen)])
+    status = SubscriptionStatus(QUEUE, [BINDING], [ForeignExchangeStatus("carrier", **seen)])
 
-    _, finding = check_subscriptions(status, [consumer], [BINDING], settings())
+    _, finding = check_subscriptions(status, [consumer], settings())
 
     assert (finding.state, finding.code) == (state, code)
     assert words in finding.sentence
@@ -157,7 +157,7 @@ def test_the_report_is_read_as_it_was_stored(migrated_sqlite_url):
 
 
 def test_a_foreign_exchange_name_cannot_put_code_into_a_remedy():
-    status = SubscriptionStatus(QUEUE, [], stale_exchanges=["a`b`c"])
-    findings = check_subscriptions(status, [], [], settings())
+    status = SubscriptionStatus(QUEUE, [], [], stale_exchanges=["a`b`c"])
+    findings = check_subscriptions(status, [], settings())
     (finding,) = with_code(findings, "stale-binding", "a`b`c")
     assert r"'a\x60b\x60c'" in finding.remedy

@@ -5,7 +5,6 @@ from functools import partial
 from time import sleep
 
 from persistence.aggregates.shard_keys import check_shard_keys
-from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, PersistenceError
 from persistence.operations.status import read_work_status
@@ -87,9 +86,7 @@ def examine(settings: Settings) -> DoctorReport:
     with settings.open_database(read_only=True) as reader:
         report.add_findings(DATABASE_CHECK_SUBJECT, run_database_checks(settings, reader, report))
     if report.subscription_status:
-        findings = check_subscriptions(
-            report.subscription_status, report.processes, bindings, settings
-        )
+        findings = check_subscriptions(report.subscription_status, report.processes, settings)
         report.add_findings(TOPOLOGY_CHECK_SUBJECT, findings)
     if settings.read_database_url != settings.database_url:
         with settings.open_read_database() as replica:
@@ -133,8 +130,7 @@ def run_database_checks(
         _mark_processes_and_work_unchecked(report)
         raise
     report.processes = work.processes
-    groups = DeadLetterGroups(reader, settings.component_name)
-    yield from check_processes_and_backlogs(work, report.queue_status, groups, settings)
+    yield from check_processes_and_backlogs(work, report.queue_status, reader, settings)
     if component:
         throttled = find_throttled_handlers(component, reader)
         yield from check_tasks(work, component.handler_by_task_type, throttled)
@@ -254,9 +250,9 @@ def _inspect_subscriptions(
     queue = subscription_queue_declaration(settings.component_name)
     status = read_subscription_status(broker, management, queue, bindings)
     if settings.declare:
-        status = add_permissions(broker, status, bindings)
+        status = add_permissions(broker, status)
     report.subscription_status = status
-    report.missing_bindings = status.find_missing_bindings(bindings)
+    report.missing_bindings = status.find_missing_bindings()
     if status.queue.exists is False:
         report.missing_declarations.append(queue)
         return

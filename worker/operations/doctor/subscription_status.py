@@ -36,20 +36,22 @@ class SubscriptionStatus(NamedTuple):
 
     Attributes:
         queue: Whether the queue exists, with its counts.
+        bindings: The bindings that the subscriptions need.
         exchanges: The subscribed exchanges.
         stale_exchanges: The exchanges that are bound to the queue without a subscription.
     """
 
     queue: DeclarationStatus
+    bindings: Sequence[Binding]
     exchanges: list[ForeignExchangeStatus]
     stale_exchanges: Sequence[str] = ()
 
-    def find_missing_bindings(self, bindings: Sequence[Binding]) -> list[Binding]:
+    def find_missing_bindings(self) -> list[Binding]:
         """Return those of the bindings that are known not to exist."""
         exchanges = {exchange.name: exchange for exchange in self.exchanges}
         return [
             binding
-            for binding in bindings
+            for binding in self.bindings
             if self.queue.exists is False
             or exchanges[binding.exchange].exists is False
             or binding.key in (exchanges[binding.exchange].unbound_keys or ())
@@ -68,23 +70,23 @@ def read_subscription_status(
     if management is None:
         states = [topology.inspect_declaration(broker, foreign_exchange(name)) for name in names]
         exchanges = [ForeignExchangeStatus(each.declaration.name, each.exists) for each in states]
-        return SubscriptionStatus(queue_status, exchanges)
+        return SubscriptionStatus(queue_status, bindings, exchanges)
 
     rows = get_queue_or_exchange_json_or_none(management, "queue", queue.name, "bindings") or []
     # Every queue has a binding to the default exchange, whose name is empty.
     existing = [Binding(row["source"], row["routing_key"]) for row in rows if row["source"]]
     exchanges = [_read_exchange(management, name, bindings, existing) for name in names]
     stale_exchanges = {binding.exchange for binding in existing} - set(names)
-    return SubscriptionStatus(queue_status, exchanges, sorted(stale_exchanges))
+    return SubscriptionStatus(queue_status, bindings, exchanges, sorted(stale_exchanges))
 
 
-def add_permissions(
-    broker: Broker, status: SubscriptionStatus, bindings: Sequence[Binding]
-) -> SubscriptionStatus:
+def add_permissions(broker: Broker, status: SubscriptionStatus) -> SubscriptionStatus:
     """Return the status with whether the user of this connection may bind to each exchange."""
     if not topology.may_write(broker, topology.DEFAULT_EXCHANGE_NAME):
         return status  # The probe needs this permission, and another check reports its lack.
-    forbidden = {each.exchange for each in bindings if not topology.may_bind_to(broker, each)}
+    forbidden = {
+        each.exchange for each in status.bindings if not topology.may_bind_to(broker, each)
+    }
     exchanges = [
         each._replace(is_permitted=each.name not in forbidden) for each in status.exchanges
     ]

@@ -35,21 +35,15 @@ MAX_SECONDS_BETWEEN_VERSIONS = 60.0
 
 
 def check_subscriptions(
-    status: SubscriptionStatus,
-    processes: Sequence[ProcessStatus],
-    bindings: Sequence[Binding],
-    settings: Settings,
+    status: SubscriptionStatus, processes: Sequence[ProcessStatus], settings: Settings
 ) -> FindingIterator:
     """Check that the queue of subscriptions exists, is read, and is bound to each exchange."""
-    for finding in _check_queue_and_exchanges(status, processes, bindings, settings):
+    for finding in _check_queue_and_exchanges(status, processes, settings):
         yield finding if finding.state == FINDING_OK else finding._replace(page=SUBSCRIPTIONS_PAGE)
 
 
 def _check_queue_and_exchanges(
-    status: SubscriptionStatus,
-    processes: Sequence[ProcessStatus],
-    bindings: Sequence[Binding],
-    settings: Settings,
+    status: SubscriptionStatus, processes: Sequence[ProcessStatus], settings: Settings
 ) -> FindingIterator:
     yield from _check_queue(status.queue, settings)
     # A consumer binds only while it is connected to the queue.
@@ -59,7 +53,7 @@ def _check_queue_and_exchanges(
         if exchange.exists is False:
             yield _explain_missing_exchange(exchange.name, settings)
         elif is_refused or (is_refused is None and exchange.is_permitted is False):
-            yield _explain_refused_binding(exchange, bindings, settings)
+            yield _explain_refused_binding(exchange, status.bindings, settings)
         elif status.queue.exists is not False:
             yield _check_bindings(exchange, status.queue, is_refused, settings)
         for pattern in exchange.useless_patterns:

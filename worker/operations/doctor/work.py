@@ -2,6 +2,7 @@
 
 from persistence.config.project import cli_program_name
 from persistence.dead_letters.grouping import DeadLetterGroups
+from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus, read_consumer_progress
 from persistence.outbox.routes import ReturnedEvents
 from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
@@ -43,10 +44,10 @@ SECONDS_PER_DAY = 86400
 
 
 def check_processes_and_backlogs(
-    work: WorkStatus, queue: QueueStatus | None, groups: DeadLetterGroups, settings: Settings
+    work: WorkStatus, queue: QueueStatus | None, database: Database, settings: Settings
 ) -> FindingIterator:
     """Check the processes, the outbox, the waiting commands, the dead letters and the inbox."""
-    progress = read_consumer_progress(groups.database, settings.component_name, work.processes)
+    progress = read_consumer_progress(database, settings.component_name, work.processes)
     yield from report_broker_nodes_down(work, queue)
     yield from report_stalled_consumer(work, progress, queue, settings)
     yield check_outbox_relay(work)
@@ -61,7 +62,7 @@ def check_processes_and_backlogs(
     yield _check_outbox_delay(work)
     yield _check_waiting_delay(work)
     yield from check_incoming_commands(work)
-    yield from report_misaddressed_commands(work, groups.database, settings.component_name)
+    yield from report_misaddressed_commands(work, database, settings.component_name)
     is_caused_by_hang = progress.timeouts and work.failure == INTERRUPTED_COMMAND_ERROR
     if work.failing and not is_caused_by_hang:
         yield build_failing_commands_warning(work, settings.max_attempts)
@@ -69,6 +70,7 @@ def check_processes_and_backlogs(
         yield build_dead_letter_group_warning(group, work)
     yield check_dead_letters(work)
     yield _check_inbox_retention(work, settings)
+    groups = DeadLetterGroups(database, settings.component_name)
     yield from warn_if_held_dead_letter_groups_grew(groups, work)
 
 
