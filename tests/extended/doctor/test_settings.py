@@ -6,11 +6,13 @@ from schemas.errors import CatalogueError
 from tests.support.component import settings
 from worker.operations.doctor.examination import examine_settings
 from worker.operations.doctor.findings import FINDING_OK, FINDING_WARNING, FINDING_WRONG
+from worker.operations.doctor.report import DoctorReport
 from worker.runtime.units import format_duration
 
 
 def states(**changes: object) -> list[tuple[str, str]]:
-    return [(finding.state, finding.code) for finding in examine_settings(settings(**changes))]
+    findings = examine_settings(settings(**changes), DoctorReport())
+    return [(finding.state, finding.code) for finding in findings]
 
 
 def test_settings_that_fit_are_well():
@@ -29,7 +31,7 @@ def test_aggregates_that_do_not_fit_are_told(monkeypatch):
         raise CatalogueError("two aggregates are named entity")
 
     monkeypatch.setattr("worker.operations.doctor.examination.compose", compose)
-    (finding,) = examine_settings(settings())
+    (finding,) = examine_settings(settings(), DoctorReport())
     assert (finding.state, finding.code) == (FINDING_WRONG, "invalid-definition")
     assert "two aggregates are named entity" in finding.sentence
 

@@ -197,13 +197,5 @@ def test_later_versions_do_not_start_without_it():
 @pytest.mark.parametrize(
     ("version", "state"), [("3.9.29", "wrong"), ("3.10.8", "ok"), ("4.3.6", "ok")]
 )
-def test_a_broker_that_cannot_dead_letter_safely_is_too_old(monkeypatch, version, state):
-    class Connected:
-        pass
-
-    Connected.version = version
-    for trial in ("may_configure", "may_read", "may_write"):
-        monkeypatch.setattr(queues.topology, trial, lambda *_: True)
-    assert (
-        next(broker_checks.check_broker_version_and_permissions(Connected(), OURS)).state == state
-    )
+def test_a_broker_that_cannot_dead_letter_safely_is_too_old(version, state):
+    assert broker_checks.check_broker_version(version, OURS).state == state

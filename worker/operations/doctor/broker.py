@@ -5,15 +5,11 @@ from http import HTTPStatus
 from typing import Any
 
 from worker.amqp.bindings import Binding
-from worker.amqp.broker import Broker
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_NOT_FOUND
 from worker.amqp.url import ParsedAmqpUrl, parse_first_amqp_url, split_amqp_urls
 from worker.operations.doctor.findings import BROKER_CHECK_SUBJECT, CheckFinding, FindingIterator
-from worker.operations.doctor.permissions import (
-    check_rabbitmq_permissions,
-    rabbitmqctl_set_permissions_command,
-)
+from worker.operations.doctor.permissions import rabbitmqctl_set_permissions_command
 from worker.runtime.exceptions import BrokerUnavailable, ManagementApiError
 from worker.settings import Settings
 
@@ -59,19 +55,15 @@ def _connection_error_advice_template(error: BrokerUnavailable) -> str:
     return "Check the server, AMQP_URL and the firewall."
 
 
-def check_broker_version_and_permissions(
-    broker: Broker, settings: Settings, bindings: Sequence[Binding] = ()
-) -> FindingIterator:
-    """Check the version of RabbitMQ and the permissions of the configured user."""
-    server = f"RabbitMQ {broker.version} at {_broker_node_addresses(settings)}"
-    if _major_and_minor(broker.version) < MIN_RABBITMQ_VERSION:
-        yield BROKER_CHECK_SUBJECT.wrong(
+def check_broker_version(version: str, settings: Settings) -> CheckFinding:
+    """Check that the version of RabbitMQ is supported."""
+    server = f"RabbitMQ {version} at {_broker_node_addresses(settings)}"
+    if _major_and_minor(version) < MIN_RABBITMQ_VERSION:
+        return BROKER_CHECK_SUBJECT.wrong(
             "broker-too-old", f"{server} is too old.", "Upgrade to RabbitMQ 3.10 or later."
         )
-    else:
-        user = parse_first_amqp_url(settings.amqp_url).user
-        yield BROKER_CHECK_SUBJECT.ok("broker-connected", f"Connected to {server} as {user!r}.")
-    yield from check_rabbitmq_permissions(broker, settings, bindings)
+    user = parse_first_amqp_url(settings.amqp_url).user
+    return BROKER_CHECK_SUBJECT.ok("broker-connected", f"Connected to {server} as {user!r}.")
 
 
 def check_rabbitmq_feature_flags(management: ManagementClient, version: str) -> FindingIterator:

@@ -19,9 +19,8 @@ from worker.component import Component
 from worker.composition import compose, import_definition
 from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
-from worker.operations.doctor import database
 from worker.operations.doctor.broker import (
-    check_broker_version_and_permissions,
+    check_broker_version,
     check_rabbitmq_feature_flags,
     connect_to_management_api,
     explain_broker_error,
@@ -32,6 +31,7 @@ from worker.operations.doctor.database import (
     check_database_write_access,
     check_parts_are_recorded,
     check_schema_version,
+    check_stored_aggregates_can_load,
     examine_read_database,
     explain_database_error,
 )
@@ -47,6 +47,7 @@ from worker.operations.doctor.findings import (
     FindingIterator,
 )
 from worker.operations.doctor.incoming import check_incoming_privileges
+from worker.operations.doctor.permissions import check_rabbitmq_permissions
 from worker.operations.doctor.policies import (
     check_queue_policies_and_bindings,
     check_subscription_queue_policy,
@@ -80,7 +81,7 @@ def examine(settings: Settings) -> DoctorReport:
     If the broker or the database is unavailable, the other checks still run.
     """
     report = DoctorReport()
-    report.add_findings(SETTINGS_CHECK_SUBJECT, examine_settings(settings))
+    report.add_findings(SETTINGS_CHECK_SUBJECT, examine_settings(settings, report))
     bindings = _import_bindings_if_possible()
     report.add_findings(BROKER_CHECK_SUBJECT, run_broker_checks(settings, report, bindings))
     with settings.open_database(read_only=True) as reader:
@@ -152,7 +153,7 @@ def run_database_checks(
         yield from check_audit_and_schema_privileges(reader)
         yield from check_postgres_maintenance_needs(reader)
     if component:
-        yield from database.check_stored_aggregates_can_load(component, reader)
+        yield from check_stored_aggregates_can_load(component, reader)
 
 
 def _mark_processes_and_work_unchecked(report: DoctorReport) -> None:
@@ -209,8 +210,10 @@ def run_broker_checks(
         )
         return
     with broker:
-        yield from check_broker_version_and_permissions(broker, settings, bindings)
-        yield from check_topic_permissions(broker, settings, _event_types(settings), bindings)
+        yield check_broker_version(broker.version, settings)
+        yield from check_rabbitmq_permissions(broker, settings, bindings)
+        event_types = report.component.codec.event_types() if report.component else []
+        yield from check_topic_permissions(broker, settings, event_types, bindings)
         management, management_finding = connect_to_management_api(settings)
         yield management_finding
         if management:
@@ -229,14 +232,6 @@ def run_broker_checks(
         yield from check_command_exchange(broker, management, settings, report)
         if bindings:
             yield from _inspect_subscriptions(broker, management, bindings, settings, report)
-
-
-def _event_types(settings: Settings) -> list[str]:
-    """Return the types of the project's events; none if it cannot be loaded."""
-    try:
-        return compose(settings).codec.event_types()
-    except Exception:  # A project's module can raise anything. `examine_settings` reports it.
-        return []
 
 
 def _inspect_subscriptions(
@@ -270,7 +265,7 @@ def explain_settings_error(error: SettingsError) -> CheckFinding:
     )
 
 
-def examine_settings(settings: Settings) -> FindingIterator:
+def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterator:
     """Check that the aggregates can be loaded, and that the prefetch count allows full batches."""
     try:
         component = compose(settings)
@@ -282,6 +277,7 @@ def examine_settings(settings: Settings) -> FindingIterator:
             "invalid-definition", sentence, "Correct the code. See docs/reference/mistakes.md."
         )
     else:
+        report.component = component
         names = ", ".join(aggregate.name for aggregate in component.aggregates)
         yield SETTINGS_CHECK_SUBJECT.ok(
             "settings-valid",

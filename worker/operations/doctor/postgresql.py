@@ -29,43 +29,36 @@ def check_postgres_maintenance_needs(database: Database) -> FindingIterator:
         (_find_long_transactions, "no-long-transaction", "No long transaction blocks vacuum."),
     )
     for find_problems, code, success_sentence in checks:
-        problems = find_problems(database)
+        problems = list(find_problems(database))
         yield from problems
         if not problems:
             yield DATABASE_CHECK_SUBJECT.ok(code, success_sentence)
 
 
-def _find_nearly_exhausted_sequences(database: Database) -> list[CheckFinding]:
-    problems = []
+def _find_nearly_exhausted_sequences(database: Database) -> FindingIterator:
     for sequence, used_fraction in server.read_sequence_usage(database):
         sentence = (
             f"A sequence is running out. {sequence} has used {used_fraction:.0%} of its range."
         )
         remedy = f"Change its column to bigint, and run ALTER SEQUENCE {sequence} AS bigint."
         if used_fraction > SEQUENCE_USAGE_ERROR_FRACTION:
-            problems.append(DATABASE_CHECK_SUBJECT.wrong("sequence-running-out", sentence, remedy))
+            yield DATABASE_CHECK_SUBJECT.wrong("sequence-running-out", sentence, remedy)
         elif used_fraction > SEQUENCE_USAGE_WARNING_FRACTION:
-            problems.append(
-                DATABASE_CHECK_SUBJECT.warning("sequence-running-out", sentence, remedy)
-            )
-    return problems
+            yield DATABASE_CHECK_SUBJECT.warning("sequence-running-out", sentence, remedy)
 
 
-def _find_lagging_sequences(database: Database) -> list[CheckFinding]:
+def _find_lagging_sequences(database: Database) -> FindingIterator:
     """Report each PostgreSQL sequence whose value is below the largest number in its column."""
-    return [
-        DATABASE_CHECK_SUBJECT.wrong(
+    for sequence, last_value, largest in server.find_lagging_sequences(database):
+        yield DATABASE_CHECK_SUBJECT.wrong(
             "sequence-behind",
             f"A sequence is behind its table. {sequence} is at {last_value:,}, and the table has"
             f" values up to {largest:,}. Events can be published out of order.",
             f"Stop the workers, run SELECT setval('{sequence}', {largest}), and start them again.",
         )
-        for sequence, last_value, largest in server.find_lagging_sequences(database)
-    ]
 
 
-def _find_bloated_tables(database: Database) -> list[CheckFinding]:
-    problems = []
+def _find_bloated_tables(database: Database) -> FindingIterator:
     for stats in server.estimate_table_sizes(database):
         is_mostly_dead = stats.dead > max(MAX_TOLERATED_DEAD_ROWS, stats.live)
         is_oversized = stats.size > SMALL_TABLE_MAX_BYTES and stats.live < SMALL_TABLE_ROWS
@@ -78,22 +71,19 @@ def _find_bloated_tables(database: Database) -> list[CheckFinding]:
                 f"End any long transactions, then run VACUUM {stats.table}."
                 " VACUUM FULL also frees disk space, but locks the table."
             )
-            problems.append(DATABASE_CHECK_SUBJECT.warning("table-bloated", sentence, remedy))
-    return problems
+            yield DATABASE_CHECK_SUBJECT.warning("table-bloated", sentence, remedy)
 
 
-def _find_long_transactions(database: Database) -> list[CheckFinding]:
+def _find_long_transactions(database: Database) -> FindingIterator:
     """Report each transaction that has been open long enough to hold back vacuum."""
-    return [
-        DATABASE_CHECK_SUBJECT.warning(
+    for session, seconds in server.long_transactions(database):
+        yield DATABASE_CHECK_SUBJECT.warning(
             "long-transaction",
             "A long transaction blocks vacuum."
             f" It has been open for {format_duration(seconds)}: {session}.",
             "End the session with SELECT pg_terminate_backend(PID), or a prepared transaction with"
             " ROLLBACK PREPARED.",
         )
-        for session, seconds in server.long_transactions(database)
-    ]
 
 
 def check_postgres_failover_setup(database: Database) -> FindingIterator:

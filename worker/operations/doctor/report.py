@@ -7,6 +7,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.processes.reports import ProcessStatus
 from worker.amqp.bindings import Binding
 from worker.amqp.declarations import Declaration
+from worker.component import Component
 from worker.operations.doctor.findings import (
     CHECK_SUBJECTS_IN_REPORT_ORDER,
     FINDING_OK,
@@ -28,6 +29,7 @@ class DoctorReport:
     """Collects the check results of one run of `worker doctor`.
 
     Attributes:
+        component: The project's component, or None if it cannot be loaded.
         missing_declarations: The queues and exchanges that do not exist on the broker.
         queue_status: The status of the command queue, or None if it could not be read.
         subscription_status: The same for the queue of subscriptions and its exchanges.
@@ -38,6 +40,7 @@ class DoctorReport:
     def __init__(self) -> None:
         self._findings: list[CheckFinding] = []
         self._unchecked_subjects: set[str] = set()
+        self.component: Component | None = None
         self.missing_declarations: list[Declaration] = []
         self.queue_status: QueueStatus | None = None
         self.subscription_status: SubscriptionStatus | None = None

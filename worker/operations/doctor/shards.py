@@ -5,11 +5,11 @@ from itertools import combinations
 
 from persistence.config.project import cli_program_name
 from worker.amqp.broker import Broker
-from worker.amqp.declarations import Declaration, command_exchange_declaration
+from worker.amqp.declarations import command_exchange_declaration
 from worker.amqp.management import ManagementClient
 from worker.amqp.shards import ROUTING_KEYS, format_keys
 from worker.operations.doctor.broker import get_queue_or_exchange_json_or_none
-from worker.operations.doctor.findings import TOPOLOGY_CHECK_SUBJECT, CheckFinding, FindingIterator
+from worker.operations.doctor.findings import TOPOLOGY_CHECK_SUBJECT, FindingIterator
 from worker.operations.doctor.queues import (
     check_queue_or_exchange_arguments,
     read_queue_or_exchange_state,
@@ -36,7 +36,11 @@ def check_command_exchange(
     exchange = command_exchange_declaration(settings.command_exchange)
     if read_queue_or_exchange_state(broker, exchange, management).exists is False:
         report.missing_declarations.append(exchange)
-        yield _explain_missing_exchange(exchange, settings)
+        yield TOPOLOGY_CHECK_SUBJECT.wrong(
+            "command-exchange-missing",
+            f"The {exchange} is missing. Senders cannot reach any shard.",
+            _advise_binding(settings),
+        )
         return
     yield check_queue_or_exchange_arguments(broker, exchange, management, settings)
     if management:
@@ -45,14 +49,6 @@ def check_command_exchange(
         yield from _check_no_key_is_shared(keys_by_queue, management)
         if settings.shard_keys:
             yield from _check_own_bindings(keys_by_queue, settings)
-
-
-def _explain_missing_exchange(exchange: Declaration, settings: Settings) -> CheckFinding:
-    return TOPOLOGY_CHECK_SUBJECT.wrong(
-        "command-exchange-missing",
-        f"The {exchange} is missing. Senders cannot reach any shard.",
-        _advise_binding(settings),
-    )
 
 
 def _advise_binding(settings: Settings) -> str:

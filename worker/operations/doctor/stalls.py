@@ -49,15 +49,12 @@ def report_broker_nodes_down(work: WorkStatus, queue: QueueStatus | None) -> Fin
     )
     affected = _count_affected_commands(work, queue)
     if is_a_process_affected or not queue.consumers:
-        yield BROKER_CHECK_SUBJECT.wrong(
-            "broker-nodes-down", sentence, remedy, affected_commands=affected
-        )
+        build_finding = BROKER_CHECK_SUBJECT.wrong
     else:
+        build_finding = BROKER_CHECK_SUBJECT.warning
         if 2 * count < queue.member_count:
             sentence += " The queue has a majority and a consumer, so commands are delivered."
-        yield BROKER_CHECK_SUBJECT.warning(
-            "broker-nodes-down", sentence, remedy, affected_commands=affected
-        )
+    yield build_finding("broker-nodes-down", sentence, remedy, affected_commands=affected)
 
 
 def _describe_quorum(online_count: int, member_count: int) -> str:
@@ -80,14 +77,23 @@ def report_stalled_consumer(
         code, problem, remedy = _explain_stall(consumer, work, progress, settings)
     elif progress.timeouts:  # The next attempt has not begun yet.
         command_id = max(progress.timeouts, key=lambda each: len(progress.timeouts[each]))
-        code, problem = (
-            "handler-hangs",
-            f"{_HANG_HEADLINE} {_describe_timeouts(command_id, progress)}",
-        )
+        code = "handler-hangs"
+        problem = f"{_HANG_HEADLINE} {_describe_timeouts(command_id, progress)}"
         remedy = _describe_hang_remedy(settings)
     else:
         return
-    yield _build_stall_finding(code, problem, remedy, work, progress, queue)
+    parts = [problem]
+    if progress.last_applied_at:
+        age = format_duration(work.age(progress.last_applied_at))
+        parts.append(f"The last command was applied {age} ago.")
+    if queue:
+        parts.append(queue.describe_counts(_count_reported_unacknowledged(work)))
+    if work.retries:
+        parts.append(f"Waiting in the database: {work.retries:,}.")
+    affected = _count_affected_commands(work, queue)
+    yield PROCESSES_CHECK_SUBJECT.wrong(
+        code, " ".join(parts), remedy, page="/processes#consumers", affected_commands=affected
+    )
 
 
 def _find_stalled_consumer(
@@ -150,29 +156,6 @@ def _describe_hang_remedy(settings: Settings) -> str:
         f" stack. The next consumer tries the command again. After {settings.max_attempts:,}"
         " timeouts, it becomes a dead letter with that stack. If this began with a deployment,"
         " roll it back. Otherwise, find in the stack the call that the handler waits for."
-    )
-
-
-def _build_stall_finding(
-    code: str,
-    problem: str,
-    remedy: str,
-    work: WorkStatus,
-    progress: ConsumerProgress,
-    queue: QueueStatus | None,
-) -> CheckFinding:
-    """Add the time since the last applied command, and the backlog, to a problem."""
-    parts = [problem]
-    if progress.last_applied_at:
-        age = format_duration(work.age(progress.last_applied_at))
-        parts.append(f"The last command was applied {age} ago.")
-    if queue:
-        parts.append(queue.describe_counts(_count_reported_unacknowledged(work)))
-    if work.retries:
-        parts.append(f"Waiting in the database: {work.retries:,}.")
-    affected = _count_affected_commands(work, queue)
-    return PROCESSES_CHECK_SUBJECT.wrong(
-        code, " ".join(parts), remedy, page="/processes#consumers", affected_commands=affected
     )
 
 

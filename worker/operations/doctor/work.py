@@ -96,14 +96,6 @@ def _build_returned_events_warning(returned: ReturnedEvents) -> CheckFinding:
     )
 
 
-def _summarize_waiting(work: WorkStatus) -> str:
-    counts = work.waiting_by_state
-    total = format_estimate(counts.total(), is_estimate=work.is_estimate)
-    summary = f"Waiting commands in the database: {total}"
-    states = describe_states(counts, is_estimate=work.is_estimate)
-    return f"{summary} ({states})" if states else summary
-
-
 def _check_outbox_delay(work: WorkStatus) -> CheckFinding:
     summary = f"Messages in the outbox: {work.outbox:,}."
     if not work.oldest_event or work.oldest_event <= MAX_DELAY_SECONDS:
@@ -117,7 +109,11 @@ def _check_outbox_delay(work: WorkStatus) -> CheckFinding:
 
 
 def _check_waiting_delay(work: WorkStatus) -> CheckFinding:
-    summary = f"{_summarize_waiting(work)}."
+    counts = work.waiting_by_state
+    amount = format_estimate(counts.total(), is_estimate=work.is_estimate)
+    if states := describe_states(counts, is_estimate=work.is_estimate):
+        amount += f" ({states})"
+    summary = f"Waiting commands in the database: {amount}."
     if not work.overdue or work.overdue <= MAX_DELAY_SECONDS:
         return BACKLOG_CHECK_SUBJECT.ok("commands-on-time", summary)
     return BACKLOG_CHECK_SUBJECT.wrong(
