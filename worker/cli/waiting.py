@@ -1,6 +1,7 @@
 """The `waiting` commands: list, reschedule and cancel the commands that are stored for later."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
@@ -8,6 +9,7 @@ from uuid import UUID
 
 import click
 
+from persistence.aggregates.reference import AggregateReference
 from persistence.waiting.groups import WaitingCommandGroup
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.states import WaitState
@@ -32,6 +34,7 @@ from worker.operations.report_items import describe_waiting_command
 from worker.operations.schedule_status import read_schedule_status
 from worker.runtime.showing import escape_line
 from worker.runtime.units import format_count_with_noun, format_estimate
+from worker.settings import Settings
 
 _WAITING_COMMAND_LIST_COLUMNS = (
     "id",
@@ -61,22 +64,14 @@ _SCHEDULE_LIST_COLUMNS = (
 
 
 def list_waiting_commands(
-    *,
-    failed: bool,
-    type: str | None,
-    since: timedelta | None,
-    aggregate: str | None,
-    aggregate_type: str | None,
-    limit: int,
+    limit: int, aggregate: str | None, aggregate_type: str | None, **filters: Any
 ) -> None:
     """Print the waiting commands that match the filters, in the order of their due times."""
     component = compose(load_settings_and_logging())
     aggregates = selected_aggregates(component, aggregate, aggregate_type)
-    with open_read_only_database(component.settings) as (database, component_name):
-        selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
+    with _open_matching_commands(component.settings, aggregates, **filters) as selected:
         rows = selected.due_next(limit)
         empty_text = "" if rows else _explain_empty_list(selected)
-        _report_omitted_commands(selected)
     # Only an error text can quote a message, so the other commands need no audit entry.
     ids_with_error = [row.id for row in rows if row.error]
     if ids_with_error:
@@ -86,9 +81,21 @@ def list_waiting_commands(
     printing.print_items_as_table_or_json(items, _WAITING_COMMAND_LIST_COLUMNS, empty_text)
 
 
-def _report_omitted_commands(selected: WaitingCommands) -> None:
-    if selected.may_omit_planned():
-        click.echo(waiting.OMITTED_PLANNED_NOTICE, err=True)
+@contextmanager
+def _open_matching_commands(
+    settings: Settings,
+    aggregates: list[AggregateReference] | None,
+    *,
+    failed: bool,
+    type: str | None,
+    since: timedelta | None,
+) -> Iterator[WaitingCommands]:
+    """Yield the commands that match the filters, and then say if a list of them omits some."""
+    with open_read_only_database(settings) as scope:
+        selected = WaitingCommands(*scope, type, since, aggregates, failed)
+        yield selected
+        if selected.may_omit_planned():
+            click.echo(waiting.OMITTED_PLANNED_NOTICE, err=True)
 
 
 def _explain_empty_list(selected: WaitingCommands) -> str:
@@ -112,24 +119,16 @@ def _waiting_command_for_terminal(command: CommandView) -> dict[str, Any]:
 
 
 def list_waiting_causes(
-    *,
-    failed: bool,
-    type: str | None,
-    since: timedelta | None,
-    aggregate: str | None,
-    aggregate_type: str | None,
-    limit: int,
+    limit: int, aggregate: str | None, aggregate_type: str | None, **filters: Any
 ) -> None:
     """Print the waiting commands grouped by their reason for waiting, problems first."""
     settings = load_settings_and_logging()
     aggregates = None
     if aggregate is not None or aggregate_type is not None:
         aggregates = selected_aggregates(compose(settings), aggregate, aggregate_type)
-    with open_read_only_database(settings) as (database, component_name):
-        selected = WaitingCommands(database, component_name, type, since, aggregates, failed)
+    with _open_matching_commands(settings, aggregates, **filters) as selected:
         causes = selected.causes()[:limit]
         empty_text = "" if causes else _explain_empty_list(selected)
-        _report_omitted_commands(selected)
     if not printing.is_human_output():
         printing.print_items_as_table_or_json([cause._asdict() for cause in causes], (), empty_text)
         return
@@ -221,40 +220,22 @@ class _WaitingCommandSelection:
         return matching.ids(self.cause)
 
 
-def make_commands_due_now(**options: Any) -> None:
-    """Set the due time of the selected waiting commands to the current time."""
-    _confirm_and_reschedule_commands(
-        _WaitingCommandSelection(**options), None, "Send {} now?", "Due now: {}."
-    )
-
-
-def reschedule_commands(to: timedelta | datetime, **options: Any) -> None:
-    """Set the due time of the selected waiting commands to a time, or to a delay from now."""
-    _confirm_and_reschedule_commands(
-        _WaitingCommandSelection(**options), to, "Move {}?", "Moved {}."
-    )
-
-
-def _confirm_and_reschedule_commands(
-    selection: _WaitingCommandSelection,
-    due: timedelta | datetime | None,
-    question_template: str,
-    result_template: str,
-) -> None:
-    """Reschedule waiting commands, after asking for confirmation if there are several."""
+def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) -> None:
+    """Make the selected waiting commands due at a time, after a delay, or else now."""
+    selection = _WaitingCommandSelection(**options)
     with open_operator_actions() as actions:
         ids = selection.find_ids(actions)
         _report_planned_commands(actions, selection, ids)
         if len(ids) > 1:
-            require_confirmation(
-                question_template.format(format_count_with_noun(len(ids), "command"))
-            )
-        unchanged_ids = actions.reschedule(ids, due, **selection.filters)
+            commands = format_count_with_noun(len(ids), "command")
+            require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
+        unchanged_ids = actions.reschedule(ids, to, **selection.filters)
         problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
         if unchanged_ids and not selection.ids:
             _report_running_tasks(actions.waiting.count_running_tasks(unchanged_ids))
         _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
-    _print_count_and_raise_problems(result_template, len(ids) - len(unchanged_ids), problems)
+    template = "Due now: {}." if to is None else "Moved {}."
+    _print_count_and_raise_problems(template, len(ids) - len(unchanged_ids), problems)
 
 
 def _report_planned_commands(

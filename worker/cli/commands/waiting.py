@@ -69,7 +69,7 @@ _list_schedules_cli_command = lazy_cli_command(
 
 _make_waiting_due_now_cli_command = lazy_cli_command(
     "now",
-    "waiting:make_commands_due_now",
+    "waiting:reschedule_commands",
     help="""Make waiting commands due immediately.
 
     Without --failed, this includes deadlines and tasks that are planned for later. The commands
