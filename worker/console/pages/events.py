@@ -16,11 +16,7 @@ from persistence.inbox.reader import CommandReader
 from persistence.stored_messages import OutgoingMessage
 from worker.console.errors import RequestError
 from worker.console.live_events import LiveEventFeed, LiveEventPageBuffer
-from worker.console.pages.filters import (
-    TYPE_WITHOUT_ID_FIELD,
-    AggregateIdField,
-    FieldParser,
-)
+from worker.console.pages.filters import parse_aggregate_filter
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.state import ConsoleState
@@ -36,7 +32,7 @@ FILTER_FIELDS = ("type", "aggregate", "aggregate_type", "correlation")
 
 def show_live_events(request: ConsoleRequest) -> Response:
     """Show the page of live events. Its script fetches the events from `stream_events`."""
-    _parse_aggregate_filter(request, request.parse_filter_field)  # Only to report an invalid id.
+    parse_aggregate_filter(request, request.parse_filter_field)  # Only to report an invalid id.
     filters = {name: request.field(name) or "" for name in FILTER_FIELDS}
     return request.render("events.html", {"given": filters})
 
@@ -46,7 +42,7 @@ def stream_events(request: ConsoleRequest) -> Response:
     state = request.app_state
     listener = LiveEventPageBuffer(
         types=tuple(request.parse_field_list("type", click.STRING)),
-        aggregate=_parse_aggregate_filter(request, request.parse_field),
+        aggregate=_parse_aggregate_id(request),
         aggregate_type=request.field("aggregate_type"),
         correlation=request.field("correlation"),
     )
@@ -59,14 +55,10 @@ def stream_events(request: ConsoleRequest) -> Response:
     return EventSourceResponse(updates)
 
 
-def _parse_aggregate_filter(request: ConsoleRequest, parse: FieldParser) -> AggregateId | None:
+def _parse_aggregate_id(request: ConsoleRequest) -> AggregateId | None:
     """Return the id of the aggregate whose events are wanted, or None for those of all."""
     id_text = request.field("aggregate")
-    if id_text is None:
-        parse("aggregate_type", TYPE_WITHOUT_ID_FIELD)
-        return None
-    field_type = AggregateIdField(request.app_state.component, request.field("aggregate_type"))
-    ids: list[AggregateId] = [aggregate.id for aggregate in parse("aggregate", field_type) or ()]
+    ids = [aggregate.id for aggregate in parse_aggregate_filter(request, request.parse_field)]
     # Types may read one text differently, as with a UUID in capitals. The exact spelling wins.
     exact_ids = [aggregate_id for aggregate_id in ids if str(aggregate_id) == id_text]
     return next(iter(exact_ids or ids), None)

@@ -61,7 +61,12 @@ class _TypeWithoutIdField(click.ParamType):  # type: ignore[type-arg]  # generic
         self.fail("Enter the id of the aggregate too.", param, ctx)
 
 
-TYPE_WITHOUT_ID_FIELD = _TypeWithoutIdField()
+def parse_aggregate_filter(request: ConsoleRequest, parse: FieldParser) -> list[AggregateReference]:
+    """Return the aggregates that the request's filter may mean; none without a valid id."""
+    if request.field("aggregate") is None:
+        parse("aggregate_type", _TypeWithoutIdField())
+    field_type = AggregateIdField(request.app_state.component, request.field("aggregate_type"))
+    return parse("aggregate", field_type) or []
 
 
 class DeadLetterFilter(NamedTuple):
@@ -89,28 +94,14 @@ def parse_dead_letter_filter_form(request: ConsoleRequest) -> DeadLetterFilter:
 
 
 def _build_dead_letter_filter(request: ConsoleRequest, parse: FieldParser) -> DeadLetterFilter:
+    state = request.app_state
     values = {name: parse(name, field_type) for name, field_type in FILTER_FIELD_TYPES.items()}
     letter_ids = tuple(request.parse_field_list("id", click.IntRange(0, MAX_DATABASE_INTEGER)))
-    selection = dead_letter_selection_from_options(
-        request.app_state.read_database, letter_ids, **values
-    )
-    selection = _apply_aggregate_fields(request, parse, selection)
+    selection = dead_letter_selection_from_options(state.read_database, letter_ids, **values)
     texts = {name: request.field(name) or "" for name in (*FILTER_FIELD_TYPES, *AGGREGATE_FIELDS)}
+    if parse_aggregate_filter(request, parse):
+        id_text, aggregate_type = texts["aggregate"], request.field("aggregate_type")
+        selection = restrict_to_aggregate(selection, state.component, id_text, aggregate_type)
     fields = [(name, text) for name, text in texts.items() if text]
     fields += [("id", str(letter_id)) for letter_id in letter_ids]
     return DeadLetterFilter(selection, texts, fields)
-
-
-def _apply_aggregate_fields(
-    request: ConsoleRequest, parse: FieldParser, selection: DeadLetterSelection
-) -> DeadLetterSelection:
-    """Restrict a selection to the aggregate that the request names, if it names a valid one."""
-    component = request.app_state.component
-    id_text = request.field("aggregate")
-    aggregate_type = request.field("aggregate_type")
-    if id_text is None:
-        parse("aggregate_type", TYPE_WITHOUT_ID_FIELD)
-        return selection
-    if not parse("aggregate", AggregateIdField(component, aggregate_type)):
-        return selection
-    return restrict_to_aggregate(selection, component, id_text, aggregate_type)
