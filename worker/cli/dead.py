@@ -43,8 +43,12 @@ _DEAD_LETTER_LIST_COLUMNS = (
     "schedule",
     "cause_id",
 )
-_FOLLOW_UP_FIELDS = ("cause_id", "is_internal")
-_SUBSCRIPTION_FIELDS = ("exchange", "routing_key", "is_event")
+# `dead show` omits each of these groups if its first field is None.
+_ORIGIN_FIELD_GROUPS = (
+    ("cause_id", "is_internal"),
+    ("exchange", "routing_key", "is_event"),
+    ("schedule",),
+)
 # `dead show` prints each of these fields as a section with its own heading.
 _MULTILINE_DEAD_LETTER_FIELDS = ("errors", "attempts", "traceback", "properties", "body")
 
@@ -76,17 +80,11 @@ def show_dead_letter(letter_id: int) -> None:
         letter = letters.find_letter(DeadLetterReader(database, component_name), letter_id)
     audit_message_content_access(letters=[letter.id])
     item = letters.describe_dead_letter(letter)
-    short_fields = {
-        name: value for name, value in item.items() if name not in _MULTILINE_DEAD_LETTER_FIELDS
-    }
-    if item["cause_id"] is None:
-        for name in _FOLLOW_UP_FIELDS:
-            del short_fields[name]
-    if item["exchange"] is None:
-        for name in _SUBSCRIPTION_FIELDS:
-            del short_fields[name]
-    if item["schedule"] is None:
-        del short_fields["schedule"]
+    omitted = set(_MULTILINE_DEAD_LETTER_FIELDS)
+    for names in _ORIGIN_FIELD_GROUPS:
+        if item[names[0]] is None:
+            omitted.update(names)
+    short_fields = {name: value for name, value in item.items() if name not in omitted}
     printing.print_item_as_fields_or_json(item, short_fields)
     if not printing.is_human_output():
         return

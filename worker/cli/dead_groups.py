@@ -14,9 +14,6 @@ from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import is_json_requested, select_dead_letters
 from worker.operations import letters
 
-# The affected aggregates and senders of a cause are counted in its newest dead letters only.
-MAX_DEAD_LETTERS_SAMPLED_PER_CAUSE = 100
-
 _CAUSE_LIST_COLUMNS = (
     "id",
     "count",
@@ -52,10 +49,8 @@ def list_causes(limit: int, **filters: Any) -> None:
     with open_operator_actions(is_audited=False) as actions:
         selection = select_dead_letters(actions.component.database, **filters)
         groups = actions.groups.largest(limit, selection)
-    if printing.is_human_output():
-        items = [_cause_fields_for_terminal(group) for group in groups]
-    else:
-        items = [asdict(group) for group in groups]
+    to_item = _cause_fields_for_terminal if printing.is_human_output() else asdict
+    items = [to_item(group) for group in groups]
     printing.print_items_as_table_or_json(items, _CAUSE_LIST_COLUMNS, "No dead letters.")
 
 
@@ -71,7 +66,7 @@ def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
                 f"There is no group {group_id}. Run `dead groups` to list the groups."
             )
         sample = actions.letters.newest(
-            DeadLetterSelection(group=group_id), MAX_DEAD_LETTERS_SAMPLED_PER_CAUSE
+            DeadLetterSelection(group=group_id), letters.MAX_LETTERS_SAMPLED_PER_CAUSE
         )
         affected = letters.measure_dead_letter_impact(actions.component, sample)
 

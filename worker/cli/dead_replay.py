@@ -45,10 +45,11 @@ def replay_dead_letters(
         if body or edit:
             if len(ids) != 1:
                 raise click.UsageError("--body and --edit require exactly one ID.")
+            letter = letters.find_letter(actions.letters, ids[0])
             if dry_run:
-                _check_corrected_body(actions, ids[0], body)
+                _check_corrected_body(actions.component, letter, body)
             else:
-                _replay_with_corrected_body(actions, ids[0], body)
+                _replay_with_corrected_body(actions, letter, body)
             return
 
         selection = select_dead_letters(actions.component.database, ids, **filters)
@@ -88,23 +89,21 @@ def _warn_if_tasks_cannot_run(actions: OperatorActions, types: Collection[str]) 
 
 
 def _check_corrected_body(
-    actions: OperatorActions, letter_id: int, body_file: IO[bytes] | None
+    component: Component, letter: DeadLetterView, body_file: IO[bytes] | None
 ) -> None:
     """Validate a corrected body from a file or else from an editor, and send nothing."""
-    letter = letters.find_letter(actions.letters, letter_id)
     if body_file:
-        correcting.with_corrected_body(actions.component, letter, to_utf8(body_file.read()))
+        correcting.with_corrected_body(component, letter, to_utf8(body_file.read()))
     else:
         audit_message_content_access(letters=[letter.id])
-        _edit_dead_letter_body_in_editor(actions.component, letter)
+        _edit_dead_letter_body_in_editor(component, letter)
     click.echo("The corrected body can be read. Nothing was sent.")
 
 
 def _replay_with_corrected_body(
-    actions: OperatorActions, letter_id: int, body_file: IO[bytes] | None
+    actions: OperatorActions, letter: DeadLetterView, body_file: IO[bytes] | None
 ) -> None:
     """Replace a dead letter by a new command, with the body from a file or else from an editor."""
-    letter = letters.find_letter(actions.letters, letter_id)
     is_task = tasks.is_task_letter(actions.component, letter)
     if is_task:
         click.echo(tasks.CORRECTED_TASK_WARNING, err=True)
@@ -119,7 +118,7 @@ def _replay_with_corrected_body(
         _warn_if_tasks_cannot_run(actions, [letter.type or ""])
     is_event = stored_foreign_event(letter) is not None
     description = "the corrected event" if is_event else "the corrected body as a new command"
-    _print_replay_confirmation(letter_id, description, result)
+    _print_replay_confirmation(letter.id, description, result)
 
 
 def _edit_dead_letter_body_in_editor(component: Component, letter: DeadLetterView) -> bytes:

@@ -28,10 +28,8 @@ def list_operations(limit: int, before: int | None) -> None:
     with open_operator_actions(is_audited=False) as actions:
         replays.update_replay_counts(*actions.scope)
         operations = replays.OperationStore(*actions.scope).latest(limit, before)
-    if printing.is_human_output():
-        items = [_operation_fields_for_terminal(operation) for operation in operations]
-    else:
-        items = [asdict(operation) for operation in operations]
+    to_item = _operation_fields_for_terminal if printing.is_human_output() else asdict
+    items = [to_item(operation) for operation in operations]
     printing.print_items_as_table_or_json(
         items, _OPERATION_LIST_COLUMNS, "No replays or snapshots."
     )
@@ -94,9 +92,7 @@ def show_replay_or_snapshot_progress(
 class _ProgressPrinter:
     """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
-    def __init__(
-        self, update_bar: printing.ProgressBarUpdateCallback, *, has_tasks: bool = False
-    ) -> None:
+    def __init__(self, update_bar: printing.ProgressBarUpdateCallback, *, has_tasks: bool) -> None:
         self._has_tasks = has_tasks
         self._update_bar = update_bar
         self._has_bar = printing.console.is_terminal

@@ -31,6 +31,7 @@ from worker.runtime.exceptions import ItemNotFound, NotReplayable
 
 MAX_LISTED_AGGREGATES = 3
 MAX_LISTED_SENDERS = 5
+MAX_LETTERS_SAMPLED_PER_CAUSE = 100  # the impact of a cause is measured in its newest ones
 
 
 @dataclass
@@ -172,18 +173,13 @@ def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
     values["group"] = values.pop("fingerprint")
     values["body"] = letter.body.decode(errors="backslashreplace")
     values["properties"] = _properties_without_hashed_id(letter)
-    values["cause_id"] = cause_of_dead_letter(letter)
     message = message_of_dead_letter(letter)
+    values["cause_id"] = message.cause_id
     values["is_event"] = stored_foreign_event(letter) is not None
     values["is_internal"] = message.is_internal and not values["is_event"]
     origin = message.origin
     values["schedule"] = origin.name if isinstance(origin, FromSchedule) else None
     return values | event_origin_fields(message)
-
-
-def cause_of_dead_letter(letter: DeadLetterView) -> UUID | None:
-    """Return the id of the command that has caused a failed follow-up; None for other messages."""
-    return message_of_dead_letter(letter).cause_id
 
 
 def message_of_dead_letter(letter: DeadLetterView) -> ReceivedMessage:

@@ -33,7 +33,7 @@ from worker.operations import aggregate_lookup
 from worker.operations.command_view import CommandOrigin, CommandView, EntryKind, HistoryEvent
 from worker.operations.events import describe_message
 from worker.operations.foreign_events import event_origin_fields
-from worker.operations.letters import cause_of_dead_letter
+from worker.operations.letters import message_of_dead_letter
 from worker.operations.mentions import only_aggregate_named_by_task
 from worker.operations.waiting import explain_wait
 from worker.processing.inspection import (
@@ -64,7 +64,7 @@ def summarize_dead_letter(letter: DeadLetterView) -> LetterSummary:
         kind=letter.kind,
         reason=letter.reason,
         type=letter.type,
-        cause_id=cause_of_dead_letter(letter),
+        cause_id=message_of_dead_letter(letter).cause_id,
     )
 
 

@@ -19,7 +19,11 @@ from worker.console.pages.filters import (
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.aggregate_lookup import aggregate_of_dead_letter
-from worker.operations.letters import find_letter, measure_dead_letter_impact
+from worker.operations.letters import (
+    MAX_LETTERS_SAMPLED_PER_CAUSE,
+    find_letter,
+    measure_dead_letter_impact,
+)
 from worker.operations.tasks import CORRECTED_TASK_WARNING, REPLAYED_TASK_NOTICE, is_task_letter
 from worker.runtime.units import DURATION_OR_TIME_CLICK_TYPE
 
@@ -29,7 +33,6 @@ SORTABLE_COLUMNS = ("id", "kind", "type", "reason")
 
 MAX_DEAD_LETTER_CAUSES_LISTED = 200
 DEAD_LETTERS_SHOWN_PER_CAUSE = 10
-DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS = 100  # For the most affected aggregates and senders.
 SORTABLE_CAUSE_COLUMNS = ("count", "kind", "type", "reason", "first_at", "last_at")
 
 
@@ -142,7 +145,7 @@ def show_dead_letter_cause(request: ConsoleRequest) -> Response:
     group_id = request.path_params["id"]
     group = state.dead_letter_groups.find(group_id)
     letters = state.dead_letters.newest(
-        DeadLetterSelection(group=group_id), DEAD_LETTERS_SAMPLED_FOR_CAUSE_STATS
+        DeadLetterSelection(group=group_id), MAX_LETTERS_SAMPLED_PER_CAUSE
     )
     if group is None or not letters:
         raise RequestError(404, f"There are no dead letters with the cause {group_id}.")

@@ -148,20 +148,17 @@ def replay_one_dead_letter(request: ConsoleRequest) -> Response:
         result = request.audited_actions().replay_letter(request.id_from_path())
     except NotReplayable as error:
         raise RequestError(409, request.redactor.redact_details(str(error))) from error
-    if result.drop_reason:
-        return _report_dropped_event(request, result)
     command_id = result.command_id
-    if command_id is None:
-        return request.redirect_or_json("/operations", letters=1, command_id=None)
+    if result.drop_reason or command_id is None:
+        return _report_no_command(request, result)
     location = f"/command?id={command_id}"
     return request.redirect_or_json(location, letters=1, command_id=str(command_id), **notice)
 
 
-def _report_dropped_event(request: ConsoleRequest, result: SingleReplayResult) -> Response:
-    """Answer that the dead letter of an event was deleted without a command, and why."""
-    return request.redirect_or_json(
-        "/operations", letters=1, command_id=None, dropped=result.drop_reason
-    )
+def _report_no_command(request: ConsoleRequest, result: SingleReplayResult) -> Response:
+    """Answer that a replay has sent no command, with the reason if it has dropped an event."""
+    dropped = {"dropped": result.drop_reason} if result.drop_reason else {}
+    return request.redirect_or_json("/operations", letters=1, command_id=None, **dropped)
 
 
 def resend_edited_dead_letter(request: ConsoleRequest) -> Response:
@@ -180,7 +177,7 @@ def resend_edited_dead_letter(request: ConsoleRequest) -> Response:
         return request.redirect_or_json(f"/letters/{letter.id}", fits=True, **notice)
     result = request.audited_actions().replay_corrected(letter, body)
     if result.drop_reason:
-        return _report_dropped_event(request, result)
+        return _report_no_command(request, result)
     command_id = str(result.command_id)
     return request.redirect_or_json(f"/command?id={command_id}", command_id=command_id, **notice)
 
