@@ -63,15 +63,10 @@ def send_commands(
         sender = CommandSender(broker, destination, report.add_confirm, on_outcome, headers)
         if command:
             sender.send(command)
-            _wait_for_confirms_and_outcomes(
-                sender, report, timeout_seconds, after_poll=lambda: None
-            )
+            _wait_for_confirms_and_outcomes(sender, report, timeout_seconds)
         else:
-            max_line_bytes = settings.max_message_bytes
             try:
-                _send_commands_from_stdin(
-                    sender, report, component, type, version, max_line_bytes, timeout_seconds
-                )
+                _send_commands_from_stdin(sender, report, component, type, version, timeout_seconds)
             finally:
                 report.print_totals()  # also after a lost connection or Ctrl-C
     sys.exit(1 if report.failure_count else 0)
@@ -83,7 +78,6 @@ def _send_commands_from_stdin(
     component: Component,
     type: str,
     version: int,
-    max_line_bytes: int,
     timeout_seconds: float,
 ) -> None:
     """Publish a command for each line of standard input. Invalid lines are reported and skipped."""
@@ -92,7 +86,7 @@ def _send_commands_from_stdin(
     done_bytes = 0
     # The connection is served while the input is idle, so that confirms and heartbeats go on.
     chunks = read_chunks(STDIN, while_idle=lambda: sender.step(BROKER_POLL_SECONDS))
-    lines = numbered_lines(chunks, max_line_bytes)
+    lines = numbered_lines(chunks, component.settings.max_message_bytes)
     with printing.progress_bar(error_console) as update_bar:
 
         def show_progress() -> None:
@@ -100,7 +94,7 @@ def _send_commands_from_stdin(
 
         for line_number, line in require_json_lines(lines):
             try:
-                command = _command_from_json_line(component, type, version, line, max_line_bytes)
+                command = _command_from_json_line(component, type, version, line)
             except Undecodable as error:
                 report.add_invalid_line(line_number, error)
             else:
@@ -111,9 +105,10 @@ def _send_commands_from_stdin(
 
 
 def _command_from_json_line(
-    component: Component, type: str, version: int, line: bytes, max_line_bytes: int
+    component: Component, type: str, version: int, line: bytes
 ) -> CommandDraft:
     """Build a command from a line of JSON. If `type` is `-`, the line must contain the type."""
+    max_line_bytes = component.settings.max_message_bytes
     if len(line) > max_line_bytes:
         reason = f"The line has more than {max_line_bytes} bytes (MAX_MESSAGE_BYTES)."
         raise Undecodable("too-large", reason)
@@ -127,7 +122,7 @@ def _wait_for_confirms_and_outcomes(
     sender: CommandSender,
     report: SendResultPrinter,
     timeout_seconds: float,
-    after_poll: Callable[[], None],
+    after_poll: Callable[[], None] = lambda: None,
 ) -> None:
     """Wait for the broker's confirms and the sent commands' outcomes, or report a timeout."""
     sender.finish()

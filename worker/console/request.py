@@ -216,9 +216,7 @@ class ConsoleRequest(Request):
             or self.filter_errors
         ):
             return
-        url = str(self.url)
-        is_repeated = self.app_state.recent_views.was_viewed_recently(self.actor_name, url)
-        self.app_state.recent_views.remember_view(self.actor_name, url)
+        is_repeated = self.app_state.recent_views.remember_view(self.actor_name, str(self.url))
         if is_repeated:
             return
         self.log_body_access(**viewed)

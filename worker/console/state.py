@@ -138,19 +138,16 @@ class RecentViews:
     def __init__(self) -> None:
         self._last_viewed_at: dict[tuple[str, str], float] = {}  # By user name and URL.
 
-    def was_viewed_recently(self, user_name: str, url: str) -> bool:
-        """Return whether this user has viewed this URL within `REPEATED_VIEW_SECONDS`."""
-        viewed_at = self._last_viewed_at.get((user_name, url))
-        return viewed_at is not None and monotonic() - viewed_at < REPEATED_VIEW_SECONDS
-
-    def remember_view(self, user_name: str, url: str) -> None:
-        """Record when a user viewed a URL, to avoid repeated audit entries; drop old records."""
+    def remember_view(self, user_name: str, url: str) -> bool:
+        """Record a view, and drop old ones. Return whether it repeats a recent view."""
         now = monotonic()
         recent_views = {
             view: viewed_at
             for view, viewed_at in self._last_viewed_at.items()
             if now - viewed_at < REPEATED_VIEW_SECONDS
         }
+        is_repeated = (user_name, url) in recent_views
         recent_views[user_name, url] = now
         # Replace the dictionary instead of changing it, because other threads iterate over it.
         self._last_viewed_at = recent_views
+        return is_repeated
