@@ -50,7 +50,6 @@ def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
 def _print_report(component: Component, aggregate: AggregateReference) -> None:
     """Print an aggregate's state and work. Its commands may explain why it does not exist."""
     with open_read_only_database(component.settings) as (database, _):
-        check_migrations_applied(database)
         report = build_aggregate_report(component, database, aggregate)
     audit_message_content_access(aggregate=str(aggregate.id), aggregate_type=aggregate.type)
     print_aggregate_report(report)

@@ -180,10 +180,11 @@ def read_view_fields(component: Component, aggregate: AggregateReference) -> dic
         return {field.name: getattr(view, field.name) for field in fields(view)}
 
 
-def type_to_filter_by(component: Component, aggregate: AggregateReference) -> str | None:
-    """Return the type for a filter. Without one, a UUID finds malformed messages too."""
-    is_unambiguous = isinstance(aggregate.id, UUID) and not _namesakes(component, aggregate)
-    return None if is_unambiguous else aggregate.type
+def filter_fields_for(component: Component, aggregate: AggregateReference) -> dict[str, str]:
+    """Return the fields of a filter. Without a type, a UUID finds malformed messages too."""
+    if isinstance(aggregate.id, UUID) and not _namesakes(component, aggregate):
+        return {"aggregate": str(aggregate.id)}
+    return {"aggregate": str(aggregate.id), "aggregate_type": aggregate.type}
 
 
 def _namesakes(component: Component, aggregate: AggregateReference) -> list[AggregateReference]:

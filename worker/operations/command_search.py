@@ -136,10 +136,8 @@ def _search_dead_letters(
     reader: DeadLetterReader, text: str, uuid: UUID | None
 ) -> list[DeadLetterView]:
     """Return the recent dead letters that contain a search text, which may be a UUID."""
-    letters = reader.newest(
-        DeadLetterSelection(text=text, after=reader.last_id() - MAX_SEARCHED_ROWS),
-        MAX_ITEMS_PER_REPORT_LIST,
-    )
+    selection = replace(select_recent_dead_letters(reader), text=text)
+    letters = reader.newest(selection, MAX_ITEMS_PER_REPORT_LIST)
     if uuid:
         return letters
     return [

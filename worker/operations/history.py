@@ -102,7 +102,7 @@ class Historian:
         if command_id and (history := self.of_command(command_id)):
             return history
         if command_id and not possible_aggregates(self._component, id_text):
-            return self._without_entries()
+            return History(None, None, [], [self._explain_retention()])
         aggregates = parse_aggregate_id(self._component, id_text, aggregate_type)
         histories = [self.of_aggregate(aggregate) for aggregate in aggregates]
         known = [history for history in histories if history.entries]
@@ -161,9 +161,6 @@ class Historian:
         """Return the latest events of an aggregate that are in the outbox, the newest first."""
         headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
         return find_unsent_events(*self._scope, headers, self._limit)
-
-    def _without_entries(self) -> History:
-        return History(None, None, [], [self._explain_retention()])
 
     def _with_follow_ups(self, rows: list[HistoryRow]) -> tuple[list[HistoryRow], list[str]]:
         """Add the follow-ups that belong elsewhere. Return each row once, and any note."""

@@ -17,7 +17,7 @@ from worker.operations.aggregate_lookup import possible_aggregates
 from worker.operations.aggregate_report import (
     AggregateReport,
     build_aggregate_report,
-    type_to_filter_by,
+    filter_fields_for,
 )
 from worker.operations.history import Historian, History
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
@@ -71,9 +71,6 @@ def _render_aggregate(
     history: History,
 ) -> Response:
     request.audit_body_access(**history.audit_parameters)
-    filter_fields = {"aggregate": str(aggregate.id)}
-    if type_filter := type_to_filter_by(request.app_state.component, aggregate):
-        filter_fields["aggregate_type"] = type_filter
     # A task or a dead letter may name the aggregate without belonging to it.
     shown_ids = {each for entry in history.entries for each in (entry.id, entry.dead_letter)}
     data = form | report.to_json() | {"id": form["id"]}
@@ -84,7 +81,7 @@ def _render_aggregate(
         timeline=history,
         other_tasks=[task for task in report.tasks if task.id not in shown_ids],
         other_letters=[letter for letter in report.letters if letter["id"] not in shown_ids],
-        filter_fields=filter_fields,
+        filter_fields=filter_fields_for(request.app_state.component, aggregate),
     )
 
 
