@@ -230,12 +230,12 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
             commands = format_count_with_noun(len(ids), "command")
             require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
         unchanged_ids = actions.reschedule(ids, to, **selection.filters)
-        problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
         if unchanged_ids and not selection.ids:
             _report_running_tasks(actions.waiting.count_running_tasks(unchanged_ids))
         _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
-    template = "Due now: {}." if to is None else "Moved {}."
-    _print_count_and_raise_problems(template, len(ids) - len(unchanged_ids), problems)
+        verb = "Due now:" if to is None else "Moved"
+        click.echo(f"{verb} {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
+        _require_named_commands_changed(actions, selection, unchanged_ids)
 
 
 def _report_planned_commands(
@@ -281,28 +281,20 @@ def cancel_commands(**options: Any) -> None:
         )
         if final_count > announced_count:
             click.echo(tasks.cancelled_tasks_notice(final_count))
-        problems = _explain_unchanged_commands(actions, selection, unchanged_ids)
-    _print_count_and_raise_problems("Cancelled {}.", len(ids) - len(unchanged_ids), problems)
+        click.echo(f"Cancelled {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
+        _require_named_commands_changed(actions, selection, unchanged_ids)
 
 
-def _explain_unchanged_commands(
+def _require_named_commands_changed(
     actions: OperatorActions, selection: _WaitingCommandSelection, unchanged_ids: Sequence[UUID]
-) -> list[str]:
-    """Return a message for each command that was selected by its id but could not be changed."""
+) -> None:
+    """Raise a CLI error that explains each command that was named by its id, but not changed."""
     if not selection.ids:
         # Filters also match commands that have just ended, or that wait behind another command.
-        return []
+        return
     problems = []
     for command_id in unchanged_ids:
         reason = waiting.explain_failed_cancel_or_reschedule(actions.waiting.find(command_id))
         problems.append(f"{command_id} {reason}.")
-    return problems
-
-
-def _print_count_and_raise_problems(
-    template: str, changed_count: int, problems: Sequence[str]
-) -> None:
-    """Print how many waiting commands were changed, then raise a CLI error for any problems."""
-    click.echo(template.format(format_count_with_noun(changed_count, "command")))
     if problems:
         raise click.ClickException(" ".join(problems))
