@@ -16,15 +16,8 @@ from domain.context import CommandContext
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
 from domain.plain_errors import cause_of_error, plain_error
-from persistence.aggregates.columns_map import (
-    ColumnsMap,
-    is_mapped_to_plain_columns_only,
-)
-from persistence.aggregates.identity_map import (
-    IdentityMap,
-    RemovedVersions,
-    SavedEvent,
-)
+from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
+from persistence.aggregates.identity_map import IdentityMap, RemovedVersions, SavedEvent
 from persistence.aggregates.mapping_checks import (
     check_dto_table_mapping,
     enable_value_checks_before_write,
@@ -35,11 +28,7 @@ from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors
-from persistence.engine.bulk import (
-    TableRows,
-    WriteStatement,
-    plan_writes,
-)
+from persistence.engine.bulk import TableRows, WriteStatement, plan_writes
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import translate_driver_errors, translate_error_if_from_our_database
 from persistence.inbox.store import Inbox

@@ -8,11 +8,7 @@ import sqlalchemy as sa
 
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.engine.database import Database
-from persistence.engine.paging import (
-    build_id_in_list_condition,
-    read_query_in_pages,
-    without_index,
-)
+from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages, without_index
 from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import (
     SEARCHED_ROWS_PER_PAGE,

@@ -10,9 +10,7 @@ import sqlalchemy as sa
 from persistence.columns import Timestamp
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, without_index
-from persistence.inbox.encoding import (
-    Subject,
-)
+from persistence.inbox.encoding import Subject
 from persistence.inbox.reader import (
     SELECT_INBOX_ENTRIES,
     HistoryRow,

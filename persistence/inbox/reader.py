@@ -25,7 +25,7 @@ from persistence.inbox.encoding import (
     subject_of_event,
 )
 from persistence.inbox.results import RETRYING
-from persistence.inbox.store import IS_LISTED_ENTRY, InboxEntry
+from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import inbox
 
@@ -113,12 +113,6 @@ class CommandReader:
             inbox.c.component == self._component_name, inbox.c.command_id == command_id
         )
         return next(iter(self._fetch(query)), None)
-
-    def find_many(self, command_ids: Sequence[UUID]) -> list[HistoryRow]:
-        """Return those of these commands that the inbox has, in no special order."""
-        is_listed = IS_LISTED_ENTRY.params(component=self._component_name, ids=command_ids)
-        query = SELECT_INBOX_ENTRIES.where(is_listed)
-        return self._fetch(query)
 
     def inbox_entry(self, command_id: UUID) -> InboxEntry | None:
         """Return the inbox entry of a command without its outcome, or None if there is none."""

@@ -44,7 +44,6 @@ from persistence.processes.states import ProcessState
 from persistence.waiting.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
     FailingCommands,
-    WaitingCounts,
     count_waiting_commands,
     read_failing_commands,
     read_overdue_seconds,
@@ -72,6 +71,7 @@ class Backlog:
         returned: The events that subscribers have missed, until they are republished.
         waiting: The number of all waiting commands, by the reason for waiting.
         waiting_bytes: The total size of their bodies, by the reason for waiting.
+        commands: The number of waiting commands in each state, except tasks.
         is_estimate: Whether the number of planned commands or tasks in these is estimated.
         retries: The number of waiting commands, except tasks and those that wait for a date.
         overdue: How long the next waiting command, other than a task, has been due.
@@ -91,6 +91,7 @@ class Backlog:
     returned: ReturnedEvents | None = None
     waiting: dict[str, int]
     waiting_bytes: dict[str, int]
+    commands: dict[WaitState, int]
     is_estimate: bool
     retries: int
     overdue: float | None
@@ -115,7 +116,6 @@ class WorkStatus(Backlog):
     """A backlog with its causes: failures, locks, and the state of the relay.
 
     Attributes:
-        commands: The number of waiting commands in each state, except tasks.
         causes: The main groups of alerting dead letters: first those that grow, then the largest.
         new_letters: The number of new dead letters, by the id of each group that has any.
         newest_dead_letter: The age of the newest dead letter.
@@ -133,7 +133,6 @@ class WorkStatus(Backlog):
         failing_since: When the oldest failing command began to wait.
     """
 
-    commands: dict[WaitState, int]
     causes: list[DeadLetterGroup]
     new_letters: dict[str, int]
     newest_dead_letter: float | None
@@ -174,10 +173,7 @@ class WorkStatus(Backlog):
 
 def read_backlog(database: Database, component_name: str) -> Backlog:
     """Count the unfinished work of a component."""
-    return _read_backlog(database, component_name, count_waiting_commands(database, component_name))
-
-
-def _read_backlog(database: Database, component_name: str, commands: WaitingCounts) -> Backlog:
+    counts, is_estimate = count_waiting_commands(database, component_name)
     incoming = read_incoming_status(database, component_name)
     misaddressed = read_misaddressed_commands(database, component_name)
     unsent = read_outbox_status(database, component_name)
@@ -185,7 +181,7 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
     tasks = read_task_status(database, component_name)
     waiting = Counter({reason.value: 0 for reason in Reason})
     waiting_bytes = waiting.copy()
-    for each in commands.counts:
+    for each in counts:
         waiting[each.reason] += each.commands
         waiting_bytes[each.reason] += each.body_bytes
     retry_count = waiting.total() - waiting[Reason.DATE]
@@ -201,7 +197,8 @@ def _read_backlog(database: Database, component_name: str, commands: WaitingCoun
         returned=sum_up_returns(read_routes_with_returns(database, component_name)),
         waiting=waiting,
         waiting_bytes=waiting_bytes,
-        is_estimate=commands.is_estimate or any(status.is_estimate for status in tasks),
+        commands=dict.fromkeys(WaitState, 0) | total_by_state(counts),
+        is_estimate=is_estimate or any(status.is_estimate for status in tasks),
         retries=retry_count,
         overdue=read_overdue_seconds(database, component_name),
         tasks=tasks,
@@ -228,8 +225,7 @@ def read_work_status(
 
     Without `find_aggregate`, the blocked wait lists of integer and text ids have no id.
     """
-    commands = count_waiting_commands(database, component_name)
-    backlog = _read_backlog(database, component_name, commands)
+    backlog = read_backlog(database, component_name)
     failing = FailingCommands({})
     if backlog.waiting[Reason.ATTEMPT]:
         failing = read_failing_commands(database, component_name)
@@ -246,7 +242,6 @@ def read_work_status(
     first_command_at, last_command_at = read_inbox_time_span(database, component_name)
     return WorkStatus(
         **vars(backlog),
-        commands=dict.fromkeys(WaitState, 0) | total_by_state(commands.counts),
         causes=causes,
         new_letters=new_letters,
         newest_dead_letter=backlog.age(last_letter_at) if last_letter_at else None,

@@ -143,15 +143,10 @@ def total_by_state(counts: Iterable[StateCount]) -> Counter[WaitState]:
     return sum((Counter({each.state: each.commands}) for each in counts), Counter())
 
 
-class WaitingCounts(NamedTuple):
-    """The commands that wait for a consumer, and whether the planned ones are estimated."""
-
-    counts: list[StateCount]
-    is_estimate: bool
-
-
-def count_waiting_commands(database: Database, component_name: str) -> WaitingCounts:
-    """Count the commands that wait for a consumer. `read_task_status` counts the tasks."""
+def count_waiting_commands(
+    database: Database, component_name: str
+) -> tuple[list[StateCount], bool]:
+    """Count all but the tasks, and tell whether the number of planned ones is estimated."""
     now = database.now()
     agendas = list(read_agendas(database, component_name, Reason.DATE, now))
     parts = [undated_part(component_name)]
@@ -159,7 +154,7 @@ def count_waiting_commands(database: Database, component_name: str) -> WaitingCo
     counts = count_states(database, map(Part.capped, parts), now)
     if agendas:
         counts += _count_due_deadlines(database, component_name, now)
-    return WaitingCounts(counts, is_estimate=any(agenda.is_long for agenda in agendas))
+    return counts, any(agenda.is_long for agenda in agendas)
 
 
 def _count_due_deadlines(

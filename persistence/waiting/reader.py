@@ -56,7 +56,6 @@ from persistence.waiting.states import (
     MAY_HAVE_RUN_CONDITION,
     WaitState,
     has_failed,
-    is_running_task,
     overdue_seconds,
     start_of_wait,
     state_at,
@@ -274,15 +273,10 @@ class WaitingCommands:
         """Return those of the ids that belong to waiting tasks which were claimed or replayed."""
         return set(self._ids_meeting(command_ids, MAY_HAVE_RUN_CONDITION))
 
-    def count_planned(self, command_ids: Sequence[UUID]) -> int:
-        """Count those of the ids whose commands only wait for a date that has not come."""
-        is_planned = state_at(self.database.now()) == WaitState.PLANNED
-        return len(self._ids_meeting(command_ids, is_planned, is_awaited(retries)))
-
-    def count_running_tasks(self, command_ids: Sequence[UUID]) -> int:
-        """Count those of the ids that belong to tasks which a process is running."""
-        is_running = is_running_task(self.database.now())
-        return len(self._ids_meeting(command_ids, is_running, is_awaited(retries)))
+    def count_in_state(self, command_ids: Sequence[UUID], state: WaitState) -> int:
+        """Count those of the ids whose commands are in this state."""
+        has_state = state_at(self.database.now()) == state
+        return len(self._ids_meeting(command_ids, has_state, is_awaited(retries)))
 
     def count_paused_tasks(self, command_ids: Sequence[UUID]) -> int:
         """Count those of the ids that belong to tasks of a paused type."""

@@ -60,12 +60,6 @@ def _print_report(component: Component, aggregate: AggregateReference) -> None:
 
 def _resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:
     """Return the aggregate type that the user named, or the only type if none was named."""
-    choices = ", ".join(sorted(known_types))
-    if not type_words:
-        if len(known_types) != 1:
-            raise click.UsageError(f"TYPE is required. Choose from: {choices}.")
-        return next(iter(known_types))
-    name = " ".join(type_words)
-    if name not in known_types:
-        raise click.UsageError(f"There is no aggregate type {name!r}. Choose from: {choices}.")
-    return name
+    if not type_words and len(known_types) != 1:
+        raise click.UsageError(f"TYPE is required. Choose from: {', '.join(sorted(known_types))}.")
+    return " ".join(type_words) if type_words else next(iter(known_types))

@@ -230,8 +230,9 @@ def reschedule_commands(to: timedelta | datetime | None = None, **options: Any) 
             commands = format_count_with_noun(len(ids), "command")
             require_confirmation(f"Send {commands} now?" if to is None else f"Move {commands}?")
         unchanged_ids = actions.reschedule(ids, to, **selection.filters)
-        if unchanged_ids and not selection.ids:
-            _report_running_tasks(actions.waiting.count_running_tasks(unchanged_ids))
+        running_count = actions.waiting.count_in_state(unchanged_ids, WaitState.RUNNING)
+        if running_count and not selection.ids:
+            click.echo(f"Skipped {format_count_with_noun(running_count, 'running task')}.")
         _report_paused_tasks(actions.waiting.count_paused_tasks(ids))
         verb = "Due now:" if to is None else "Moved"
         click.echo(f"{verb} {format_count_with_noun(len(ids) - len(unchanged_ids), 'command')}.")
@@ -244,15 +245,10 @@ def _report_planned_commands(
     """Say how many of the selected commands are only planned, unless the user has named one."""
     if len(selection.ids) == 1:
         return
-    count = actions.waiting.count_planned(ids)
+    count = actions.waiting.count_in_state(ids, WaitState.PLANNED)
     if count:
         hint = "" if selection.ids else " --failed leaves them out."
         click.echo(waiting.planned_commands_notice(count) + hint)
-
-
-def _report_running_tasks(count: int) -> None:
-    if count:
-        click.echo(f"Skipped {format_count_with_noun(count, 'running task')}.")
 
 
 def _report_paused_tasks(count: int) -> None:

@@ -25,14 +25,11 @@ from schemas import fields
 from schemas.base import MessageSchema
 from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
+from schemas.fields.scalar_types import SCALAR_TYPES
 from worker.definition.aggregate import Aggregate, command_classes_in_module, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
 
-_SCHEMA_FIELD_BY_ID_TYPE: dict[type, type] = {
-    UUID: fields.Uuid,
-    int: fields.Integer,
-    str: fields.Text,
-}
+_SCHEMA_FIELD_BY_ID_TYPE = {each: SCALAR_TYPES[each].own for each in (UUID, int, str)}
 # A method under `@handles` may have one of these names if the inherited one is never called.
 _NAMES_THAT_HANDLERS_CALL = frozenset({"register", "removed", "saved", "unchanged", "unregister"})
 

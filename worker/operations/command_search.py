@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import NamedTuple
 from uuid import UUID
 
 from domain.ids import AggregateId
@@ -13,11 +12,7 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.text_search import PersonalDataSearch
-from persistence.inbox.reader import (
-    MAX_SEARCHED_ROWS,
-    CommandReader,
-    HistoryRow,
-)
+from persistence.inbox.reader import MAX_SEARCHED_ROWS, CommandReader, HistoryRow
 from persistence.inbox.results import FAILED
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
@@ -32,12 +27,7 @@ from worker.operations.report_items import (
 
 _UUID_PATTERN = re.compile(rb"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
-
-class SearchResult(NamedTuple):
-    """The commands and the dead letters that a search has found."""
-
-    commands: list[CommandView]
-    letters: list[DeadLetterView]
+SearchResult = tuple[list[CommandView], list[DeadLetterView]]
 
 
 def search_commands(
@@ -50,9 +40,9 @@ def search_commands(
     aggregates = aggregate_lookup.possible_aggregates(component, text)
     # The search for a text finds every use of a UUID, and no UUID is a part of another one.
     if not aggregate_lookup.has_only_uuids(aggregates):
-        found = _search_by_aggregate(component, database, aggregates, text, None)
-        if found.commands or found.letters:
-            return found
+        commands, letters = _search_by_aggregate(component, database, aggregates, text, None)
+        if commands or letters:
+            return commands, letters
     return _search_by_text(component, database, text)
 
 
@@ -82,7 +72,7 @@ def _search_by_aggregate(
     reader = DeadLetterReader(database, component_name)
     recent = select_recent_dead_letters(reader)
     selection = aggregate_lookup.restrict_to_aggregate(recent, component, id_text, aggregate_type)
-    return SearchResult(commands, reader.newest(selection, MAX_ITEMS_PER_REPORT_LIST))
+    return commands, reader.newest(selection, MAX_ITEMS_PER_REPORT_LIST)
 
 
 def _search_by_text(component: Component, database: Database, id_or_text: str) -> SearchResult:
@@ -99,7 +89,7 @@ def _search_by_text(component: Component, database: Database, id_or_text: str) -
     commands = list(_search_waiting_commands(component, waiting, text, uuid))
     for row in _search_ended_commands(CommandReader(database, component_name), letters, text, uuid):
         commands.append(describe_recorded_command(component, database, row))
-    return SearchResult(commands, letters)
+    return commands, letters
 
 
 def _is_similar_id(aggregate_id: AggregateId | None, text: str) -> bool:

@@ -6,11 +6,7 @@ from dataclasses import dataclass, replace
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
-from persistence.inbox.reader import (
-    MAX_SEARCHED_ROWS,
-    WAITING,
-    CommandReader,
-)
+from persistence.inbox.reader import MAX_SEARCHED_ROWS, WAITING, CommandReader
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
 from persistence.processes.reports import list_processes

@@ -117,7 +117,7 @@ class CommandView:
         failed_at: The times of its first and its latest failed attempts.
         error: The error of its last failed attempt.
         other_error: The error from before a replay or a deferral, or that of its dead letter.
-        wait: Its row, while it waits.
+        wait: Its row without the message, while it waits.
         next_attempt: The number of that attempt as `MAX_ATTEMPTS` counts it, as in `4 of 5`.
         is_internal: Whether it waits, and is an `InternalCommand`.
         outcome: Its outcome, as `describe_message` returns it.
@@ -203,8 +203,10 @@ class CommandView:
         if self.wait and self.wait.blocked_by:
             yield _command_note("blocked by", self.wait.blocked_by)
         yield from self._common_notes()
-        if task_state := self._describe_task():
-            yield Note("task", task_state)
+        if self.wait and self.wait.is_task:
+            yield Note("task", _describe_task(self.wait))
+        elif self.kind is EntryKind.TASK and self.state == APPLIED:
+            yield Note("outcome", "The task succeeded.")
         elif self.outcome:
             yield Note("outcome", describe_outcome(self.outcome))
         if self.outcome and self.outcome["correlation_id"]:
@@ -217,8 +219,9 @@ class CommandView:
             key = f"routing key {routing_key}" if routing_key else "no routing key"
             yield Note("from", f"exchange {exchange or '(default)'}, {key}")
         if schedule:
-            time = f", for {format_utc_time(planned_at)} UTC" if planned_at else ""
-            yield Note("run of the schedule", schedule + time, "/waiting#schedules")
+            yield Note("run of the schedule", schedule, "/waiting#schedules")
+        if planned_at:
+            yield _time_note("planned at", planned_at)
         if cause_id and not self.depth:
             yield _command_note("follow-up of", cause_id)
 
@@ -250,13 +253,12 @@ class CommandView:
             return f"{count}; failures from {times[0]} to {times[-1]}"
         return f"{count}; failed at {times[0]}" if times else count
 
-    def _describe_task(self) -> str:
-        if self.wait is None or not self.wait.is_task:
-            return "succeeded" if self.kind is EntryKind.TASK and self.state == APPLIED else ""
-        if not self.wait.may_have_run:
-            return "not started"
-        attempt = "running" if self.is_running else "not running, but an attempt was made"
-        return f"{attempt}, so its work may have been done. Cancelling does not stop or undo that."
+
+def _describe_task(task: WaitingCommandView) -> str:
+    if not task.may_have_run:
+        return "not started"
+    attempt = "running" if task.wait_state is WaitState.RUNNING else "attempted before"
+    return f"{attempt}, so its work may have been done. Cancelling does not stop or undo that."
 
 
 def describe_outcome(message: Mapping[str, Any]) -> str:

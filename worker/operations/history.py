@@ -24,17 +24,12 @@ from persistence.outbox.reader import find_unsent_events
 from persistence.stored_messages import OutgoingMessage
 from persistence.waiting.reader import WaitingCommands
 from schemas.codec import uuid_or_none
-from worker.amqp.wire import (
-    NEW_AGGREGATE_VERSION_HEADER,
-)
+from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER
 from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
 from worker.operations.command_json import Json, entry_json
 from worker.operations.command_view import CommandView, subject_of
-from worker.operations.report_items import (
-    describe_recorded_command,
-    describe_waiting_command,
-)
+from worker.operations.report_items import describe_recorded_command, describe_waiting_command
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.units import format_utc_time
 

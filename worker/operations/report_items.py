@@ -24,7 +24,7 @@ from persistence.inbox.encoding import Subject
 from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import HistoryRow
 from persistence.inbox.results import FAILED, REJECTED
-from persistence.stored_messages import OutgoingMessage
+from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.waiting.kinds import FromSchedule
 from persistence.waiting.reader import WaitingCommandView
 from worker.amqp.wire import message_from_stored_command, select_correlation_headers
@@ -105,7 +105,7 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
         failed_at=_parse_times(attempt.history),
         error=row.error,
         other_error=message.retry_headers.earlier_error,
-        wait=row,
+        wait=row._replace(command=StoredCommand(b"", {})),  # Each body may be a megabyte large.
         next_attempt=str(row.attempt) if row.is_task else of_maximum,
         is_internal=message.is_internal,
     )

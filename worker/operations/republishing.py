@@ -18,12 +18,7 @@ from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import HistoryRow
 from persistence.inbox.status import read_inbox_time_span
 from persistence.outbox.reader import REPUBLISHED_HEADER, read_outbox_id_range
-from persistence.outbox.routes import (
-    ReturnedEvents,
-    Route,
-    clear_returns,
-    read_routes_with_returns,
-)
+from persistence.outbox.routes import ReturnedEvents, Route, clear_returns, read_routes_with_returns
 from persistence.outbox.store import MESSAGE_KIND_EVENT, MESSAGE_KIND_REPLY
 from persistence.stored_messages import OutgoingMessage
 from worker.amqp.declarations import (

@@ -11,6 +11,7 @@ from uuid import UUID
 from domain.messages import RunSchedule
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine.database import Database
+from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import CommandReader
 from persistence.waiting.reader import WaitingCommands
 from worker.definition.schedule import Schedule, next_runs, past_runs
@@ -112,7 +113,7 @@ def _find_last_run(
     database: Database, component_name: str, runs: Sequence[RunSchedule]
 ) -> LastRun | None:
     """Return the first of these runs that the inbox has."""
-    commands = CommandReader(database, component_name).find_many([run.command_id for run in runs])
+    commands = HistoryReader(database, component_name).find([run.command_id for run in runs])
     command_by_id = {command.id: command for command in commands}
     run = next((run for run in runs if run.command_id in command_by_id), None)
     if run is None:

@@ -18,10 +18,7 @@ from schemas.errors import Undecodable, UnknownFields
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
-from worker.processing.headers import (
-    describe_unsupported_content_type,
-    read_schema_version,
-)
+from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 from worker.runtime.logger import log
 

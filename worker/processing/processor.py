@@ -34,12 +34,7 @@ from worker.processing.decisions import (
     Wait,
     WaitListState,
 )
-from worker.processing.decoding import (
-    CommandDecoder,
-    DecodedMessage,
-    MessageBatch,
-    NotDecoded,
-)
+from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
 from worker.processing.log_lines import command_log_line
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recovery import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy

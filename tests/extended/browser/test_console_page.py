@@ -441,7 +441,7 @@ def test_waiting_commands_are_chosen_and_moved_and_no_key_sends_them(
     expect(page.locator("[name=to] + .wrong")).to_have_text("Enter a time.")
     time.fill("2h")
     page.get_by_role("button", name="Move 1 selected").click()
-    moved = page.get_by_text(re.compile("attempt 2 of 3, in (119|120) min"))
+    moved = page.get_by_text(re.compile(r"Next attempt\s+2 of 3\s+Due at\s+in (119|120) min"))
     expect(moved).to_be_visible()
     page.go_back()
     page.get_by_role("checkbox", name="Choose command").press("Enter")

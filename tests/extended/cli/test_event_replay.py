@@ -274,8 +274,8 @@ def test_the_console_names_the_origin_and_tells_of_a_duplicate(billing):
         assert origin in page("/letters")
         assert origin in page(f"/letters/{first}")
         command_id = client.post(f"/letters/{first}/replay").json()["command_id"]
-        assert origin in page("/waiting")
-        assert origin in page(f"/command?id={command_id}")
+        assert "exchange billing, routing key OrderPaid" in page("/waiting")
+        assert "exchange billing, routing key OrderPaid" in page(f"/command?id={command_id}")
         assert "A replay deletes 1 dead letter" in page("/letters/chosen")
         assert "duplicate" in client.post(f"/letters/{second}/replay").json()["dropped"]
 

@@ -16,9 +16,8 @@ from persistence.engine.row_encoding import (
     build_bulk_write_from_json,
     encode_rows_as_json_parameter,
 )
-from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
+from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS, HistoryReader
 from persistence.inbox.purge import INBOX_PURGE_RULE
-from persistence.inbox.reader import CommandReader
 from persistence.outbox.store import DELETE_OUTBOX_ROWS_BY_ID
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
@@ -155,7 +154,7 @@ def look_up_elsewhere(database: Database, ids: list[UUID]) -> None:
     assert waiting.find(ids[0])
     assert len(waiting.find_many(ids)) == len(ids)
     assert list(waiting.batches(ids)) == [ids]
-    assert len(CommandReader(database, "tests").find_many(ids)) == len(ids)
+    assert len(HistoryReader(database, "tests").find(ids)) == len(ids)
     with UnitOfWork(database, "tests") as unit:
         assert unit.dead_letters.run_ids_among(ids) == set()
         assert unit.dead_letters.delete_by_ids(unit.dead_letters.lock([MANY])) == 1

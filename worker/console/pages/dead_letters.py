@@ -12,10 +12,7 @@ from starlette.responses import Response, StreamingResponse
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from worker.console.errors import RequestError
-from worker.console.pages.filters import (
-    parse_dead_letter_filter,
-    parse_dead_letter_filter_form,
-)
+from worker.console.pages.filters import parse_dead_letter_filter, parse_dead_letter_filter_form
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_PURGE, ROLE_REPLAY, ROLE_SEND, ROLE_VIEW_MESSAGE_BODIES
 from worker.operations.aggregate_lookup import aggregate_of_dead_letter

@@ -208,7 +208,9 @@ def _change_selected_commands(
         filters["cause"] = request.field("cause")
         matching = replace(waiting, type=filters["type"], within=filters["since"])
         command_ids = _confirmed_ids(request, matching, filters["cause"])
-    planned_count = 0 if len(requested_ids) == 1 else waiting.count_planned(command_ids)
+    planned_count = 0
+    if len(requested_ids) != 1:
+        planned_count = waiting.count_in_state(command_ids, WaitState.PLANNED)
     unchanged_ids = change(command_ids, **filters) if command_ids else []
     changed_count = len(command_ids) - len(unchanged_ids)
     # For a single command, the redirect to its own page explains why nothing has changed.

@@ -15,7 +15,6 @@ from worker.amqp.bindings import Binding
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
 from worker.amqp.management import ManagementClient
-from worker.component import Component
 from worker.composition import compose, import_definition
 from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
@@ -108,7 +107,7 @@ def run_database_checks(
     settings: Settings, reader: Database, report: DoctorReport
 ) -> FindingIterator:
     """Check the database server, and the processes and backlog that its tables record."""
-    component = _compose_if_possible(settings)
+    component = report.component
     try:
         yield from check_database_version_and_settings(reader)
         yield check_schema_version(reader)
@@ -172,14 +171,6 @@ def _mark_processes_and_work_unchecked(report: DoctorReport) -> None:
         " stored in the database.",
         remedy,
     )
-
-
-def _compose_if_possible(settings: Settings) -> Component | None:
-    """Return the project's component, or None if it cannot be loaded."""
-    try:
-        return compose(settings)
-    except (SettingsError, CatalogueError, MappingError):
-        return None
 
 
 def _recheck_for_unknown_consumers(settings: Settings, reader: Database) -> FindingIterator:

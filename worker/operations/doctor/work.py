@@ -18,10 +18,7 @@ from worker.operations.doctor.findings import (
     FindingIterator,
 )
 from worker.operations.doctor.incoming import check_incoming_commands, report_misaddressed_commands
-from worker.operations.doctor.processes import (
-    check_consumer_processes,
-    check_outbox_relay,
-)
+from worker.operations.doctor.processes import check_consumer_processes, check_outbox_relay
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.operations.doctor.stalls import (
     build_lock_blocked_commands_warning,
