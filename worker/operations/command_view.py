@@ -43,7 +43,7 @@ class Note(NamedTuple):
         text: The fact.
         page: The path of the console's page that tells more.
         time: The time that the text gives, if it is one.
-        is_error: Whether the text is an error.
+        is_error: Whether the text is an error, or as urgent.
     """
 
     label: str
@@ -183,11 +183,11 @@ class CommandView:
         """Yield the details for a timeline, which may be that of the aggregate `within`."""
         if self.subject and self.subject != within:
             yield _aggregate_note("for", *self.subject)
-        if attempts := self._describe_attempts():
-            yield Note("", attempts)
-        if self.reason:
-            yield Note("", self.reason)
         yield from self._common_notes()
+        for sentence in filter(None, [self._describe_attempts(), self.reason]):
+            yield Note("", sentence)
+        if self.last_error:
+            yield Note("last error", self.last_error, is_error=True)
 
     def facts(self) -> Iterator[Note]:
         """Yield all that is known of it, for a view of this command alone."""
@@ -203,8 +203,10 @@ class CommandView:
         if self.wait and self.wait.blocked_by:
             yield _command_note("blocked by", self.wait.blocked_by)
         yield from self._common_notes()
+        if self.last_error:
+            yield Note("last error", self.last_error, is_error=True)
         if self.wait and self.wait.is_task:
-            yield Note("task", _describe_task(self.wait))
+            yield Note("task", _describe_task(self.wait), is_error=self.wait.may_have_run)
         elif self.kind is EntryKind.TASK and self.state == APPLIED:
             yield Note("outcome", "The task succeeded.")
         elif self.outcome:
@@ -232,8 +234,6 @@ class CommandView:
             yield Note("headers", ", ".join(pairs))
         if self.wait and self.wait.due_at:
             yield _time_note("lease ends at" if self.is_running else "due at", self.wait.due_at)
-        if self.last_error:
-            yield Note("last error", self.last_error, is_error=True)
 
     @property
     def _page_of_type(self) -> str:
