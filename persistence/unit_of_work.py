@@ -288,7 +288,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def _end_command(self) -> None:
         """Keep the changes of a command that has succeeded without a savepoint, or discard them."""
         if self._is_discarded:
-            self._undo_command_in_memory(None)
+            self._undo_command_in_memory(_Discarded())
             return
         if self._session is None:
             return
@@ -300,14 +300,13 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         if self._session.delayed.objects.is_used:
             self._session.delayed.objects.end_command()
 
-    def _undo_command_in_memory(self, error: Exception | None) -> None:
+    def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
-        if error is not None and _rejection_from_database_error(error) and self._session:
+        if _rejection_from_database_error(error) and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if not self._is_undoable_in_memory():
-            cause = "it was discarded" if error is None else type(error).__name__
             raise errors.LightSavepointsRequired(
-                f"The command cannot be undone in memory: {cause}."
+                f"The command cannot be undone in memory: {type(error).__name__}."
             ) from error
         self._saved_events.clear()
         if self._session:
@@ -329,12 +328,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 try:
                     yield
                     if self._is_discarded:
-                        self.needed_savepoints |= not self._is_undoable_in_memory()
-                        savepoint.rollback()
-                    else:
-                        self._write_command()
+                        raise _Discarded
+                    self._write_command()
                 except Exception:
                     self.needed_savepoints |= not self._is_undoable_in_memory()
+                    if not self.session.is_active:
+                        self.session.drop_changes_after_failed_flush(savepoint)
                     raise
         except Exception as error:
             refusal = _rejection_from_database_error(error)
@@ -343,26 +342,16 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 raise refusal or errors.StatementRefused(reason) from None
             if refusal and self.savepoints is Savepoints.LIGHT:
                 raise errors.SavepointsRequired("The database has refused a statement.") from error
-            self._restore_aggregates_to_savepoint()
+            self._saved_events.clear()
+            for identity_map in self._identity_maps.values():
+                identity_map.undo_command(to_savepoint=True)
             if refusal:
                 raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
-            raise
-        if self._is_discarded:
-            if self._transaction.connection.invalidated:  # The handler has caught a `SystemExit`.
-                raise errors.StatementRefused("A statement has ended the connection.")
-            self._restore_aggregates_to_savepoint()
-
-    def _restore_aggregates_to_savepoint(self) -> None:
-        self._saved_events.clear()
-        for identity_map in self._identity_maps.values():
-            identity_map.undo_command(to_savepoint=True)
+            if not isinstance(error, _Discarded):
+                raise
 
     def _write_command(self) -> None:
-        if not self.session.is_active:
-            raise errors.StatementRefused(
-                "A flush has failed, and the handler has gone on. To catch such an error, flush"
-                " inside `with session.begin_nested():`."
-            )
+        self.session.require_active()
         delayed = self.session.delayed
         self.needed_savepoints |= delayed.needs_repetition
         for identity_map in self._identity_maps.values():
@@ -521,6 +510,10 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             raise errors.TransactionConflict(
                 f"The table {table.name} needs its own statement."
             ) from None
+
+
+class _Discarded(Exception):
+    """Rolls back the savepoint of a discarded command, as an error does."""
 
 
 class _Command(AbstractContextManager[None]):

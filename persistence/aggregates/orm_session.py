@@ -1,6 +1,7 @@
 """The SQLAlchemy session that runs inside the transaction of a unit of work."""
 
 import re
+import warnings
 from collections.abc import Callable, Collection
 from functools import cache
 from typing import Any
@@ -15,6 +16,7 @@ from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.project_objects import is_expression
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
+from persistence.engine.errors import StatementRefused
 from persistence.engine.plain_statements import selects_only_columns, split_plain_insert
 from persistence.engine.reads import Read, as_read, names_table
 
@@ -64,6 +66,20 @@ class UnitOfWorkSession(Session):
         """Begin to track the next command's use of the session."""
         self._has_run_write = False
         self.delayed.begin_command(writes_rows_singly=writes_rows_singly)
+
+    def require_active(self) -> None:
+        """Raise after a failed flush. That has ended the savepoint, which could undo a write."""
+        if not self.is_active:
+            raise StatementRefused(
+                "A flush has failed, and the handler has gone on. To catch such an error, flush"
+                " inside `with session.begin_nested():`."
+            )
+
+    def drop_changes_after_failed_flush(self, savepoint: SessionTransaction) -> None:
+        """Drop the rows and objects of a command that has gone on after its savepoint's end."""
+        self.delayed.clear()
+        with warnings.catch_warnings(action="ignore"):  # SQLAlchemy warns that it drops them.
+            savepoint.rollback()
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._connection_in_use is None:
@@ -198,6 +214,8 @@ class UnitOfWorkSession(Session):
 
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
         read = as_read(context.compiled)
+        if read is None and not _SAVEPOINT_PATTERN.match(context.statement):
+            self.require_active()
         if read is None or self.delayed.rows.has_table_of(context.compiled.string):
             self.delayed.write_rows()
         if self.delayed.objects.changed_tables and self._may_miss_objects(context, read):

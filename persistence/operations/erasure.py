@@ -23,7 +23,7 @@ from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
 from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.person_search import NO_DECLARATIONS, Declarations, PersonSearch
+from persistence.engine.person_search import PersonSearch
 from persistence.engine.personal_data import ErasableData, FoundRows, Pages, PersonalData
 from persistence.engine.text_search import REDACTION_PLACEHOLDER
 from persistence.inbox.encoding import Subject
@@ -113,8 +113,7 @@ class PersonalDataEraser:
         component_name: The component's name.
         read_database: The same database, opened for long reads.
         incoming: The search in the component's incoming commands.
-        text: A name, a number or an id that identifies the person.
-        declarations: The project's fields and types, whose names are not searched.
+        search: The search for a name, a number or an id that identifies the person.
     """
 
     def __init__(
@@ -123,14 +122,13 @@ class PersonalDataEraser:
         component_name: str,
         read_database: Database,
         incoming: IncomingSearch,
-        text: str,
-        declarations: Declarations = NO_DECLARATIONS,
+        search: PersonSearch,
     ) -> None:
         self._database = database
         self._read_database = read_database
         self._component_name = component_name
         self._incoming = incoming
-        self._search = PersonSearch(text, declarations)
+        self._search = search
 
     def find(self) -> Findings:
         """Search all tables of the component."""
@@ -228,8 +226,8 @@ class AggregateDataEraser(PersonalDataEraser):
         letters: DeadLetterSelection,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
-        super().__init__(database, component_name, read_database, incoming, str(aggregate.id))
-        self._search = _AggregateParameterSearch(aggregate)
+        search = _AggregateParameterSearch(aggregate)
+        super().__init__(database, component_name, read_database, incoming, search)
         self._aggregate = aggregate
         self._mapping = mapping
         self._scope = read_database, component_name

@@ -73,7 +73,7 @@ def count_rows(
     """Group a part's rows, the largest group first. A sample's rows count with their weight.
 
     Each result has the number of `commands`, the values of `by`, the sums of `totals`, and the
-    lowest values of `minima`, under their labels.
+    lowest values of `minima`, in this order and under their labels.
     """
     columns = part.select(*by, *totals, *minima).c
     keys = [columns[each.name] for each in by]
@@ -96,10 +96,10 @@ class StateCount(NamedTuple):
         failing_since: The earliest first attempt among these.
     """
 
+    commands: int
     task_type: str | None
     reason: str
     state: WaitState
-    commands: int
     body_bytes: int
     failing: int
     failing_since: datetime | None
@@ -112,15 +112,7 @@ def count_states(database: Database, parts: Iterable[Part], now: datetime) -> li
     totals = sa.func.length(retries.c.body).label("bytes"), IS_FAILING_TASK.label("failing")
     since = sa.case((IS_FAILING_TASK, retries.c.task_began_at)).label("since")
     return [
-        StateCount(
-            row.type,
-            row.reason,
-            WaitState(row.state),
-            row.commands,
-            row.bytes,
-            row.failing,
-            row.since,
-        )
+        StateCount(*row)._replace(state=WaitState(row.state))
         for part in parts
         for row in count_rows(database, part, by=[*keys, state], totals=totals, minima=[since])
     ]
@@ -188,11 +180,7 @@ def read_longest_wait_seconds(database: Database, component_name: str) -> float 
 _MIN_PLACE_MICROSECONDS = 10**15
 
 _failed_rows = (
-    select_filtered_by_component(
-        retries,
-        MESSAGE_TYPE.label("type"),
-        retries.c.place,
-    )
+    select_filtered_by_component(retries, MESSAGE_TYPE.label("type"), retries.c.place)
     .where(IS_UNDATED, IS_FAILING_COMMAND)
     .limit(MAX_ROWS_PARAMETER)
     .subquery()

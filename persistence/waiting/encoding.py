@@ -185,7 +185,7 @@ class RetryHeaders:
 
     @property
     def cause_text(self) -> str:
-        return str(self._headers.get(_CAUSE))
+        return str(self._headers.get(_CAUSE, ""))
 
     @property
     def give_up_reason(self) -> str:

@@ -150,6 +150,16 @@ def test_commands_that_wait_behind_a_follow_up_stay_ahead_of_a_deadline(memory, 
     assert found.count("now a b late next") == 1
 
 
+def test_no_command_has_waited_since_before_the_search(memory):
+    causes("now", remind(memory, "next"))
+    start(memory, remind(memory, "now"), (remind(memory, "late"), HOUR))
+    memory.move_clock()
+    assert set(orders(memory, commands=[write(memory, "a")])) == {
+        "now late a next",
+        "now late next a",
+    }
+
+
 def test_no_command_comes_between_older_follow_ups_with_the_same_time(memory):
     causes("one", remind(memory, "next"))
     start(memory, (remind(memory, "one"), HOUR), (remind(memory, "two"), HOUR))

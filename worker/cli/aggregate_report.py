@@ -54,7 +54,8 @@ def print_entry(command: CommandView, within: Subject | None) -> None:
     print_line(f"{time}{command.name}: {result}", indent, style="bold")
     indent += INDENT_OF_DETAILS
     for note in command.notes(within):
-        print_line(f"{note.label}{':' * note.is_error} {note.text}".lstrip(), indent)
+        label = f"{note.label}:" if note.is_error else note.label
+        print_line(f"{label} {note.text}".lstrip(), indent)
     if command.dead_letter:
         print_line(f"details: {cli_program_name()} dead show {command.dead_letter}", indent)
     for event in command.events:

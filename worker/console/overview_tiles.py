@@ -1,6 +1,6 @@
 """Builds the figures of the overview from a sample. A value that was not measured is `unknown`.
 
-The colours come from the doctor's findings alone.
+The colours come from the doctor's findings. Only a trouble that a process reports is amber without.
 """
 
 from collections.abc import Mapping, Sequence
@@ -106,14 +106,14 @@ def build_figures(sample: MetricsSample, findings: Findings, component: Componen
 
 
 def _add_colour(tile: Tile, findings: Findings) -> Tile:
-    """Colour a tile by its worst problem. Without one, only an unknown value is not green."""
+    """Colour a tile by its worst problem. Without one, it is green unless it shows a trouble."""
     # An aborted check may have missed a problem of any tile.
     problems = _select_problems(findings, (*CODES_BY_TITLE[tile.title], "checks-aborted"))
     if any(problem["state"] == FINDING_WRONG for problem in problems):
         return tile._replace(colour="bad")
     if problems:
         return tile._replace(colour="warm")
-    return tile if tile.value == UNKNOWN else tile._replace(colour="good")
+    return tile if tile.value == UNKNOWN or tile.colour else tile._replace(colour="good")
 
 
 def _select_problems(findings: Findings, codes: Sequence[str]) -> Findings:
@@ -243,7 +243,7 @@ def _consumer_tile(sample: MetricsSample) -> Tile:
         detail = describe_consumer_states(consumers)
     else:
         detail = "" if count else _how_to_start()
-    return Tile("Consumers", str(count), detail, "/processes")
+    return Tile("Consumers", str(count), detail, "/processes", "warm" if troubled else "")
 
 
 def _relay_tile(work: WorkStatus | None) -> Tile:
@@ -255,7 +255,13 @@ def _relay_tile(work: WorkStatus | None) -> Tile:
         each for each in _running_processes(work, "relay") if each.is_active and each.trouble
     ]
     if work.relay_works:
-        return Tile("Relay", "running", _describe_trouble(troubled), "/processes")
+        return Tile(
+            "Relay",
+            "running",
+            _describe_trouble(troubled),
+            "/processes",
+            "warm" if troubled else "",
+        )
     return Tile("Relay", "not running", _how_to_start(), "/processes")
 
 

@@ -88,6 +88,7 @@ class Redactor:
             # The error of an ended one may be of any kind, and so begin with a sender's text.
             error=self.redact_reason(command.error) if command.wait else None,
             other_error=None,
+            wait=command.wait and command.wait._replace(error=None),
             reason=None,
             headers={},
             outcome=command.outcome and redact_event(command.outcome),

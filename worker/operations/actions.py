@@ -20,12 +20,9 @@ from persistence.dead_letters.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLette
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
+from persistence.engine.person_search import PersonSearch
 from persistence.operations.audit import add_audit_entry, os_user_name
-from persistence.operations.erasure import (
-    AggregateDataEraser,
-    Findings,
-    PersonalDataEraser,
-)
+from persistence.operations.erasure import AggregateDataEraser, Findings, PersonalDataEraser
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
 from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
@@ -36,10 +33,7 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component
-from worker.operations.aggregate_lookup import (
-    parse_aggregate_id,
-    restrict_to_aggregate,
-)
+from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
 from worker.operations.correcting import with_corrected_body
 from worker.operations.erasure import declarations_of
 from worker.operations.incoming import open_incoming_search
@@ -306,8 +300,8 @@ class OperatorActions:
     def find_personal_data(self, text: str) -> PersonalDataEraser:
         """Return the rows that mention a name, a number or an id."""
         incoming = open_incoming_search(self.component, self.reader)
-        declarations = declarations_of(self.component)
-        return PersonalDataEraser(*self.scope, self.reader, incoming, text, declarations)
+        search = PersonSearch(text, declarations_of(self.component))
+        return PersonalDataEraser(*self.scope, self.reader, incoming, search)
 
     def find_aggregate_data(self, aggregate_type: str, id_text: str) -> PersonalDataEraser:
         """Return the rows in the history of one aggregate, and the tasks and events that name it.

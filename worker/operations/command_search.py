@@ -88,7 +88,7 @@ def _search_by_text(component: Component, database: Database, id_or_text: str) -
     waiting = WaitingCommands(database, component_name)
     commands = list(_search_waiting_commands(component, waiting, text, uuid))
     for row in _search_ended_commands(CommandReader(database, component_name), letters, text, uuid):
-        commands.append(describe_recorded_command(component, database, row))
+        commands.append(describe_recorded_command(component, row))
     return commands, letters
 
 

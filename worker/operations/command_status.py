@@ -167,7 +167,7 @@ def look_up_command(component: Component, database: Database, id_text: str) -> C
         if waiting := WaitingCommands(*scope).find(command_id):
             command = describe_waiting_command(component, waiting)
         else:
-            command = describe_recorded_command(component, database, row)
+            command = describe_recorded_command(component, row)
     elif letters and letters[0].kind == SENDER_NOT_ALLOWED_ERROR_CODE:
         # The inbox does not record a command that its sender was not allowed to send.
         command = CommandView(id=command_id, state=FAILED, at=letters[0].died_at, attempt=1)

@@ -23,8 +23,6 @@ from persistence.waiting.states import WaitState
 from worker.operations.events import summarise_event_body
 from worker.runtime.units import format_utc_time
 
-UNKNOWN_STATE = "unknown"
-
 
 class EntryKind(StrEnum):
     """The kind of an entry in a timeline."""
@@ -122,13 +120,13 @@ class CommandView:
         is_internal: Whether it waits, and is an `InternalCommand`.
         outcome: Its outcome, as `describe_message` returns it.
         reason: The code and the reason of a rejection.
-        events: The events that it has saved.
-        dead_letter: The id of its dead letter, if that is still stored.
+        events: In a timeline, the events that it has saved.
+        dead_letter: In a timeline, the id of its dead letter, if that is still stored.
         depth: How many of its causes stand above it in a timeline.
     """
 
     id: UUID | str
-    state: str = UNKNOWN_STATE
+    state: str = "unknown"
     summary: str = ""
     type: str | None = None
     reported_type: str | None = None
@@ -183,6 +181,8 @@ class CommandView:
         """Yield the details for a timeline, which may be that of the aggregate `within`."""
         if self.subject and self.subject != within:
             yield _aggregate_note("for", *self.subject)
+        if self.outcome and AGGREGATE_ID_HEADER in self.outcome["headers"] and not self.events:
+            yield Note("outcome", describe_outcome(self.outcome))
         yield from self._common_notes()
         for sentence in filter(None, [self._describe_attempts(), self.reason]):
             yield Note("", sentence)
@@ -192,7 +192,11 @@ class CommandView:
     def facts(self) -> Iterator[Note]:
         """Yield all that is known of it, for a view of this command alone."""
         if self.type or self.reported_type:
-            yield Note("type", self.name + " (internal)" * self.is_internal, self._page_of_type)
+            yield Note(
+                "type",
+                f"{self.name} (internal)" if self.is_internal else self.name,
+                self._page_of_type,
+            )
         aggregate_type, aggregate_id = self.subject or (None, self.aggregate_id)
         if aggregate_id is not None:
             yield _aggregate_note("aggregate", aggregate_type, aggregate_id)
@@ -233,7 +237,8 @@ class CommandView:
             pairs = (f"{name} {value}" for name, value in self.headers.items())
             yield Note("headers", ", ".join(pairs))
         if self.wait and self.wait.due_at:
-            yield _time_note("lease ends at" if self.is_running else "due at", self.wait.due_at)
+            has_lease = self.wait.wait_state is WaitState.RUNNING
+            yield _time_note("lease ends at" if has_lease else "due at", self.wait.due_at)
 
     @property
     def _page_of_type(self) -> str:

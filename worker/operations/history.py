@@ -16,12 +16,14 @@ from persistence.aggregates.reference import (
     AGGREGATE_VERSION_HEADER,
     AggregateReference,
 )
+from persistence.dead_letters.reader import DeadLetterReader
+from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject, subject_of_event
 from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import WAITING, HistoryRow
+from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
-from persistence.stored_messages import OutgoingMessage
 from persistence.waiting.reader import WaitingCommands
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER
@@ -29,7 +31,11 @@ from worker.component import Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, possible_aggregates
 from worker.operations.command_json import Json, entry_json
 from worker.operations.command_view import CommandView, subject_of
-from worker.operations.report_items import describe_recorded_command, describe_waiting_command
+from worker.operations.report_items import (
+    describe_events,
+    describe_recorded_command,
+    describe_waiting_command,
+)
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.units import format_utc_time
 
@@ -114,18 +120,12 @@ class Historian:
         entries = self._describe(rows, set())
         if not entries:
             return None
-        aggregate = self._aggregate_of(entries[0])
-        if aggregate is None:
-            rows, notes = self._with_follow_ups(rows)
-            return History(None, None, _arrange(self._describe(rows, set())), notes)
-        return self.of_aggregate(aggregate, including=rows)
-
-    def _aggregate_of(self, entry: CommandView) -> AggregateReference | None:
-        """Return the aggregate of an entry, if this release knows its kind."""
-        if entry.subject is None:
-            return None
-        aggregates = possible_aggregates(self._component, entry.subject.id, entry.subject.type)
-        return next(iter(aggregates), None)
+        subject = entries[0].subject
+        # This release may not know the kind of its aggregate.
+        if subject and (known := possible_aggregates(self._component, subject.id, subject.type)):
+            return self.of_aggregate(known[0], including=rows)
+        rows, notes = self._with_follow_ups(rows)
+        return History(None, None, _arrange(self._describe(rows, set())), notes)
 
     def of_aggregate(
         self, aggregate: AggregateReference, including: Sequence[HistoryRow] = ()
@@ -148,14 +148,11 @@ class Historian:
         if has_older_rows:
             notes.append(f"Waiting tasks are shown only among the latest {self._limit:,} entries.")
         notes += [*self._explain_older_releases(ended, subject), self._explain_retention()]
-        unsent_ids = {event.message_id for event in self._unsent_events(subject)}
+        headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
+        unsent_events = find_unsent_events(*self._scope, headers, self._limit)
+        unsent_ids = {event.message_id for event in unsent_events}
         entries = _arrange(self._describe(rows, unsent_ids))
         return History(aggregate.type, aggregate.id, entries, notes)
-
-    def _unsent_events(self, subject: Subject) -> list[OutgoingMessage]:
-        """Return the latest events of an aggregate that are in the outbox, the newest first."""
-        headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
-        return find_unsent_events(*self._scope, headers, self._limit)
 
     def _with_follow_ups(self, rows: list[HistoryRow]) -> tuple[list[HistoryRow], list[str]]:
         """Add the follow-ups that belong elsewhere. Return each row once, and any note."""
@@ -187,18 +184,25 @@ class Historian:
             )
 
     def _describe(self, rows: Sequence[HistoryRow], unsent_ids: set[str]) -> list[CommandView]:
-        database, _ = self._scope
         waiting_ids = [row.id for row in rows if row.state == WAITING]
         waiting = {view.id: view for view in self._waiting.find_many(waiting_ids)}
         entries = []
         for row in rows:
             if row.outcome:
-                entry = describe_recorded_command(self._component, database, row, unsent_ids)
-                entries.append(entry)
+                entries.append(self._describe_ended(row, unsent_ids))
             elif row.id in waiting:
                 entry = describe_waiting_command(self._component, waiting[row.id])
                 entries.append(replace(entry, recorded_subject=row.subject))
         return entries
+
+    def _describe_ended(self, row: HistoryRow, unsent_ids: set[str]) -> CommandView:
+        entry = describe_recorded_command(self._component, row)
+        if row.state == FAILED:
+            for letter in DeadLetterReader(*self._scope).newest(
+                DeadLetterSelection(command=row.id), 1
+            ):
+                return replace(entry, other_error=letter.reason, dead_letter=letter.id)
+        return replace(entry, events=describe_events(row.events, unsent_ids))
 
 
 def _versions(row: HistoryRow, subject: Subject) -> list[int]:

@@ -16,8 +16,6 @@ from persistence.aggregates.reference import (
     AggregateReference,
 )
 from persistence.config.masking import mask_secrets
-from persistence.dead_letters.reader import DeadLetterReader
-from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.inbox.encoding import Subject
@@ -111,10 +109,8 @@ def describe_waiting_command(component: Component, row: WaitingCommandView) -> C
     )
 
 
-def describe_recorded_command(
-    component: Component, database: Database, row: HistoryRow, unsent_ids: Collection[str] = ()
-) -> CommandView:
-    """Describe a command by its row in the inbox. `unsent_ids` are the events in the outbox."""
+def describe_recorded_command(component: Component, row: HistoryRow) -> CommandView:
+    """Describe a command by its row in the inbox. Only a timeline adds its events and letter."""
     command = CommandView(id=row.id, state=row.state, at=row.at, attempt=row.attempt)
     if row.outcome is None:
         return command
@@ -142,20 +138,17 @@ def describe_recorded_command(
         failed_at=_parse_times(details.failed_at),
         error=details.error,
         outcome=describe_message(row.outcome),
-        events=describe_events(row.events, unsent_ids),
     )
     if row.state == REJECTED:
         return replace(command, reason=mask_secrets(f"{report['code']}: {report['reason']}"))
     if row.state == FAILED:
-        reader = DeadLetterReader(database, component.settings.component_name)
-        letters = reader.newest(DeadLetterSelection(command=row.id), 1)
-        return replace(
-            command,
-            summary=f"became a dead letter of the kind {report['code']}",
-            other_error=letters[0].reason if letters else report["reason"],
-            dead_letter=letters[0].id if letters else None,
-        )
-    return replace(command, summary=_summarize_success(command, row.outcome))
+        summary = f"became a dead letter of the kind {report['code']}"
+        return replace(command, summary=summary, other_error=report["reason"])
+    if command.kind is EntryKind.TASK:
+        return replace(command, summary="succeeded")
+    is_unchanged = row.outcome.type == CommandAccepted.__name__ and not row.events
+    has_done_nothing = is_unchanged and not origin.schedule
+    return replace(command, summary="had nothing to do") if has_done_nothing else command
 
 
 def read_ended_commands(
@@ -169,7 +162,7 @@ def read_ended_commands(
         rows += reader.ended_commands(subject, MAX_ITEMS_PER_REPORT_LIST)
     rows.sort(key=lambda row: row.at, reverse=True)
     latest = rows[:MAX_ITEMS_PER_REPORT_LIST]
-    return [describe_recorded_command(component, database, row) for row in latest]
+    return [describe_recorded_command(component, row) for row in latest]
 
 
 def describe_events(
@@ -212,13 +205,6 @@ def _is_task_type(component: Component, message_type: str | None) -> bool:
         return True
     has_task_prefix = aggregate_lookup.type_prefix(message_type or "") == "task"
     return has_task_prefix and not aggregate_lookup.possible_owners(component, message_type)
-
-
-def _summarize_success(command: CommandView, outcome: OutgoingMessage) -> str:
-    if command.kind is EntryKind.TASK:
-        return "succeeded"
-    is_unchanged = outcome.type == CommandAccepted.__name__ and not command.events
-    return "had nothing to do" if is_unchanged and not command.origin.schedule else ""
 
 
 def _parse_times(texts: Sequence[str]) -> list[datetime]:

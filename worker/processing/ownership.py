@@ -73,12 +73,12 @@ def require_own_commands(component: Component, cause: Command, commands: Iterabl
     """Raise `WrongShard` if one of the commands that `cause` returns names another shard."""
     # One such command of a schedule becomes a dead letter later, so that the others are kept.
     if component.settings.shard_keys and not isinstance(cause, RunSchedule):
-        require_own = require_own_result if isinstance(cause, Task) else require_own_follow_up
+        require_own = _require_own_result if isinstance(cause, Task) else _require_own_follow_up
         for command in commands:
             require_own(component, command)
 
 
-def require_own_follow_up(component: Component, command: Command) -> None:
+def _require_own_follow_up(component: Component, command: Command) -> None:
     """Raise `WrongShard` for a follow-up that names an aggregate of another shard."""
     if foreign := describe_foreign_reference(component, command):
         raise WrongShard(
@@ -87,7 +87,7 @@ def require_own_follow_up(component: Component, command: Command) -> None:
         )
 
 
-def require_own_result(component: Component, command: Command) -> None:
+def _require_own_result(component: Component, command: Command) -> None:
     """Raise `WrongShard` for the result of a task that names an aggregate of another shard."""
     if foreign := describe_foreign_reference(component, command):
         raise WrongShard(
@@ -108,9 +108,7 @@ def require_own_changes(component: Component, events: Sequence[SavedEvent]) -> N
 
 
 def keep_scheduled(
-    component: Component,
-    returned: Sequence[FollowUp],
-    call_again: Callable[[], Sequence[FollowUp]],
+    component: Component, returned: Sequence[FollowUp], call_again: Callable[[], Sequence[FollowUp]]
 ) -> Sequence[FollowUp]:
     """Return the own commands among the results of a schedule, and all tasks."""
     if not component.settings.shard_keys:

@@ -112,7 +112,7 @@ class _Search:
         self._check = check
         self._results = results
         self._limit = limit
-        self._until = until
+        self._began_at, self._until = world.now, until
         self._min_untried_count = 0
         self.sequence_count = 0
         self.failure: _Failure | None = None
@@ -127,7 +127,7 @@ class _Search:
     def visit(self, messages: Messages, lines: Lines, last: Step | None) -> None:
         """Try all sequences that begin with the steps in `lines`, which have been taken."""
         __tracebackhide__ = True
-        next_steps = NextSteps(self._world, messages)
+        next_steps = NextSteps(self._world, messages, self._began_at)
         try:
             steps = next_steps.find(self._results, self._until)
         except UnlistedTask as error:
@@ -137,7 +137,7 @@ class _Search:
             self._run_check(lines)
             return
         if last and last.has_waited and not next_steps.has_new_follow_ups:
-            # So far, this repeats the sequence in which the clock moves after that message.
+            # So far, the order is that of the sequence in which the clock moves after that message.
             steps = [step for step in steps if step.has_waited]
         self._min_untried_count += sum(step.min_sequences for step in steps)
         for step in steps:

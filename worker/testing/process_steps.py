@@ -92,9 +92,11 @@ class NextSteps:
     Args:
         world: The scenario.
         messages: Those that have not arrived yet.
+        began_at: The time from which they may arrive.
     """
 
-    def __init__(self, world: "World", messages: Messages) -> None:
+    def __init__(self, world: "World", messages: Messages, began_at: datetime) -> None:
+        self._began_at = began_at
         self._world = world
         self._messages = messages
         self._timeline = world.facade.timeline
@@ -176,7 +178,7 @@ class NextSteps:
         # A message that has waited behind one follow-up is ahead of one that became due later.
         for message in self._messages:
             head = self._older_head(message, heads)
-            if head and self._follows_earlier_follow_up(head):
+            if head and head.due_at > self._began_at and self._follows_earlier_follow_up(head):
                 yield self._arrive(message)._replace(has_waited=True, min_sequences=0)
 
     def _older_head(

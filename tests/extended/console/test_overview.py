@@ -10,6 +10,7 @@ import pytest
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.processes.reports import store_status_report
+from persistence.processes.states import ProcessState, StatePeriod
 from persistence.relay_session import RelaySession
 from tests.support.component import component, settings
 from tests.support.console import console, store_dead_letter, wrong
@@ -72,6 +73,22 @@ def test_who_works_and_who_stands_by_is_shown(at_work, sqlite, monkeypatch):
         page = client.get("/", headers={"accept": "text/html"}).text
     tile = page.partition(">Consumers</a>")[2].partition("</li>")[0]
     assert re.sub(r"<.*?>", " ", tile).split() == ["2", "(1", "active,", "1", "standby)"]
+
+
+def test_a_standby_in_trouble_is_amber(at_work, sqlite, monkeypatch):
+    def look(self: BrokerProbe, report: DoctorReport, sample: MetricsSample) -> None:
+        sample.consumers, sample.queued = 1, 0
+
+    monkeypatch.setattr(BrokerProbe, "measure", look)
+    store_status_report(sqlite, "tests", replace(SIGN, is_active=True))
+    spans = [StatePeriod(ProcessState.NO_BROKER, 12)]
+    store_status_report(
+        sqlite, "tests", replace(SIGN, id=UUID(int=9), is_active=False, spans=spans)
+    )
+    with console(sqlite) as client, client:
+        wait_for(lambda: client.get("/").json()["now"], "a look")
+        page = client.get("/", headers={"accept": "text/html"}).text
+    assert re.search(r'<li class="warm">\s*<a href="/processes">Consumers', page)
 
 
 def test_new_dead_letters_are_amber_and_lead_to_their_cause(at_work, sqlite, verdict: Verdict):

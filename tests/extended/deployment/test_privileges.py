@@ -14,6 +14,7 @@ from sqlalchemy import make_url, text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
+from persistence.engine.person_search import PersonSearch
 from persistence.incoming.search import IncomingSearch
 from persistence.operations.audit import (
     AUDIT_PURGE_RULE,
@@ -81,7 +82,7 @@ def alembic(owner, monkeypatch) -> Config:
 def assert_forgets_and_purges(worker: Database) -> None:
     add_audit_entry(worker, "tests", "ann", "dead purge", {"text": "max"})
     incoming = IncomingSearch(worker, "tests", 1000, lambda row: None)
-    PersonalDataEraser(worker, "tests", worker, incoming, "max").erase()
+    PersonalDataEraser(worker, "tests", worker, incoming, PersonSearch("max")).erase()
     _, entry = AuditLogReader(worker, "tests").newest(10)
     assert entry.parameters == {"text": "[forgotten]"}
     with RelaySession(worker, "tests") as session:

@@ -318,7 +318,7 @@ def test_what_is_missing_is_imported_from_what_it_prints(managed_broker, migrate
     who = managed_broker.component(migrated_sqlite_url, declare=False)
     missing = examine(who).missing_declarations
     codes = [finding.code for finding in problems_mentioning(who, "doctor --definitions")]
-    assert codes == ["exchange-missing", "queue-missing", "queue-missing"]
+    assert codes == ["exchange-missing", "dead-letter-queue-missing", "queue-missing"]
     assert len(missing) == 3
     managed_broker.put(
         "definitions", json.loads(render_rabbitmq_definitions_json(missing, "/")), "POST"

@@ -5,7 +5,7 @@ import re
 from dataclasses import replace
 from datetime import datetime, timedelta
 from io import StringIO
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 import pytest
 from rich.console import Console
@@ -123,6 +123,30 @@ def test_tasks_and_their_dead_letters_are_shown_with_their_own_aggregate(
         assert "the provider is down" in answer
         assert "No task process is running" in answer
         assert "no such card" not in answer
+
+
+@on_sqlite
+def test_only_the_timeline_has_the_content_of_events(things):
+    thing = uuid4()
+    processor = Processor(component(things))
+    processor.apply([read(CREATE, create(thing)), read(UPDATE, update(thing, "earlier"))])
+    processor.apply([read(UPDATE, update(thing, "later"))])
+    timeline, *reports = answers(things, thing)
+    assert "earlier" in timeline
+    for report in reports:
+        assert "earlier" not in report
+        assert f"version 2 of thing {thing}" in report
+
+
+@on_sqlite
+def test_a_retry_whose_handler_hangs_has_no_lease(things):
+    body = create()
+    Processor(component(things, fail)).apply([read(CREATE, body)])
+    hanging = {"spans": [StatePeriod("in a handler", 12)], "command": UUID(body["command_id"])}
+    store_status_report(things, "tests", replace(SIGN, is_active=True, **hanging))
+    answer = terminal("command", body["command_id"])
+    assert "state running" in answer
+    assert "due at" in answer
 
 
 @on_sqlite

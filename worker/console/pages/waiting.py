@@ -117,7 +117,7 @@ def _parse_planned_field(request: ConsoleRequest) -> bool | None:
 def _describe_for_user(request: ConsoleRequest, row: WaitingCommandView) -> CommandView:
     redactor = request.redactor
     command = redactor.redact_command(describe_waiting_command(request.app_state.component, row))
-    return replace(command, error=redactor.redact_reason(row.error) or None)
+    return replace(command, error=redactor.redact_reason(row.error) or None)  # masks secrets
 
 
 def _describe_cause(request: ConsoleRequest, cause: WaitingCommandGroup) -> dict[str, Any]:

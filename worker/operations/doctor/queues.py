@@ -33,7 +33,8 @@ def check_queue_existence_and_usage(
     """Report a missing queue or exchange, or else the messages and consumers of a queue."""
     name = state.declaration.name
     if state.exists is False:
-        code = "queue-missing" if state.declaration.kind == "queue" else "exchange-missing"
+        code = "queue-missing" if name == settings.command_queue else "dead-letter-queue-missing"
+        code = code if state.declaration.kind == "queue" else "exchange-missing"
         yield explain_missing_queue_or_exchange(code, state.declaration, settings)
     elif name == settings.command_queue:
         yield from _check_command_queue_has_consumer(state)

@@ -116,9 +116,9 @@ def _describe_rates(attempts: AttemptReport) -> str:
     )
 
 
-def _deploy_limit(handler: TaskHandlerClass | None) -> str:
-    name = f"{handler.__qualname__}.rate_limit" if handler else "rate_limit"
-    if handler and (rate := rate_limit_of(handler)):
+def _deploy_limit(handler: TaskHandlerClass) -> str:
+    name = f"{handler.__qualname__}.rate_limit"
+    if rate := rate_limit_of(handler):
         return f"deploy a `{name}` below the present {rate}"
     return f"deploy a `{name}`, such as `Rate(5, per=timedelta(seconds=1))`"
 
@@ -296,6 +296,8 @@ def _advise_on_failing_tasks(tasks: TaskTypeStatus, handler: TaskHandlerClass | 
     )
     if is_give_up_type(tasks.type):  # Neither a pause nor a rate limit applies to it.
         return f"Read the error of the method under `@on_give_up`. {retry}"
+    if handler is None:
+        return retry
     pause = f"{cli_program_name()} pause {shlex.quote(tasks.type)}"
     return (
         f"Read the error. If the called system gets too many calls, {_deploy_limit(handler)}. If it"

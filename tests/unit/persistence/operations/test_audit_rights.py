@@ -9,6 +9,7 @@ from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
+from persistence.engine.person_search import PersonSearch
 from persistence.incoming.search import IncomingSearch
 from persistence.operations.audit import (
     AUDIT_PURGE_RULE,
@@ -80,7 +81,7 @@ def test_an_entry_gets_the_time_of_the_server_and_the_last_number(worker, hidden
 def test_what_is_masked_for_a_person_is_an_entry_and_who_acted_stays(worker):
     add_audit_entry(worker, "tests", "max", "dead purge", {"text": "max"})
     incoming = IncomingSearch(worker, "tests", 1000, lambda row: None)
-    PersonalDataEraser(worker, "tests", worker, incoming, "max").erase()
+    PersonalDataEraser(worker, "tests", worker, incoming, PersonSearch("max")).erase()
     masking, masked = AuditLogReader(worker, "tests").newest(10)
     assert (masked.actor, masked.action) == ("max", "dead purge")
     assert masked.parameters == {"text": "[forgotten]"}

@@ -334,6 +334,42 @@ def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
     assert "begin_nested" in harness.failure()
 
 
+def inserts(unit):
+    unit.insert(receipts, {"id": 52})
+
+
+@pytest.mark.parametrize("ending", ["rejected", "applied", "failed"])
+@pytest.mark.parametrize("write", [inserts, adds(52), steps(inserts, adds(53))])
+def test_nothing_is_stored_of_what_a_command_adds_after_a_failed_flush(harness, write, ending):
+    def go_on(unit):
+        unit.session.add(Item(id=1, receipt_id=99))
+        with suppress(exc.IntegrityError):
+            unit.session.flush()
+        write(unit)
+        if ending == "rejected":
+            refuse(unit)
+
+    script = Script(go_on, is_unchanged=ending == "applied")
+    assert harness.apply(Script(writes(1)), script, Script(writes(2))) == [
+        "applied",
+        ending,
+        "applied",
+    ]
+    assert harness.column(receipts.c.id) == [1, 2]
+
+
+def test_a_kept_connection_does_not_write_after_a_failed_flush(harness):
+    def go_on(unit):
+        connection = unit.session.connection()
+        unit.session.add(Item(id=1, receipt_id=99))
+        with suppress(exc.IntegrityError):
+            unit.session.flush()
+        connection.execute(insert(receipts).values(id=52))
+
+    assert harness.apply(Script(writes(1)), Script(go_on)) == ["applied", "failed"]
+    assert harness.column(receipts.c.id) == [1]
+
+
 def test_a_plain_insert_returns_its_key_and_any_other_keeps_its_clauses(harness):
     def write(unit):
         (key,) = unit.session.execute(insert(Receipt).values(id=10)).inserted_primary_key
