@@ -104,7 +104,7 @@ class DelayedWrites:
 
     def write_rows(self) -> None:
         """Write the rows, after all that they may refer to."""
-        if self.is_writing or not (self.rows or self._failure) or not self._session.is_active:
+        if self.is_writing or not (self.rows or self._failure):
             return
         flush_count = self._flush_count
         with self._writing():

@@ -1,7 +1,6 @@
 """The SQLAlchemy session that runs inside the transaction of a unit of work."""
 
 import re
-import warnings
 from collections.abc import Callable, Collection
 from functools import cache
 from typing import Any
@@ -69,7 +68,8 @@ class UnitOfWorkSession(Session):
 
     def require_active(self) -> None:
         """Raise after a failed flush. That has ended the savepoint, which could undo a write."""
-        if not self.is_active:
+        # `is_active` would not do: it is also false in hooks such as `after_begin`.
+        if self._transaction and self._transaction._rollback_exception is not None:
             raise StatementRefused(
                 "A flush has failed, and the handler has gone on. To catch such an error, flush"
                 " inside `with session.begin_nested():`."
@@ -78,8 +78,7 @@ class UnitOfWorkSession(Session):
     def drop_changes_after_failed_flush(self, savepoint: SessionTransaction) -> None:
         """Drop the rows and objects of a command that has gone on after its savepoint's end."""
         self.delayed.clear()
-        with warnings.catch_warnings(action="ignore"):  # SQLAlchemy warns that it drops them.
-            savepoint.rollback()
+        savepoint._restore_snapshot(dirty_only=True)  # `rollback` does this too, but warns.
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
         if self._connection_in_use is None:
@@ -201,6 +200,8 @@ class UnitOfWorkSession(Session):
             execute()
             self.delayed.note_rollback(savepoint["name"].lower())
             return
+        if self.delayed.is_writing:
+            self.require_active()
         if self.delayed.is_writing or context.execution_options.get("of_unit_of_work"):
             execute()
         else:
@@ -214,7 +215,7 @@ class UnitOfWorkSession(Session):
 
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
         read = as_read(context.compiled)
-        if read is None and not _SAVEPOINT_PATTERN.match(context.statement):
+        if read is None:
             self.require_active()
         if read is None or self.delayed.rows.has_table_of(context.compiled.string):
             self.delayed.write_rows()

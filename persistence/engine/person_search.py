@@ -100,7 +100,7 @@ _OWN_PARAMETERS = (
 
 
 class HeaderRole(Enum):
-    """What a header holds that the component has added to a stored command."""
+    """The content of a header that the component has added to a stored command."""
 
     OWN = auto()  # nothing of a person
     SCHEDULE = auto()  # the same, but it marks the body as that of a run

@@ -157,7 +157,7 @@ _OF_COMMANDS = (
 
 
 class RetryHeaders:
-    """What the component has noted in the headers of a stored message. Each part is read on demand.
+    """The component's own notes in the headers of a stored message. Each part is read on demand.
 
     An exported dead letter can have been edited, so a header may have any value.
     """

@@ -106,7 +106,7 @@ class ReceivedMessage(NamedTuple):
 
     @property
     def retry_headers(self) -> RetryHeaders:
-        """What the component has noted in a stored message; nothing in a sender's message."""
+        """The component's own notes in a stored message; none in a sender's message."""
         return RetryHeaders(self.headers if self.is_stored else {})
 
     @property

@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.reads import as_read, names_table
 from tests.support.own_sql import (
+    Bug,
     DrawerDTO,
     Item,
     OwnSqlHarness,
@@ -323,13 +324,14 @@ def test_objects_that_nobody_reads_are_inserted_together(harness):
     assert harness.count_statements("INSERT INTO own_receipts") == 1
 
 
-def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
-    def go_on(unit):
-        unit.session.add(Item(id=1, receipt_id=99))
-        with suppress(exc.IntegrityError):
-            unit.session.flush()
+def fail_to_flush(unit):
+    unit.session.add(Item(id=1, receipt_id=99))
+    with suppress(exc.IntegrityError):
+        unit.session.flush()
 
-    assert harness.apply(Script(writes(1)), Script(go_on)) == ["applied", "failed"]
+
+def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
+    assert harness.apply(Script(writes(1)), Script(fail_to_flush)) == ["applied", "failed"]
     assert (harness.column(receipts.c.id), harness.column(tills.c.version)) == ([1], [1])
     assert "begin_nested" in harness.failure()
 
@@ -339,12 +341,10 @@ def inserts(unit):
 
 
 @pytest.mark.parametrize("ending", ["rejected", "applied", "failed"])
-@pytest.mark.parametrize("write", [inserts, adds(52), steps(inserts, adds(53))])
+@pytest.mark.parametrize("write", [inserts, adds(52)])
 def test_nothing_is_stored_of_what_a_command_adds_after_a_failed_flush(harness, write, ending):
     def go_on(unit):
-        unit.session.add(Item(id=1, receipt_id=99))
-        with suppress(exc.IntegrityError):
-            unit.session.flush()
+        fail_to_flush(unit)
         write(unit)
         if ending == "rejected":
             refuse(unit)
@@ -358,16 +358,36 @@ def test_nothing_is_stored_of_what_a_command_adds_after_a_failed_flush(harness, 
     assert harness.column(receipts.c.id) == [1, 2]
 
 
-def test_a_kept_connection_does_not_write_after_a_failed_flush(harness):
-    def go_on(unit):
-        connection = unit.session.connection()
-        unit.session.add(Item(id=1, receipt_id=99))
-        with suppress(exc.IntegrityError):
-            unit.session.flush()
-        connection.execute(insert(receipts).values(id=52))
+def writes_by_kept_connection(unit):
+    connection = unit.session.connection()
+    fail_to_flush(unit)
+    connection.execute(insert(receipts).values(id=52))
 
-    assert harness.apply(Script(writes(1)), Script(go_on)) == ["applied", "failed"]
+
+def writes_in_own_savepoint(unit):
+    with suppress(Bug), unit.session.begin_nested():
+        steps(fail_to_flush, inserts, adds(53))(unit)
+        raise Bug
+
+
+@pytest.mark.parametrize(
+    "write",
+    [writes_by_kept_connection, writes_in_own_savepoint, steps(fail_to_flush, inserts, adds(53))],
+)
+def test_a_write_after_a_failed_flush_fails_its_command(harness, write):
+    assert harness.apply(Script(writes(1)), Script(write)) == ["applied", "failed"]
     assert harness.column(receipts.c.id) == [1]
+
+
+def test_a_hook_may_run_sql_while_the_session_begins(harness):
+    def hook(session, transaction, connection):
+        connection.execute(text("SELECT 1"))
+
+    event.listen(Session, "after_begin", hook)
+    try:
+        assert harness.apply(Script(count(receipts)), Script(kind="safe")) == ["applied", "applied"]
+    finally:
+        event.remove(Session, "after_begin", hook)
 
 
 def test_a_plain_insert_returns_its_key_and_any_other_keeps_its_clauses(harness):
