@@ -7,6 +7,7 @@ import pytest
 from persistence.aggregates.verification import ForeignAggregate
 from persistence.operations.status import read_work_status
 from persistence.waiting.task_status import TaskTypeStatus
+from tests.sample.with_refunds import Payments
 from tests.support.component import settings
 from tests.support.doctor import with_code
 from worker.composition import compose
@@ -25,12 +26,14 @@ def test_the_code_of_foreign_aggregates_does_not_depend_on_the_headline(sqlite, 
 
 
 @pytest.mark.parametrize(
-    ("task_type", "can_be_slowed"), [("task.Charge", True), ("task.Charge:give-up", False)]
+    ("task_type", "can_be_slowed"),
+    [("task.Charge", True), ("task.Charge:give-up", False), ("task.Unknown", False)],
 )
-def test_no_pause_or_rate_limit_is_advised_for_give_up_tasks(sqlite, task_type, can_be_slowed):
+def test_a_pause_or_a_rate_limit_is_advised_only_where_it_applies(sqlite, task_type, can_be_slowed):
     tasks = TaskTypeStatus(task_type, failing=1)
     work = replace(read_work_status(sqlite, "tests"), tasks=[tasks])
-    (finding,) = with_code(check_tasks(work, {}), "tasks-failing")
+    handlers = dict.fromkeys(["task.Charge", "task.Charge:give-up"], Payments)
+    (finding,) = with_code(check_tasks(work, handlers), "tasks-failing")
     assert (f"pause {task_type}`" in finding.remedy) is can_be_slowed
     assert ("rate_limit" in finding.remedy) is can_be_slowed
     assert f"waiting now --all --failed --type {task_type}`" in finding.remedy
