@@ -104,7 +104,12 @@ def proxied(system: System) -> Iterator[ProxiedSystem]:
         proxied = ProxiedSystem(system, broker, database)
         proxied.wait_until_ready()
         proxied.send(200)
-        proxied.wait_until_settled()
+        try:
+            proxied.wait_until_settled()
+        except AssertionError as error:
+            for process in (proxied.consumer, proxied.relay):
+                error.add_note(f"{process.role}, exit code {process.code}: {process.log()[-3000:]}")
+            raise
         yield proxied
 
 

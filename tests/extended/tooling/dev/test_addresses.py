@@ -10,7 +10,7 @@ import pytest
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import ConsoleAccessToken
 from worker.settings import read_settings
-from worker.tooling.dev import addresses
+from worker.tooling.dev import addresses, ports
 from worker.tooling.dev.ports import find_free_port
 from worker.tooling.dev.processes import ServerFailed
 from worker.tooling.dev.servers import provide_rabbitmq
@@ -142,3 +142,8 @@ def test_health_ports_leave_room_for_a_task_process(monkeypatch):
     monkeypatch.setattr(addresses, "find_free_port", lambda candidates: candidates[0])
     _, variables = addresses.choose_readiness_urls(read_settings())
     assert variables == {"HTTP_PORT": "21000"}
+
+
+def test_servers_that_have_not_started_yet_get_different_ports(monkeypatch):
+    monkeypatch.setattr(ports, "CANDIDATE_PORT_RANGE", ports.CANDIDATE_PORT_RANGE[:300])
+    assert len({find_free_port() for _ in range(100)}) == 100
