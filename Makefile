@@ -24,7 +24,7 @@ TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL)
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo example example-test run test test-extended test-all test-python test-lowest long check lint docs bench chaos compat libraries containers lock
+.PHONY: help setup demo example example-test run test test-extended test-all test-python test-lowest long check lint docs reference bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -103,7 +103,11 @@ lint: setup ## formatting, lint, types, who may import whom and use which table 
 	@$(PYTHON) -m tools.header_owner
 	@! grep -rnE --include='*.html' '^.{141}' worker # no line of a template is longer
 	@env -u COMPONENT_NAME -u COMMAND_QUEUE -u EVENT_EXCHANGE $(PYTHON) -m worker catalog check
+	@$(PYTHON) -m tools.reference --check
 	@$(MKDOCS) build --strict # --quiet would silence the warnings that it counts, too
+
+reference: setup ## write the pages that come from the code: command line, settings and tables
+	@$(PYTHON) -m tools.reference
 
 docs: setup ## the docs as a site, on http://127.0.0.1:8000 until Ctrl-C
 	@$(MKDOCS) serve $(ARGS)

@@ -114,6 +114,7 @@ nav:
           - Fields and columns: reference/fields.md
           - Follow-ups: reference/follow-ups.md
           - Reactions: reference/reactions.md
+          - Listeners: reference/listeners.md
           - Tasks: reference/tasks.md
           - Schedules: reference/schedules.md
           - Subscriptions: reference/subscriptions.md
@@ -145,6 +146,10 @@ nav:
           - Logs: reference/logs.md
           - Health checks: reference/health-checks.md
           - Traces: reference/traces.md
+      - What differs:
+          - Between two releases: reference/two-releases.md
+          - After a restore: reference/restore.md
+          - On shards: reference/shards.md
   - Explanation:
       - Concepts: explanation/concepts.md
       - Promises: explanation/promises.md

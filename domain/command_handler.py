@@ -60,9 +60,9 @@ class Change:
     def then(
         self, command: Command, *, after: timedelta | None = None, at: datetime | None = None
     ) -> Self:
-        """Add a follow-up: a command that the component applies later, in its own transaction.
+        """Add a follow-up: a command that the component applies after this one has committed.
 
-        The follow-up is stored together with this change, and only if its cause is applied. Without
+        The follow-up is stored together with this change, and only if that is applied. Without
         `after` or `at` it is due at once, but other commands may come between. Follow-ups with the
         same time and aggregate keep their order.
 
@@ -71,7 +71,7 @@ class Change:
 
         Args:
             command: A command for any aggregate of this component, or a `Task`. It gets a
-                `command_id` that is derived from that of its cause.
+                `command_id` that is derived from that of its parent, the running command.
             after: A delay, counted from the handler's `now`.
             at: A time with a time zone.
 

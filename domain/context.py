@@ -9,7 +9,7 @@ class CommandContext:
     """Tells who has sent the running command or task, and which attempt this is.
 
     Handlers read it as `self.context`, and listeners as `unit_of_work.context`. Follow-ups and
-    tasks inherit the correlation id and the headers of their cause. Both are the same at each
+    tasks inherit the correlation id and the headers of their parent. Both are the same at each
     attempt, and after a replay. They are the sender's claims, which nobody has verified.
 
     Attributes:

@@ -12,13 +12,13 @@ MAX_FOLLOW_UPS_PER_COMMAND = 10_000
 
 @dataclass(frozen=True, slots=True)
 class FollowUp:
-    """A command that the component sends to itself once the cause of that command is applied.
+    """A command that the component sends to itself once another one, its parent, is applied.
 
     Create it with `Change.then`. With neither `after` nor `at`, it is due at once.
 
     Attributes:
         command: The command to apply. Its `command_id` is replaced by a derived one.
-        after: The delay, counted from the cause by the database's clock.
+        after: The delay, counted from the parent by the database's clock.
         at: The time at which it is due, with a time zone.
 
     Raises:
@@ -49,7 +49,7 @@ class FollowUp:
         """Compute when the follow-up is due.
 
         Args:
-            now: The time at which its cause is applied.
+            now: The time at which its parent is applied.
 
         Returns:
             The due time. A time in the past counts as `now`.

@@ -2,6 +2,9 @@
 
 Several components can share these tables: the column `component` tells whose a row is.
 Only the package of a table's subject builds SQL on it; tools/table_owners.py lists and checks them.
+
+Comments that begin with `#:` are the text of docs/reference/tables.md, which `make reference`
+writes. One above a column describes all columns up to the next such comment.
 """
 
 from typing import Any
@@ -78,24 +81,27 @@ def _compile_type_for_postgresql(
     return f"coalesce({compiler.process(element.clauses, **options)} ->> 'type', '')"
 
 
-# One row for each known command, so that a duplicate is answered and not applied again. The rows
-# are also the history of their aggregates.
+#: One row for each known command, so that a duplicate is answered and not applied again. The rows
+#: are also the history of their aggregates.
 inbox = _table_with_component_primary_key(
     "inbox",
+    #: The id of the command.
     sa.Column("command_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
-    # A hash of the command's content, which detects an id that is reused for another command.
+    #: A hash of the command's content, which detects an id that is reused for another command.
     sa.Column("digest", sa.Text, nullable=False),
-    # The result, or `retrying` while the command waits.
+    #: `applied`, `rejected` or `failed`; or `retrying` while the command waits.
     sa.Column("status", sa.Text, nullable=False),
-    # The number of the latest attempt.
+    #: The number of the latest attempt.
     sa.Column("attempt", sa.Integer, nullable=False),
-    # The outcome, kept to answer duplicates. Its further keys are in inbox/encoding.py.
+    #: The outcome as JSON, with the further events, the last error and the command's origin.
+    # Its keys are in inbox/encoding.py.
     sa.Column("outcome", OrjsonColumnType, info=PERSONAL_DATA_COLUMN_MARKER),
-    # When the status was written. Retention counts from here.
+    #: When the status was written. Retention counts from here.
     sa.Column("recorded_at", Timestamp, nullable=False),
-    # The command's type, or empty if that is unknown. Older releases leave these three NULL.
+    #: The command's type. It is empty if that is unknown or forgotten.
+    # Older releases leave these three NULL.
     sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The subject: the kind and the id of the aggregate that has this row in its history.
+    #: The aggregate that has this row in its history.
     sa.Column("subject_type", exact_text_type()),
     sa.Column("subject_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
     sa.CheckConstraint("status IN ('applied', 'rejected', 'failed', 'retrying')", name="status"),
@@ -120,25 +126,28 @@ inbox = _table_with_component_primary_key(
     info=_BINARY_COPY_TABLE_MARKER,
 )
 
-# The aggregates that a command has changed besides its subject. A row goes with its inbox row.
+#: The further aggregates that a command has changed. A row is deleted with its inbox row.
 further_subjects = _table_with_serial_id(
     "further_subjects",
+    #: The command.
     sa.Column("command_id", sa.Uuid, nullable=False),
+    #: The aggregate.
     sa.Column("subject_type", exact_text_type(), nullable=False),
     sa.Column("subject_id", exact_text_type(), nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: The time of the inbox row.
     sa.Column("recorded_at", Timestamp, nullable=False),
     sa.Index("ix_further_subjects_subject", "subject_id", "subject_type", "recorded_at"),
     sa.Index(None, "command_id"),
 )
 
-# Messages that were committed and not yet published. The relay deletes a row after the confirm.
+#: Messages that were committed and not yet published. The relay deletes a row after the confirm.
 outbox = _table_with_serial_id(
     "outbox",
-    # The queue that gets an outcome. NULL for an event, which goes to the exchange.
+    #: The queue that gets an outcome. NULL for an event, which goes to the exchange.
     sa.Column("reply_to", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The relay keeps the rows of one aggregate in order.
+    #: The relay keeps the rows of one aggregate in order.
     sa.Column("aggregate_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The rest is the AMQP message: its body and its properties.
+    #: The AMQP message.
     sa.Column("type", sa.Text, nullable=False),
     sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("message_id", sa.Text, nullable=False),
@@ -155,25 +164,27 @@ outbox = _table_with_serial_id(
     # Rows live for milliseconds, so migration 0001 has them vacuumed after every 5,000 deletes.
 )
 
-# The types of events that have ever reached a queue, and those of their events that have not.
+#: The types of events that have ever reached a queue, and those of their events that have not.
 outbox_routes = _table_with_component_primary_key(
     "outbox_routes",
-    # Empty for all types, if the exchange is the component's own fanout exchange.
+    #: The type. On the component's own exchange, one row with an empty type stands for all.
     sa.Column("type", sa.Text, primary_key=True),
-    # Whether the latest event has reached a queue.
+    #: Whether the latest event has reached a queue.
     sa.Column("is_routed", sa.Boolean, nullable=False),
-    # The events that the broker has returned, and when the first and the last were committed.
+    #: The events that the broker has returned, and when the first and the last were committed.
     sa.Column("returned", sa.BigInteger, nullable=False),
     sa.Column("returned_since", Timestamp),
     sa.Column("returned_until", Timestamp),
 )
 
-# When a process has last found the event exchange missing. A new exchange has no bindings.
+#: The state of the event exchange. A new one has no bindings, so the relay waits for them.
 outbox_exchanges = _table_with_component_primary_key(
-    "outbox_exchanges", sa.Column("missing_at", Timestamp, nullable=False)
+    "outbox_exchanges",
+    #: When a process has last found it missing.
+    sa.Column("missing_at", Timestamp, nullable=False),
 )
 
-# Commands that applications have sent in their own transactions, until a consumer has settled them.
+#: Commands that applications have sent in their transactions, until a consumer has settled them.
 # Other programs write `component`, `type`, `body` and `headers`. All four are text, so that any
 # driver can fill them, and the consumer refuses what is wrong as it does for a message.
 incoming_commands = sa.Table(
@@ -182,53 +193,59 @@ incoming_commands = sa.Table(
     # Unlike a serial column, this needs no privilege on a sequence.
     sa.Column("id", SerialKey, sa.Identity(), primary_key=True),
     sa.Column("component", sa.Text, nullable=False),
+    #: The command.
     sa.Column("type", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("body", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("headers", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: When its transaction began.
     sa.Column("sent_at", Timestamp, nullable=False, server_default=sa.func.now()),
-    # How often consumers have taken the row. One that keeps coming back may be crashing them.
+    #: How often consumers have taken the row. One that keeps coming back may be crashing them.
     sa.Column("deliveries", sa.Integer, nullable=False, server_default="0"),
     sa.Index(None, "component", "id"),
     sqlite_autoincrement=True,
 )
 
-# Waiting commands: stored and acknowledged, to be applied later.
+#: Waiting commands: retries, commands with a date, follow-ups, runs of schedules, and tasks. Each
+#: has a row in `inbox` too.
 retries = _table_with_serial_id(
     "retries",
-    # The earliest time for the next attempt.
+    #: The earliest time for the next attempt. The year 9000 stands for a blocked command or a task.
     sa.Column("due_at", Timestamp, nullable=False),
-    # The message as it was delivered: its body and its AMQP properties.
+    #: The message as it was delivered: its body and its AMQP properties.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("properties", OrjsonColumnType, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: The command, and the attempt for which it waits.
     # These two match the command's inbox entry. A row where they do not is treated as a duplicate.
     sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("attempt", sa.Integer),
-    # Unused. The previous release reads it, so the column and its index go in the next one.
+    #: Unused.
+    # The previous release reads it, so the column and its index go in the next one.
     sa.Column("sends", sa.Integer, nullable=False, server_default="0"),
-    # The error of the previous attempt, in one line. NULL if no attempt has failed.
+    #: The error of the previous attempt, in one line. NULL if no attempt has failed.
     sa.Column("error", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # Why the command waits: a `Reason`. waiting/encoding.py tells how the rest encodes its kind.
+    #: Why it waits: for a `lock`, another `attempt`, its `date` or its `turn`; or it is a `task`.
+    # waiting/encoding.py tells how the rest encodes its kind.
     sa.Column("reason", sa.Text),
-    # `line` is the id of the aggregate in whose wait list the command is, if later commands must
-    # wait for it. The list is sorted by `place`: the time, in microseconds, from which the command
-    # could be applied. Only the order matters; rows that a migration has converted have their id
-    # there.
+    #: The wait list of its aggregate, and its position in that list.
+    # `line` is the id of the aggregate, if later commands must wait for this one. `place` is the
+    # time, in microseconds, from which the command could be applied. Only the order matters; rows
+    # that a migration has converted have their id there.
     sa.Column("line", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("place", sa.BigInteger),
-    # For a command that waits for its date: the aggregate whose wait list it then joins at the end.
+    #: For a command that waits for its date: the wait list that it then joins at the end.
     sa.Column("joins", sa.Uuid),
-    # Further recipients of the outcome: a `reply_to` and a `correlation_id` for each.
+    #: Further recipients of the outcome: a `reply_to` and a `correlation_id` for each.
     sa.Column("askers", OrjsonColumnType),
-    # The crash count: how many processes started to apply the command and did not finish.
+    #: The crash count: how many processes started to apply the command and did not finish.
     sa.Column("starts", sa.Integer, nullable=False, server_default="0"),
-    # The next four columns are NULL unless the command is a task. A task has `due_at` at "never",
-    # and neither `line` nor `joins`, so that no consumer takes it.
+    #: The type of a task. NULL for other commands, as are the next three columns.
+    # A task has neither `line` nor `joins`, so that no consumer takes it.
     sa.Column("task_type", sa.Text),
-    # The time from which it can be claimed. While an attempt runs, this is the end of its lease.
+    #: The time from which it can be claimed. While an attempt runs, this is the end of its lease.
     sa.Column("task_due_at", Timestamp),
-    # The id of the latest claim, until the attempt's result is recorded.
+    #: The id of the latest claim, until the attempt's result is recorded.
     sa.Column("task_lease", sa.Uuid),
-    # When it was first claimed. `retry_for` counts from here.
+    #: When it was first claimed. `retry_for` counts from here.
     sa.Column("task_began_at", Timestamp),
     sa.Index(
         "ix_retries_tasks",
@@ -290,12 +307,13 @@ sa.Index(
     **_partial_index_options(DEADLINE_SQL),
 )
 
-# The periods in which an operator has paused a type of task.
+#: The periods in which an operator has paused a type of task.
 task_pauses = _table_with_component_primary_key(
     "task_pauses",
+    #: The type of the task.
     sa.Column("type", sa.Text, primary_key=True),
+    #: The start and the end of the pause. The end is NULL while it lasts.
     sa.Column("paused_at", Timestamp, primary_key=True),
-    # NULL while the pause lasts.
     sa.Column("resumed_at", Timestamp),
     sa.Index(
         "ix_task_pauses_open",
@@ -306,66 +324,73 @@ task_pauses = _table_with_component_primary_key(
     ),
 )
 
-# The state of the rate limit of each task handler class that has one.
+#: The state of the rate limit of each task handler class that has one.
 task_rates = _table_with_component_primary_key(
     "task_rates",
+    #: The module and name of the class.
     sa.Column("handler", sa.Text, primary_key=True),
-    # The Unix time of the next claim, if claims were spaced evenly. As part of the key, it lets a
-    # query find the row without passing the old versions that a backup keeps.
+    #: The Unix time of the next claim, if claims were spaced evenly.
+    # As part of the key, it lets a query find the row without passing the old versions that a
+    # backup keeps.
     sa.Column("next_at", sa.Float, primary_key=True),
 )
 
-# Messages that could not be processed, kept until an operator replays or discards them. A new
-# column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in `DeadLetterView`
-# and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the import of dead
-# letters must read it. The console shows it to users without the role `bodies` only if it is listed
-# as open. Mark it `PERSONAL_DATA_COLUMN_MARKER` if it may hold personal data.
+#: Messages that could not be processed, kept until an operator replays or discards them.
+# A new column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in
+# `DeadLetterView` and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the
+# import of dead letters must read it. The console shows it to users without the role `bodies` only
+# if it is listed as open. Mark it `PERSONAL_DATA_COLUMN_MARKER` if it may hold personal data.
 dead_letters = _table_with_serial_id(
     "dead_letters",
-    # The category of the failure, and its description.
+    #: The category of the failure, and its description.
     sa.Column("kind", sa.Text, nullable=False),
     sa.Column("reason", sa.Text, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The id and the type of the message, if they could be read.
+    #: The id and the type of the message, if they could be read.
     sa.Column("command_id", sa.Uuid, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("type", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The validation errors.
+    #: The validation errors of each field, and the last exception.
     sa.Column("errors", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("traceback", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The history of the failed attempts.
+    #: The times of the failed attempts.
     sa.Column("attempts", sa.JSON, nullable=False),
-    # The message: its body, the body's original size, and its AMQP properties.
+    #: The message, with its original size. Of a body that was too large, the beginning is kept.
     sa.Column("body", sa.LargeBinary, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("body_bytes", sa.Integer, nullable=False),
     sa.Column("properties", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
-    # When the message became a dead letter.
+    #: When the message became a dead letter.
     sa.Column("died_at", Timestamp, nullable=False),
-    # The hash of the cause, which groups dead letters. NULL in rows of older releases.
+    #: The hash of the cause, which groups dead letters.
+    # It is NULL in rows of older releases.
     sa.Column("fingerprint", sa.Text),
     sa.Index(None, "command_id"),
     sa.Index(None, "died_at"),
     sa.Index(None, "component", "fingerprint"),
 )
 
-# Operators' notes on the causes of dead letters. A row outlives its dead letters, so that a
-# returning cause is recognized.
+#: Operators' notes on the causes of dead letters. A row outlives its dead letters, so that a
+#: returning cause is recognized.
 dead_letter_groups = _table_with_component_primary_key(
     "dead_letter_groups",
+    #: The hash of the cause.
     sa.Column("fingerprint", sa.Text, primary_key=True),
+    #: The operator's note, and who takes care of the cause.
     sa.Column("note", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("owner", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: Whether the cause is on hold, until when, and how many dead letters it had then.
     sa.Column("on_hold", sa.Boolean, nullable=False, server_default=sa.false()),
-    # When the hold expires. NULL if it lasts until an operator releases it.
+    # NULL if it lasts until an operator releases it.
     sa.Column("held_until", Timestamp),
-    sa.Column("held_count", sa.Integer),  # the number of dead letters when the hold began
+    sa.Column("held_count", sa.Integer),
 )
 
-# The last version of each removed aggregate. A new aggregate with its id continues from there.
+#: The last version of each removed aggregate. A new aggregate with its id continues from there.
 removed = _table_with_component_primary_key(
     "removed",
+    #: The aggregate, and its last version.
     sa.Column("aggregate_type", sa.Text, primary_key=True),
     sa.Column("aggregate_id", sa.Uuid, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("version", sa.Integer, nullable=False),
-    # If the id is no UUID, `aggregate_id` is its hash, and one of these columns has the id itself.
+    #: The id itself, if it is no UUID.
     sa.Column("integer_id", sa.BigInteger, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("text_id", exact_text_type(), info=PERSONAL_DATA_COLUMN_MARKER),
     # Snapshots read removed aggregates in the order of their ids.
@@ -387,9 +412,11 @@ removed = _table_with_component_primary_key(
     ),
 )
 
-# The routing keys with which a shard has ever started. Their aggregates are in this database.
+#: The routing keys with which a shard has ever started. Their aggregates are in this database.
 shard_keys = _table_with_component_primary_key(
-    "shard_keys", sa.Column("key", sa.Text, primary_key=True)
+    "shard_keys",
+    #: The routing key. The start refuses `SHARD_KEYS` that lack it.
+    sa.Column("key", sa.Text, primary_key=True),
 )
 
 _OPERATION_COUNTER_COLUMNS = (
@@ -402,24 +429,24 @@ _OPERATION_COUNTER_COLUMNS = (
     "cancelled",
 )
 
-# Long-running operations and their progress: replays of dead letters, and snapshots.
+#: Long-running operations and their progress: replays of dead letters, and snapshots.
 operations = _table_with_serial_id(
     "operations",
-    # The name of the operator that started it.
+    #: The name of the operator that started it.
     sa.Column("actor", sa.Text, nullable=False),
-    # Which dead letters or aggregates it covers.
+    #: Which dead letters or aggregates it covers.
     sa.Column("selection", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: When it began, and when it last reported progress.
     sa.Column("began_at", Timestamp, nullable=False),
-    # When it last reported progress.
     sa.Column("seen_at", Timestamp, nullable=False),
+    #: Its state, why it stopped early, and the counts of a replay.
     sa.Column("state", sa.Text, nullable=False),
-    # Why it stopped early, if it did.
     sa.Column("reason", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     *(
         sa.Column(name, sa.Integer, nullable=False, server_default="0")
         for name in _OPERATION_COUNTER_COLUMNS
     ),
-    # The progress of a snapshot. NULL for a replay.
+    #: The progress of a snapshot. NULL for a replay.
     sa.Column("snapshot", OrjsonColumnType),
     sa.Index(None, "component", "id"),
     sa.Index(
@@ -427,85 +454,92 @@ operations = _table_with_serial_id(
     ),
 )
 
-# The commands that a replay has sent, and whose result it has not seen yet.
+#: The commands that a replay has sent, and whose result it has not seen yet.
 operation_commands = sa.Table(
     "operation_commands",
     metadata,
+    #: The replay and the command.
     sa.Column("operation_id", sa.BigInteger, primary_key=True, autoincrement=False),
     sa.Column("command_id", sa.Uuid, primary_key=True),
-    # The cause of the dead letter that was replayed.
+    #: The cause of the dead letter that was replayed.
     sa.Column("fingerprint", sa.Text, nullable=False),
 )
 
-# Which sender uses which version of a command type, to tell when a version can be retired.
+#: Which sender uses which version of a command type, to tell when a version can be retired.
 senders = _table_with_component_primary_key(
     "senders",
+    #: The command's type and schema version.
     sa.Column("type", sa.Text, primary_key=True),
     sa.Column("version", sa.Integer, primary_key=True, autoincrement=False),
+    #: The `app_id` of the messages, or else their `user_id`.
     sa.Column("sender", sa.Text, primary_key=True, info=PERSONAL_DATA_COLUMN_MARKER),
+    #: When the first and the latest command arrived, and how many there were.
     sa.Column("first_seen", Timestamp, nullable=False),
     sa.Column("last_seen", Timestamp, nullable=False),
-    # The number of commands seen.
     sa.Column("commands", sa.BigInteger, nullable=False),
 )
 
-# The audit log: who performed which operator action, when, and with which parameters.
+#: The audit log of the actions of operators.
 audit = _table_with_serial_id(
     "audit",
+    #: The time, the operator's name, the action, and its arguments.
     sa.Column("at", Timestamp, nullable=False),
     sa.Column("actor", sa.Text, nullable=False),
     sa.Column("action", sa.Text, nullable=False),
     sa.Column("parameters", sa.JSON, nullable=False, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The operating system's user, regardless of `actor`. NULL in rows of older releases.
+    #: The operating system's user, regardless of `actor`.
+    # It is NULL in rows of older releases.
     sa.Column("os_user", sa.Text),
     sa.Index(None, "component", "id"),
 )
 
-# The heartbeats of consumers, relays and task processes. Each start adds a row.
+#: The status reports of consumers, relays and task processes. Each start adds a row.
 processes = sa.Table(
     "processes",
     metadata,
     sa.Column("id", sa.Uuid, primary_key=True),
     sa.Column("component", sa.Text, nullable=False),
+    #: The process, the version of ddd-component, and its start.
     sa.Column("role", sa.Text, nullable=False),
     sa.Column("name", sa.Text, nullable=False),
     sa.Column("host", sa.Text, nullable=False),
     sa.Column("pid", sa.Integer, nullable=False),
     sa.Column("release", sa.Text, nullable=False),
     sa.Column("began_at", Timestamp, nullable=False),
-    # The time of the last heartbeat.
+    #: The time of its latest report.
     sa.Column("seen_at", Timestamp, nullable=False),
-    # False for a standby.
+    #: False for a standby.
     sa.Column("is_active", sa.Boolean, nullable=False),
-    # The number of messages that it has received and not yet settled.
+    #: Its unacknowledged messages; for a task process, its unfinished tasks.
     sa.Column("held", sa.Integer, nullable=False),
-    # The share of its time spent in batches.
+    #: The share of its time or its threads that is in use.
     sa.Column("busy", sa.Float, nullable=False),
-    # The share of the busy time in which it did not use the CPU.
+    #: The share of the busy time in which it did not use the CPU.
     sa.Column("waiting", sa.Float, nullable=False),
-    # The recent periods in which it was in a particular state, such as an outage.
+    #: The recent periods in which it was in a particular state, such as an outage.
     sa.Column("spans", OrjsonColumnType, nullable=False),
-    # The command in whose handler it is stuck, if any.
+    #: The command in whose handler it is stuck, if any.
     sa.Column("command", sa.Uuid),
-    # Whether it has shut down in an orderly way.
+    #: Whether it has shut down in an orderly way.
     sa.Column("has_stopped", sa.Boolean, nullable=False),
-    # The command whose handler hung when the process was ended, if any.
+    #: The command whose handler hung when the process was ended, if any.
     sa.Column("hung_command", sa.Uuid),
-    # Whether a consumer holds the broker's token while it is subscribed. Older releases leave NULL.
+    #: Whether a consumer holds a lock queue, and its name for the one that subscribed last.
+    # Older releases leave NULL.
     sa.Column("uses_token", sa.Boolean),
-    # The name of the token, in the row of the consumer that subscribed last; else NULL.
     sa.Column("token", sa.Text),
-    # The package name and version of the project. `release` is the version of ddd-component.
+    #: The package name and version of the project.
     sa.Column("project_release", sa.Text),
-    # A consumer's refused bindings and latest events. NULL without subscriptions.
+    #: A consumer's refused bindings and latest events. NULL without subscriptions.
     sa.Column("subscriptions", OrjsonColumnType),
-    # The type and the aggregate of `command`.
+    #: The type and the aggregate of `command`.
     sa.Column("command_type", sa.Text),
     sa.Column("aggregate_type", sa.Text),
     sa.Column("aggregate_id", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
-    # The main thread's stack when the handler of `hung_command` timed out.
+    #: The main thread's stack when the handler of `hung_command` timed out.
     sa.Column("hung_stack", sa.Text),
-    # A task process's recent attempts. Releases that know no rates and pauses leave NULL.
+    #: A task process's attempts of the last minute, and the last success of each type.
+    # Releases that know no rates and pauses leave NULL.
     sa.Column("tasks", OrjsonColumnType),
     sa.Index(None, "component"),
 )

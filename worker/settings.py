@@ -41,41 +41,50 @@ _RETRY_DELAY_LIMIT_SECONDS = 1e6
 class Settings(BrokerSettings):
     """The settings of one process, as `read_settings` returns them.
 
-    Each attribute comes from the environment variable of the same name in upper case. URLs may
-    contain passwords, so `repr` omits them.
+    Each attribute comes from the environment variable of the same name in upper case. One that is
+    unset is None or empty. URLs may contain passwords, so `repr` omits them.
 
     Attributes:
-        amqp_url: The URL of the broker, or the comma-separated URLs of a cluster's nodes.
-        command_queue: The name of the queue from which commands are consumed.
-        command_exchange: The direct exchange that routes commands to shards, or None.
-        shard_keys: The routing keys of this shard. Empty if the component is not a shard.
-        event_exchange: The name of the exchange to which events are published.
-        declare: Whether the component declares its queues and its exchange.
+        database_url: The database. Use PostgreSQL in production. The URL may name several hosts.
+        read_database_url: The database for queries, which may be a replica. It follows
+            `DATABASE_URL` unless it is set.
+        database_schema: The PostgreSQL schema for the component's tables, in a shared database.
+        amqp_url: The broker. For a cluster, separate the URLs of the nodes by commas.
+        management_url: RabbitMQ's management API, for the doctor and the console. If it is unset,
+            they try the host of `AMQP_URL` on port 15672, or 15671 with `amqps`.
+        component_name: The name with which those of the queues and the exchange begin. In a
+            project, the default is `NAME` in `component.py`.
+        command_queue: The queue from which commands are consumed.
+        event_exchange: The exchange to which events are published.
+        declare: Whether the component declares its queues, its exchange and its bindings.
         declare_event_exchange: False if another system owns the event exchange.
-        management_url: The URL of RabbitMQ's management API, or None for the default.
-        single_active_consumer: None or True if one consumer at a time handles commands, in order.
-            True also declares the queue with `x-single-active-consumer`. False if all consumers
-            work in parallel.
-        database_url: The URL of the database that commands change.
-        read_database_url: The URL of the database for queries, which may be a replica.
-        database_schema: The PostgreSQL schema of the component's tables, or None for the default.
-        component_name: The name from which the default names of queue and exchange are built.
+        command_exchange: The direct exchange that routes commands to shards.
+        shard_keys: The routing keys whose aggregates this shard owns, such as `0,1,2,3`.
+        single_active_consumer: If it is unset, one consumer is active at a time, which keeps the
+            order of commands. True also declares the queue with `x-single-active-consumer`,
+            which only a new queue can change. With false, all consumers work, in no order.
         prefetch_count: The largest number of unacknowledged commands that a consumer holds.
         batch_size: The largest number of commands in one transaction.
         max_attempts: How many times a failing command is tried before it becomes a dead letter.
+            Failing tasks are limited by their `retry_for` instead.
+        retry_delays: The seconds between attempts. The last delay repeats, and each is lengthened
+            at random by up to a quarter.
         ordered_retries: Whether later commands of an aggregate wait for one that is being retried.
-        retry_delays: The seconds between the attempts of a command.
+            With `SINGLE_ACTIVE_CONSUMER=false`, the default is false.
         max_message_bytes: The size of the largest command that is accepted.
-        inbox_retention_days: How long a repeated command is recognised as a duplicate.
-        dead_letter_retention_days: How long dead letters are kept, or None for no limit.
-        audit_retention_days: How long the audit log is kept, or None for no limit.
-        drain_timeout: The seconds after SIGTERM in which delivered commands are still handled.
-        http_host: The address on which health checks and metrics are served.
-        http_port: The port for health checks and metrics, or None to serve neither.
-        log_level: `debug`, `info`, `warning` or `error`.
-        log_format: `console` or `json`.
-        correlation_headers: The headers that are copied from a command to its events and log lines.
+        correlation_headers: The headers of a command that its handler can read, and that are
+            copied to its events and log lines. Here, an empty value means none.
         allowed_senders: The broker users who may send each type of command.
+        inbox_retention_days: How long a repeated command is recognized as a duplicate, and how
+            long the history is kept.
+        dead_letter_retention_days: How long dead letters are kept. If it is unset, for ever.
+        audit_retention_days: How long the audit log is kept. If it is unset, for ever. Set it for
+            `migrate` too.
+        drain_timeout: The seconds that a process has after SIGTERM to finish its commands or tasks.
+        http_host: The address on which health checks and metrics are served.
+        http_port: Their port. If it is unset, they are not served.
+        log_level: `debug`, `info`, `warning` or `error`.
+        log_format: `json` or `console`. On a terminal, the default is `console`.
         team: The project's own settings, from `read_team_settings`. `of` returns them typed.
     """
 

@@ -25,11 +25,11 @@ class ConsoleSettings:
     """The address that the console listens on, and the tokens that it accepts.
 
     Attributes:
-        host: The address to listen on.
-        port: The port to listen on.
-        tokens: The accepted tokens, in addition to those of `tokens_file`.
-        tokens_file: The path of a file with more tokens, or an empty string.
-        url: The console's public URL behind a reverse proxy, or an empty string.
+        host: The address on which the console listens.
+        port: The port on which the console listens.
+        tokens: A token that is accepted in addition to those of the file, with all roles.
+        tokens_file: The path of a file with tokens and their roles.
+        url: The address at which browsers find the console behind a proxy.
         has_public_catalogue: Whether the message catalogue can be read without a token.
         has_no_tokens: Whether no token is configured. Every local user then has all roles.
         listens_on_loopback: Whether only this machine can connect.

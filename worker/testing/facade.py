@@ -139,7 +139,7 @@ class Facade:
             waiting = timeline.find_waiting(command.command_id)
             if waiting and waiting.command == command:
                 if own_headers:
-                    raise TypeError(f"This {name} is a follow-up, and has its cause's headers.")
+                    raise TypeError(f"This {name} is a follow-up, and has its parent's headers.")
                 return waiting
         message = encode_command(timeline.component.codec, command, own_headers)
         return timeline.decoder.decode(message)

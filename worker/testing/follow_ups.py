@@ -17,8 +17,8 @@ class WaitingFollowUp:
     Attributes:
         command: The command as it was read back from its message, with its derived `command_id`.
         due_at: The time from which it can be applied, by the clock of the test.
-        cause_id: The `command_id` of the command that has caused it. For a task that a
-            subscription has returned, its own id.
+        cause_id: The `command_id` of its parent. For a task that a subscription
+            has returned, its own id.
     """
 
     command: Command

@@ -81,12 +81,3 @@ def test_each_command_has_a_function_that_takes_its_options(command):
         if option.name not in (None, *SHARED_CLI_OPTION_NAMES)
     )
     signature(function).bind(**dict.fromkeys(options))
-
-
-def test_the_reference_names_every_command():
-    text = (ROOT / "docs" / "reference" / "command-line.md").read_text()
-    # The page shows `worker init`, and every other command as that of the project `shop`.
-    text = text.replace("`worker init", "`shop init")
-    names = [name for name, _ in commands(cli, "shop")]
-    assert len(names) > 10
-    assert [name for name in names if f"`{name}" not in text] == []

@@ -102,19 +102,6 @@ def test_the_documentation_has_each_page_with_its_roles_and_its_action():
     assert len(lines) == len(CONSOLE_HTTP_ROUTES)
 
 
-def test_what_people_do_names_the_same_actions():
-    text = (ROOT / "docs" / "reference" / "console.md").read_text()
-    lines = text.partition("| Action | Command line |")[2].partition("\n\n")[0].splitlines()[2:]
-    told = {tuple(cell.strip() for cell in line.split("|")[3:5]) for line in lines}
-    ids = {"/groups/ID": "/groups/GROUP"}
-    named = {
-        (f"`{' '.join(ids.get(word, word) for word in name(page).split())}`", action(page))
-        for page in CONSOLE_HTTP_ROUTES
-        if action(page) != NONE
-    }
-    assert told == named | {(NONE, "`dead import`"), (NONE, "`republish`")}
-
-
 def name(page: ConsoleRoute) -> str:
     return f"{page.method} {re.sub(r'{.*?}', 'ID', page.path)}"
 

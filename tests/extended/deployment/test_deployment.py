@@ -67,8 +67,7 @@ def patience() -> int:
 def known_settings() -> set[str]:
     """Return the settings of docs/reference/settings.md, which another test keeps complete."""
     page = (ROOT / "docs" / "reference" / "settings.md").read_text()
-    rows = re.findall(r"^\| (`[A-Z_`, ]+) \|", page, re.MULTILINE)
-    return {name for row in rows for name in re.findall(r"\w+", row)}
+    return set(re.findall(r"`([A-Z_]+)`", page))
 
 
 def test_kubernetes_takes_every_resource_that_is_its_own() -> None:

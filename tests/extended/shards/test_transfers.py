@@ -46,7 +46,7 @@ def copy_database(source, target):
     ("page", "example"),
     [
         ("how-to/shards.md", "transfer-between-shards"),
-        ("reference/subscriptions.md", "id-of-the-cause"),
+        ("reference/restore.md", "id-of-the-cause"),
     ],
 )
 def test_a_transfer_that_is_repeated_after_a_restore_is_paid_once(shards, tmp_path, page, example):

@@ -199,8 +199,8 @@ def test_the_page_of_settings_has_a_row_for_every_variable_and_for_no_other():
     text = (ROOT / "docs" / "reference" / "settings.md").read_text()
     rows = [line.split("|")[1] for line in text.splitlines() if line.startswith("| `")]
     told = re.findall(r"`([A-Z_]+)`", " ".join(rows))
-    files = (f"{name}_FILE" for name in SECRETS)
-    assert sorted(told) == sorted([*VARIABLES, *files, *OF_CONSOLE, "AGGREGATES"])
+    assert sorted(told) == sorted([*VARIABLES, *OF_CONSOLE])
+    assert [name for name in SECRETS if f"`{name}_FILE`" not in text] == []
 
 
 @pytest.mark.parametrize("variable", [*VARIABLES, *(f"{name}_FILE" for name in SECRETS)])

@@ -105,8 +105,8 @@ _replay_dead_letters_command = lazy_cli_command(
     "dead_replay:replay_dead_letters",
     help="""Send the commands of dead letters again.
 
-    The commands keep their command_id and their original order. They are sent in batches of 1, 2,
-    5, 20, 50 and so on, and each batch waits until the previous one has ended. The replay stops if
+    The commands keep their command_id and their original order. They are sent in rounds of 1, 2,
+    5, 20, 50 and so on, and each round waits until the previous one has ended. The replay stops if
     the same failure occurs again.
 
     Causes that are on hold are skipped, unless you select them by ID or with --group. A body
@@ -161,8 +161,8 @@ _purge_dead_letters_command = lazy_cli_command(
     help=f"""Delete dead letters.
 
     By default, only dead letters older than {DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS} days are
-    deleted. Those that
-    you select by ID are deleted regardless of their age, unless --older-than is given.
+    deleted. Those that you select by ID are deleted regardless of their age, unless --older-than
+    is given.
     """,
     params=[
         _DEAD_LETTER_IDS_CLI_ARGUMENT,

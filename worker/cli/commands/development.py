@@ -16,7 +16,10 @@ dev = lazy_cli_command(
 
     Migrates the database, and starts a consumer, a relay and the console. Uses the broker at
     AMQP_URL, or starts a temporary one. When you save a Python file, the new code is checked and
-    the processes are restarted.
+    the processes are restarted. If the check fails, the old code keeps running.
+
+    A new migration is applied at once if it only adds to the schema. Otherwise `dev` waits until
+    you have read it and run `migrate`.
     """,
     # `dev` runs itself with --trial to check the saved code in a new process.
     params=[Option(["--trial"], is_flag=True, hidden=True)],
@@ -81,7 +84,9 @@ init = lazy_cli_command(
     "scaffolding:init",
     help="""Create a project that uses ddd-component as a package.
 
-    NAME becomes the name of the project's directory and of its script.
+    NAME becomes the name of the project's directory and of its script. The project requires
+    ddd-component from its git repository, at the commit that is installed. If you have installed
+    it from a wheel or a folder, give --component: CI and `docker build` must download it.
     """,
     params=[
         Argument(["name"]),
@@ -118,8 +123,8 @@ _new_migration_cli_command = lazy_cli_command(
     "scaffolding:new_migration",
     help="""Create a migration for the changes to your tables.
 
-    TEXT describes the migration. DATABASE_URL must point to a PostgreSQL database to which all
-    existing migrations have been applied.
+    TEXT describes the migration. If one of the existing migrations runs only on PostgreSQL,
+    DATABASE_URL must name such a database, to which all of them have been applied.
     """,
     params=[Argument(["text"]), DRY_RUN_OPTION],
 )

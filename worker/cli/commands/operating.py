@@ -20,7 +20,7 @@ doctor = lazy_cli_command(
     "doctor:doctor",
     help="""Check settings, broker and database for problems.
 
-    Prints each problem, and one line with the subjects that have none. Exits with status 1 if
+    Prints each problem, and one line with the areas that have none. Exits with status 1 if
     something is wrong, and with status 2 if a check could not be made.
     """,
     params=[
@@ -44,7 +44,10 @@ doctor = lazy_cli_command(
 processes = lazy_cli_command(
     "processes",
     "on_call:show_processes",
-    help="List consumers and relays, with their current activity.",
+    help="""List the processes, with their current activity.
+
+    Covers the last hour. A process is `gone` if it has exited abnormally, or has stopped reporting.
+    """,
     params=[JSON_OPTION],
 )
 
@@ -168,7 +171,7 @@ send = lazy_cli_command(
 
     FIELD=VALUE sets a field to a string, or to the type that the schema requires, as in
     quantity=3. FIELD:=VALUE sets it to a JSON value. With - instead of fields, commands are read
-    from standard input, one JSON object per line.
+    from standard input, one JSON object per line. With - instead of TYPE, each line has a `type`.
 
     Prints the command that was sent or, with --wait, its outcome. Exits with status 1 if a command
     is invalid, is refused by the broker, is rejected, fails, or has no outcome within the timeout.
@@ -248,8 +251,7 @@ snapshot = lazy_cli_command(
 
     Use this for a subscriber that has missed events; see docs/reference/wire-format.md. If no
     AGGREGATE is given, all types of aggregate are sent. The relay sends the messages, so it must be
-    running.
-    Ctrl-C cancels the snapshot.
+    running. Ctrl-C cancels the snapshot.
     """,
     params=[
         Option(["--to", "queue"], required=True, metavar="QUEUE", help="The subscriber's queue."),

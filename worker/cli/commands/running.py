@@ -50,9 +50,10 @@ verify = lazy_cli_command(
     "verifying:verify_stored_aggregates",
     help="""Check that the stored aggregates fit their classes.
 
-    Loads all aggregates, or those of the given types, without locking them. Lists each aggregate
-    that cannot be loaded, or that has stored parts which its class does not define. Exits with
-    status 1 if there are any.
+    Run this with the new code before you deploy a changed class. It loads all aggregates, or those
+    of the given types, without locking them. It lists those that cannot be loaded, have stored
+    parts that their class lacks, have a value of another type, or belong to another shard, and
+    then exits with status 1. `migrate`, `dev` and `doctor` make this check for only two seconds.
     """,
     params=[Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."), JSON_OPTION],
 )
@@ -62,7 +63,8 @@ declare = lazy_cli_command(
     "declare:declare_topology",
     help="""Declare the queues and the exchange on the broker.
 
-    Run this if publishers may start before the worker does.
+    Run this if senders may start before the worker does. With DECLARE=false, it only checks that
+    they exist.
     """,
     params=[AUDIT_ACTOR_OPTION],
 )

@@ -1,0 +1,226 @@
+"""Writes the parts of the reference that come from the code: commands, settings and tables.
+
+`make reference` runs this. With `--check`, which `make lint` uses, it only reports outdated pages.
+The pages are committed, so that they can be read without building the site.
+"""
+
+import ast
+import io
+import os
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import redirect_stderr
+from inspect import cleandoc, getdoc, getsource
+from pathlib import Path
+from unittest.mock import patch
+
+import click
+import sqlalchemy as sa
+
+from persistence import tables
+from worker.cli import cli
+from worker.cli.commands import options
+from worker.console.settings import ConsoleSettings
+from worker.settings import Settings, read_settings
+
+REFERENCE = Path(__file__).parents[1] / "docs" / "reference"
+_GENERATED_PATTERN = re.compile(r"(<!-- generated .*-->\n)(?s:.*?)(<!-- end of generated -->)")
+
+_COMMON_OPTIONS = [value for value in vars(options).values() if isinstance(value, click.Option)]
+# Unlike in `Settings`, these attributes are not all named after their variables.
+_CONSOLE_VARIABLES = {
+    "host": "CONSOLE_HOST",
+    "port": "CONSOLE_PORT",
+    "tokens": "CONSOLE_TOKEN",
+    "tokens_file": "CONSOLE_TOKENS_FILE",
+    "url": "CONSOLE_URL",
+    "has_public_catalogue": "CONSOLE_PUBLIC_CATALOGUE",
+}
+
+
+def describe_commands() -> list[str]:
+    """Return a section for each command, with the texts of its `--help`."""
+    blocks = ["## Common options", _option_table(_COMMON_OPTIONS)]
+    # An option that several commands share is described only once.
+    sections = dict.fromkeys(_COMMON_OPTIONS, "")
+    for words, command in _walk_commands(cli, ()):
+        name = " ".join(words)
+        level = "#" * (len(words) + 1)
+        blocks += [f"{level} {name}", _usage(name, command), cleandoc(command.help or "")]
+
+        shown = [each for each in command.params if isinstance(each, click.Option)]
+        shown = [each for each in shown if not each.hidden]
+        own = [each for each in shown if each not in sections]
+        shared = [each for each in shown if each in sections]
+        if own:
+            blocks.append(_option_table(own))
+        if shared:
+            blocks.append(_refer_to_options(shared, sections))
+        sections.update(dict.fromkeys(own, name))
+    return [block for block in blocks if block]
+
+
+def _walk_commands(
+    group: click.Group, words: tuple[str, ...]
+) -> Iterator[tuple[tuple[str, ...], click.Command]]:
+    for name, command in group.commands.items():
+        yield (*words, name), command
+        if isinstance(command, click.Group):
+            yield from _walk_commands(command, (*words, name))
+
+
+def _usage(name: str, command: click.Command) -> str:
+    """Return how a command is called, or nothing if it has no arguments."""
+    context = click.Context(command)
+    arguments = [piece for each in command.params for piece in each.get_usage_pieces(context)]
+    return f"`{name} {' '.join(arguments)}`" if arguments else ""
+
+
+def _option_table(shown: list[click.Option]) -> str:
+    context = click.Context(cli, show_default=True)
+    rows = []
+    for option in shown:
+        spelling, text = option.get_help_record(context) or ("", "")
+        default = re.search(r"\[default: ([^;\]]+)", text)
+        meaning = f"{option.help} Default: `{default[1]}`." if default else f"{option.help}"
+        rows.append([f"`{spelling.removesuffix(' RANGE')}`", meaning])
+    return _table(["Option", "Meaning"], rows)
+
+
+def _refer_to_options(shared: list[click.Option], sections: dict[click.Option, str]) -> str:
+    """Name the options that are described elsewhere, with a link unless they are common."""
+    parts = []
+    for section in sorted({sections[option] for option in shared}, reverse=True):
+        names = ", ".join(f"`{each.opts[0]}`" for each in shared if sections[each] == section)
+        link = f"[`{section}`](#{section.replace(' ', '-')})"
+        parts.append(f"{names} as for {link}" if section else names)
+    return f"Also takes {'; '.join(parts)}."
+
+
+def describe_settings() -> list[str]:
+    """Return the settings, with the meanings in their classes' docstrings and their defaults."""
+    # The default of `LOG_FORMAT` depends on whether standard error is a terminal.
+    with patch.dict(os.environ, clear=True), redirect_stderr(io.StringIO()):
+        defaults = read_settings()
+    variables = {name: name.upper() for name in _read_attributes(Settings) if name != "team"}
+    rows = _setting_rows(defaults, variables) + _setting_rows(ConsoleSettings(), _CONSOLE_VARIABLES)
+    return [_table(["Setting", "Default", "Meaning"], rows)]
+
+
+def _setting_rows(defaults: object, variables: dict[str, str]) -> list[list[str]]:
+    meanings = _read_attributes(type(defaults))
+    return [
+        [f"`{variable}`", _format_default(getattr(defaults, name)), meanings[name]]
+        for name, variable in variables.items()
+    ]
+
+
+def _read_attributes(documented: type) -> dict[str, str]:
+    """Return the entries of the section `Attributes` of a class's docstring."""
+    section = (getdoc(documented) or "").partition("\nAttributes:\n")[2]
+    unwrapped = re.sub(r"\n {8}", " ", section)
+    return dict(re.findall(r"^ {4}(\w+): (.+)$", unwrapped, re.MULTILINE))
+
+
+def _format_default(value: object) -> str:
+    text = _as_variable(value)
+    return f"`{text}`" if text else "unset"
+
+
+def _as_variable(value: object) -> str:
+    match value:
+        case None:
+            return ""
+        case bool():
+            return str(value).lower()
+        case float():
+            return f"{value:g}"
+        case tuple() | frozenset() | dict():
+            return ",".join(map(_as_variable, value))
+    return str(value)
+
+
+def describe_tables() -> list[str]:
+    """Return a section for each table, from the comments that begin with `#:` in tables.py."""
+    source = getsource(tables)
+    lines = source.splitlines()
+    blocks = []
+    for statement in ast.parse(source).body:
+        match statement:
+            case ast.Assign(targets=[ast.Name(id=name)], value=ast.Call() as call):
+                table = getattr(tables, name)
+                if isinstance(table, sa.Table):
+                    purpose = _comment_above(statement, lines)
+                    columns = _table(["Column", "Meaning"], _column_rows(table, call, lines))
+                    blocks += [f"## `{table.name}`", purpose, columns]
+    return blocks
+
+
+def _column_rows(table: sa.Table, call: ast.Call, lines: list[str]) -> list[list[str]]:
+    """Group the columns by their comments. One comment describes all columns up to the next."""
+    comments = {}
+    for argument in call.args:
+        match argument:
+            case ast.Call(args=[ast.Constant(value=name), *_]):
+                comments[name] = _comment_above(argument, lines)
+    rows: list[list[str]] = []
+    for column in table.columns:
+        meaning = comments.get(column.name)
+        if meaning:
+            rows.append([f"`{column.name}`", meaning])
+        elif rows:
+            rows[-1][0] += f", `{column.name}`"
+        elif column.name not in ("id", "component"):
+            raise ValueError(f"{table.name}.{column.name} needs a comment that begins with `#:`.")
+    return rows
+
+
+def _comment_above(node: ast.stmt | ast.expr, lines: list[str]) -> str:
+    """Join the lines that begin with `#:`, in the block of comments directly above a node."""
+    found: list[str] = []
+    for line in reversed(lines[: node.lineno - 1]):
+        marker, _, text = line.strip().partition(" ")
+        if not marker.startswith("#"):
+            break
+        if marker == "#:":
+            found.insert(0, text)
+    return " ".join(found)
+
+
+def _table(header: list[str], rows: list[list[str]]) -> str:
+    head, *body = (f"| {' | '.join(_escape(row))} |" for row in (header, *rows))
+    return "\n".join([head, "|---" * len(header) + "|", *body])
+
+
+def _escape(cells: list[str]) -> list[str]:
+    return [cell.replace("|", "\\|") for cell in cells]
+
+
+PAGES: dict[str, Callable[[], list[str]]] = {
+    "command-line.md": describe_commands,
+    "settings.md": describe_settings,
+    "tables.md": describe_tables,
+}
+
+
+def render(name: str) -> str:
+    """Return a page with its generated part up to date."""
+    page = (REFERENCE / name).read_text(encoding="utf-8")
+    generated = "\n\n".join(PAGES[name]())
+    return _GENERATED_PATTERN.sub(lambda old: f"{old[1]}\n{generated}\n\n{old[2]}", page)
+
+
+def main() -> None:
+    """Write the outdated pages. With `--check`, name them and exit with 1 instead."""
+    for name in PAGES:
+        path, page = REFERENCE / name, render(name)
+        if page == path.read_text(encoding="utf-8"):
+            continue
+        if "--check" in sys.argv:
+            sys.exit(f"docs/reference/{name} disagrees with the code. Run `make reference`.")
+        path.write_text(page, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
