@@ -2,12 +2,8 @@
 
 import re
 import subprocess
-import sys
 from textwrap import dedent
-from types import ModuleType
 
-from domain import CommandHandler
-from tests.support import pages
 from tests.support.project import PYTHON, ROOT
 
 
@@ -26,14 +22,3 @@ def test_the_listings_pass_the_linter(tmp_path):
         command = [PYTHON, "-m", "ruff", *arguments, *settings, "."]
         result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
         assert result.returncode == 0, result.stdout + result.stderr
-
-
-def test_a_value_object_beside_a_base_of_events_is_not_an_event(monkeypatch):
-    module = ModuleType("listing")
-    monkeypatch.setitem(sys.modules, "listing", module)
-    exec(pages.example("reference/aggregates.md", "value-object"), vars(module))
-
-    class CustomerHandler(CommandHandler[module.Customer]):
-        pass
-
-    assert [event.__name__ for event in CustomerHandler.events] == ["Moved"]

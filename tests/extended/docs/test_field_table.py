@@ -1,13 +1,11 @@
 """Each row of the table of types in docs/reference/fields.md is true of messages and columns."""
 
-import enum
 import json
 import re
 from dataclasses import dataclass, make_dataclass
 from datetime import date, datetime
-from decimal import Decimal
 from types import SimpleNamespace
-from typing import Annotated, Any, Literal, NamedTuple, get_origin
+from typing import Any, Literal, NamedTuple, get_origin
 from uuid import UUID
 
 import pytest
@@ -17,7 +15,6 @@ from sqlalchemy import Column, Integer, MetaData, Table, select
 import persistence.columns
 import schemas.fields
 from domain.introspection.annotations import parse_annotation
-from domain.meta import Meta
 from persistence.columns.json_types import json_converter_for_type
 from persistence.mapping import Mapping
 from schemas.fields.fast_schema import FastSchema
@@ -43,8 +40,7 @@ ROWS = [Row(*re.findall(r"`([^`]+)`", line)) for line in TABLE_LINES]
 
 FIELDS: dict[str, Any] = {name: getattr(schemas.fields, name) for name in schemas.fields.__all__}
 PYTHON: dict[str, Any] = {
-    **{"Enum": enum.Enum, "dataclass": dataclass, "Decimal": Decimal},
-    **{"Annotated": Annotated, "Meta": Meta, "Literal": Literal},
+    **{"dataclass": dataclass, "Literal": Literal},
     **{"date": date, "datetime": datetime, "UUID": UUID},
 }
 exec(compile(pages.example(PAGE, "own types"), PAGE, "exec"), PYTHON)

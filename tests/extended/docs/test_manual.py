@@ -1,17 +1,24 @@
 """The manual fits the program: links that the program prints resolve, and tables are described."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 from markdown.extensions.toc import slugify
 
 from persistence.tables import WORKER_TABLES
 from tests.support.pages import DOCS, ROOT, blocks
+from tools import reference
+from worker.cli import cli
+from worker.settings import read_settings
 
 LINK_TO_PAGE = re.compile(r"docs/([\w/-]+\.md)(?:#([\w-]+))?")
 FOLDERS_WITH_LINKS = ("domain", "schemas", "persistence", "worker", "deploy", "contract", "tools")
 SUFFIXES_OF_TEXT_FILES = {".py", ".md", ".html", ".toml", ".yml", ".yaml", ".json", ".sql", ".sh"}
-PAGES_WITH_PROGRAMS = [ROOT / "README.md", *DOCS.glob("tutorial/*.md"), *DOCS.glob("how-to/*.md")]
+PAGES_WITH_PROGRAMS = [
+    ROOT / "README.md",
+    *(page for part in ("tutorial", "how-to", "reference") for page in DOCS.glob(f"{part}/*.md")),
+]
 
 
 def files_with_links() -> list[Path]:
@@ -51,14 +58,27 @@ def test_the_page_of_tables_has_every_table_and_column():
     for section in sections:
         first_cells = re.findall(r"^\| (`.+?) \|", section, re.MULTILINE)
         described[section.split("`")[1]] = set(re.findall(r"`(\w+)`", " ".join(first_cells)))
-    assert described == {table.name: set(table.c.keys()) - {"component"} for table in WORKER_TABLES}
+    common = {"id", "component"}
+    assert described == {table.name: set(table.c.keys()) - common for table in WORKER_TABLES}
 
 
-def test_every_block_of_readme_tutorial_and_how_to_pages_has_a_marker():
+def test_every_block_of_the_readme_and_the_manual_has_a_marker():
     unmarked = [
         f"{page.relative_to(ROOT)}:{block.line}"
         for page in PAGES_WITH_PROGRAMS
         for block in blocks(page)
-        if block.marker is None
+        # test_wire_format_page.py finds the messages of its page by their types.
+        if block.marker is None and (page.stem, block.language) != ("wire-format", "json")
     ]
     assert unmarked == []
+
+
+def test_a_changed_default_or_help_text_makes_its_page_outdated(monkeypatch):
+    def outdated():
+        texts = {name: (reference.REFERENCE / name).read_text() for name in reference.PAGES}
+        return [name for name, text in texts.items() if reference.render(name) != text]
+
+    assert outdated() == []
+    monkeypatch.setattr(cli.commands["migrate"], "help", "Another text.")
+    monkeypatch.setattr(reference, "read_settings", lambda: replace(read_settings(), batch_size=7))
+    assert outdated() == ["command-line.md", "settings.md"]

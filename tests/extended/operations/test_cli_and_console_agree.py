@@ -1,11 +1,8 @@
-"""Each action has the same effect and audit entry on the command line and in the console.
-
-The table of docs/reference/console.md lists them: a row without a test here fails, and so does the
-reverse.
-"""
+"""Each action has the same effect and audit entry on the command line and in the console."""
 
 import json
 import os
+import re
 import shutil
 import signal
 from collections.abc import Iterator, Mapping
@@ -26,11 +23,11 @@ from persistence.operations.audit import AuditLogReader
 from persistence.operations.replays import OperationStore
 from persistence.tables import dead_letter_groups, dead_letters, inbox, operations, retries
 from persistence.waiting.task_pauses import pause_type, read_paused_types
+from tests.extended.console.test_routes import ACTIONS
 from tests.support.component import component, rows
 from tests.support.console import console
 from tests.support.fixtures import make_system, system
 from tests.support.messages import CREATE, UPDATE, create, read, update
-from tests.support.project import ROOT
 from tests.support.retrying import read_due, turn_into_failed_tasks
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -271,8 +268,6 @@ def test_both_doors_do_the_same_and_write_the_same_row(name, databases, tmp_path
         assert effect(first) | {"audit": []} != before
 
 
-def test_the_table_names_each_of_them():
-    page = (ROOT / "docs" / "reference" / "console.md").read_text()
-    lines = page.partition("| Action | Command line |")[2].partition("\n\n")[0].splitlines()[2:]
-    named = [line.split("|")[1].strip() for line in lines]
-    assert sorted(named) == sorted([*CASES, "import dead letters", "publish events again"])
+def test_each_audited_action_of_the_console_has_a_case():
+    tried = {re.sub(r"/(\d+|\{group\})", "/{id}", case.path) for case in CASES.values()}
+    assert tried | {"/operations/{id}/stop"} == set(ACTIONS)
