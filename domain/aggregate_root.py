@@ -36,6 +36,14 @@ class AggregateRoot(Generic[D]):
     aggregate checks the rules, changes the DTO, and returns a domain event. To reject a command,
     it raises a `DomainError`. Domain events are frozen dataclasses in the body of the class.
 
+    An event is published with all its fields, including those with `init=False`, but without its
+    properties. It may use `slots=True`. A class that other events extend is a common base, and is
+    not published itself.
+
+    An event may declare a field that the component adds only if it has the same meaning:
+    `timestamp` as a `datetime`, `event_id` with a `default_factory`, or the key with the id of the
+    aggregate as its value. It cannot declare `command_id`.
+
     Args:
         dto: The stored state of the aggregate.
 

@@ -6,7 +6,17 @@ from typing import TypeAlias
 from uuid import UUID
 
 AggregateId: TypeAlias = UUID | int | str
-"""The id of an aggregate. The type of the DTO's field `id` decides which of the three it is."""
+"""The id of an aggregate. The type of the DTO's field `id` decides which of the three it is.
+
+An `int` has 64 bits. A `str` has 1 to 200 characters, without control characters and line
+separators. Text is compared exactly: nothing is trimmed, and the composed and decomposed forms of
+`Ž` are different ids. A command with an invalid id in a field of `keys` or `others` becomes a dead
+letter of the kind `invalid` at once.
+
+Lists of views, snapshots, `verify` and locks go through aggregates in the order of their ids.
+Integers are ordered by value. Text is ordered by code point on both databases, so `B` comes
+before `a`.
+"""
 
 AggregateIdType: TypeAlias = type[UUID] | type[int] | type[str]
 

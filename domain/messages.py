@@ -98,6 +98,10 @@ class Task(InternalCommand):
 
     Every attempt sees the same `command_id`: use it as the idempotency key for the other system.
 
+    The start reports a task without a handler only if it is defined or imported in the modules of
+    your commands, handlers, reactions, schedules or subscriptions. For any other task without a
+    handler, the attempt of the command that adds it fails.
+
     Example:
         ```python
         @dataclass(frozen=True, kw_only=True)

@@ -10,6 +10,17 @@ class Meta:
     """Details of a field's type, as in `Annotated[Decimal, Meta(digits=18, places=2, min=0)]`.
 
     `digits` and `places` apply in messages and in tables. The limits apply to incoming commands.
+    An alias such as `type Money = ...` works wherever its value does.
+
+    `name` works in commands, in events, and in the dataclasses inside them. Senders must then use
+    it instead of the Python name. Error messages for senders and upcasters use it too, but `keys`
+    and `others` do not. In a DTO or a view, it renames the field in snapshots. On the item type of
+    a collection, it has no effect. In a schema that you write, `data_key` overrides it. A schema
+    with hooks, or that of an older version, ignores it.
+
+    Events carry the aggregate's id under the `name` of the key, if all public commands give the key
+    the same one. Otherwise they use its Python name. To choose another name, declare that field in
+    the event yourself.
 
     Attributes:
         name: The field's name in messages and in the catalogue. Columns and stored JSON keep the

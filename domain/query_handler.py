@@ -49,7 +49,8 @@ class Views(ABC, Generic[V]):
 
         Raises:
             KeyError: The view has no field with a name in `equal`.
-            AggregateLoadError: A stored value does not fit its class.
+            AggregateLoadError: A stored value does not fit its class. The error names the table,
+                the field and the id. It is no `DomainError`, even if the class has raised one.
         """
 
 

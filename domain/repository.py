@@ -34,7 +34,11 @@ class Repository(ABC, Generic[A]):
             aggregate_id: The id of the aggregate.
 
         Returns:
-            The aggregate, including the changes of the current transaction, or None.
+            The aggregate, including the changes of the current transaction, or None. It is also
+                None for an id that no aggregate can have, such as an empty text.
+
+        Raises:
+            TypeError: The aggregate has `int` or `str` ids, and this one has another type.
         """
 
     @abstractmethod
@@ -42,6 +46,7 @@ class Repository(ABC, Generic[A]):
         """Store an aggregate and its new events, and increment its version once for each event.
 
         A command handler does not call this method itself: it returns `self.saved(...)`.
+        Saving an aggregate with an invalid id fails the attempt.
 
         Args:
             aggregate: A new or changed aggregate.

@@ -32,8 +32,51 @@ class Mapping:
     columns such as one with an index, or to store parts in tables of their own. Fields without a
     declared column get one that is derived from their type.
 
-    A table outside `metadata` is foreign: others migrate it, so it gets no column, unless it
-    lacks even a key. It needs one for each field, including `version`, and may have further ones.
+    **Columns that you declare** follow these rules:
+
+    - The DTO needs a field for each column. To give a column another name than its field, write
+        `Column("x_min", BigInteger, key="xmin")`. An SQL keyword such as `order` is a valid name.
+    - A `Decimal` needs an `ExactDecimal`, and a `float` needs a `FiniteFloat`. That type and
+        `LiteralText` are in `persistence.columns`.
+    - An `int` id needs an integer type, and a `str` id needs `Text` or `String`. The start refuses
+        `CHAR`, `CITEXT` and collations such as `NOCASE`. On PostgreSQL, give a text id the
+        collation `C`, or each page of a list or a snapshot has to sort the table:
+        `Text().with_variant(Text(collation="C"), "postgresql")`.
+    - A handler gets the type that its DTO declares. A UUID, or an enumeration whose values are
+        strings, is converted if its column holds text. A query finds such a UUID only if it is
+        stored in lower case with dashes, or without them in a column of 32 characters. If any other
+        column gives another type than its field has, the start warns, and `verify` fails.
+    - SQLAlchemy's `composite` works. So does a `TypeDecorator` of your own, which is fast if it
+        decorates a plain type of SQLAlchemy. The values of such a type, or of a `JSON` column, are
+        not checked.
+    - A trigger may change the row of an aggregate. If it suppresses the row or moves it to another
+        table, the command fails.
+
+    **A value** that its column would round, truncate or convert fails the attempt, such as a
+    `datetime` for a `date`. A few values of other types are accepted, because they lose nothing: a
+    whole number such as `7.0` for an `int`, an `int` for a `Decimal` or for a `float` that holds it
+    exactly, a subclass such as a `StrEnum` for a `str`, and a text of 36 characters for a `UUID`.
+
+    **A table outside `metadata` is foreign:** others migrate it, so it gets no column, unless it
+    lacks even a key.
+
+    - Each field needs a column. That of `id` must be unique by itself. That of `version` must not
+        be NULL, and other writers must raise it too. For a column with another name, pass
+        `properties={"id": Wallet.__table__.c.wallet_id}`.
+    - Further columns are not read. They get their `default` and `onupdate`, but no code of the
+        model's class runs.
+    - An update writes only the columns that have changed. If a trigger stores another version than
+        the last event has, the commands are written one by one, which is slower. If the version
+        still differs, the attempt fails.
+    - Sessions keep the database's time zone, or take the one in `DATABASE_URL`, so that `now()`
+        means what it means for the application. Handlers still get times with a zone in UTC.
+    - A `Decimal` may have a `Numeric` column, but only on PostgreSQL. A value with more places than
+        its scale fails the attempt. Give its `Meta` the column's precision and scale, also beyond
+        18 digits. If the column has none, choose enough for its values.
+    - A `float` may have a `Float` column. Other types, such as `JSONB` or a native enum, store what
+        their model's type stores.
+    - The start and the doctor compare the mapped columns with the database, and refuse one that is
+        missing or would change values.
 
     Attributes:
         dto: The class that holds the aggregate's state.

@@ -1,6 +1,8 @@
 """The tables that the worker itself needs, as opposed to those of the aggregates.
 
-Several components can share these tables: the column `component` tells whose a row is.
+Several components can share these tables: the column `component` tells whose a row is. Only
+`operation_commands` lacks it.
+
 Only the package of a table's subject builds SQL on it; tools/table_owners.py lists and checks them.
 
 Comments that begin with `#:` are the text of docs/reference/tables.md, which `make reference`
@@ -500,6 +502,7 @@ processes = sa.Table(
     sa.Column("id", sa.Uuid, primary_key=True),
     sa.Column("component", sa.Text, nullable=False),
     #: The process, the version of ddd-component, and its start.
+    # Its role is `consumer`, `relay` or `tasks`.
     sa.Column("role", sa.Text, nullable=False),
     sa.Column("name", sa.Text, nullable=False),
     sa.Column("host", sa.Text, nullable=False),

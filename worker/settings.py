@@ -196,6 +196,19 @@ def read_settings() -> Settings:
     In a project's own program, import the project's package first. That sets `AGGREGATES`, which
     selects the project's name, settings and component.
 
+    A value is refused if it has quotes, blanks or a comment around it, which `docker --env-file`
+    does not remove. A port counts as unset if it begins with `tcp://`, because Kubernetes sets such
+    values for its services. The name in `DATABASE_SCHEMA` is case-sensitive.
+
+    A database URL may begin with `postgres://`, or name another driver, such as
+    `postgresql+asyncpg`. It is still read with psycopg, so its parameters are those of libpq.
+    `AMQP_URL` takes `heartbeat`, from 2 to 600 seconds, and RabbitMQ's `cacertfile`, `certfile`,
+    `keyfile` and `server_name_indication`. The nodes of a cluster are tried in random order.
+
+    A URL may be in a file, such as `AMQP_URL_FILE`, instead of its variable. If that file later
+    cannot be read or is invalid, the process logs a warning and uses the last valid URL. Open
+    connections stay open when it changes. Another heartbeat or SQLite file needs a restart.
+
     Returns:
         The settings, including those that the project's `read_team_settings` returns.
 

@@ -80,8 +80,11 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
     """A column type that stores a `Decimal` exactly, for example an amount of money.
 
     It is `NUMERIC` on PostgreSQL. On SQLite it is an integer of the smallest unit, such as cents,
-    so that SQL compares, sorts and sums exactly there too. A value that does not fit is refused,
-    not rounded. Multiplying or dividing the column in SQL raises a `TypeError`.
+    so that SQL compares, sorts and sums exactly there too. Its declared type there records the
+    places, as in `DECIMAL_INT(18,2)`. A value that does not fit is refused, not rounded.
+
+    In SQL, comparisons, sorting, `+`, `-`, `sum`, `min` and `max` are exact. Multiply, divide and
+    average in Python. Multiplying or dividing the column in SQL raises a `TypeError`.
 
     Args:
         digits: The total number of digits, at most 18.

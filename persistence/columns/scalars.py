@@ -9,13 +9,24 @@ import sqlalchemy as sa
 
 # SQLite numbers rows itself only where the key is exactly INTEGER.
 SerialKey = sa.BigInteger().with_variant(sa.Integer, "sqlite")
+"""The column type for a 64-bit primary key that the database numbers automatically.
+
+Example:
+    ```python
+    Column("id", SerialKey, primary_key=True)
+    ```
+"""
 
 
 class Timestamp(sa.TypeDecorator[datetime]):
     """A column type that stores a `datetime` in UTC, and loads it with the time zone UTC.
 
     It behaves the same on PostgreSQL and on SQLite, which has no time zones. A `datetime` without a
-    time zone is taken as local time.
+    time zone is taken as local time, and each process logs one warning for such a field of a DTO.
+
+    Avoid SQLAlchemy's `DateTime`, which has no time zone except with `timezone=True` on PostgreSQL.
+    In a column without a zone, a time that is not in UTC is refused, and times are read back
+    without a zone.
 
     Example:
         ```python
@@ -39,6 +50,7 @@ class FiniteFloat(sa.TypeDecorator[float]):
     """A column type that stores a finite `float` with all of its 64 bits.
 
     NaN and the infinities are refused: SQLite would store NaN as NULL, and JSON has neither.
+    SQLite reads `-0.0` back as `0.0`.
     """
 
     impl = sa.Double
@@ -74,15 +86,6 @@ def to_finite_float(value: object) -> float:
 def exact_text_type() -> sa.Text:
     """Return the column type for text ids, which both databases sort by code point, like Python."""
     return sa.Text().with_variant(sa.Text(collation="C"), "postgresql")
-
-
-"""The column type for a 64-bit primary key that the database numbers automatically.
-
-Example:
-    ```python
-    Column("id", SerialKey, primary_key=True)
-    ```
-"""
 
 
 class OrjsonColumnType(sa.TypeDecorator[Any]):

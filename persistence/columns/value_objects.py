@@ -19,8 +19,16 @@ T = TypeVar("T")
 class ValueObject(sa.TypeDecorator[T]):
     """A column type that stores a value object, or a collection, as JSON text.
 
-    Equal values are written as equal text, so that SQL can compare them with `==`. A field that is
-    added to a dataclass later needs a default.
+    It accepts the types that a field may have, and dataclasses and collections of them. Each value
+    must have exactly its declared type, except that an `int` may stand for a `float`. `None` is
+    accepted only where the type is `X | None`.
+
+    Equal values are written as equal text, so that SQL can compare them with `==`. A decimal that
+    declares its places is stored with all of them. A field that is added to a dataclass later needs
+    a default, because the stored rows lack it.
+
+    Only a dataclass in a set must be frozen. A handler may change any other in place, and the
+    change is stored with its aggregate.
 
     Args:
         kind: The type of the values, such as a dataclass or `tuple[Line, ...]`.

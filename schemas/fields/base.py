@@ -36,7 +36,8 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
 
     For a custom field, set `invalid`, and implement `to_wire` and `from_wire`. `from_wire` must
     accept every result of `to_wire`, and should refuse other spellings of the same value. Override
-    `json_schema` to describe the field in the catalogue.
+    `json_schema` to describe the field in the catalogue. Otherwise the catalogue allows any value
+    for it, and has no example of a command with that field, unless its `metadata` gives one.
 
     Args:
         **options: The options of a marshmallow field, such as `required` or `data_key`.
@@ -49,6 +50,9 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
 
     Example:
         ```python
+        IBAN = re.compile("[A-Z]{2}[0-9]{2}[A-Z0-9]{11,30}")
+
+
         class Iban(Field[str]):
             invalid = 'Not an IBAN, such as "DE75512108001245126199".'
 
@@ -59,6 +63,13 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
                 if not isinstance(value, str) or not IBAN.fullmatch(value):
                     raise self.refusal()
                 return value
+
+            def json_schema(self) -> dict[str, Any]:
+                return {
+                    "type": "string",
+                    "pattern": f"^{IBAN.pattern}$",
+                    "examples": ["DE75512108001245126199"],
+                }
         ```
     """
 

@@ -106,7 +106,12 @@ class List(ContainerField):
 class Set(List):
     """A schema field for a set: a JSON array, read in any order and written in ascending order.
 
-    An array with two equal items is refused, because one of them would be dropped.
+    An array with two equal items, such as the decimals `"1.5"` and `"1.50"`, is refused, because
+    one of them would be dropped. In the order, `null` comes first. Numbers and times are ordered by
+    value, texts by code point, and dataclasses field by field.
+
+    A sender that repeats a command under its `command_id` must keep the order of the items.
+    Otherwise the repeat counts as another command with the same id.
 
     Args:
         inner: The field of each item. Its values must be hashable.

@@ -58,7 +58,9 @@ class Integer(Field[int]):
 class Float(Field[float]):
     """A schema field for a finite floating-point number of 64 bits, as a JSON number.
 
-    A number with more digits than a float holds is refused, not rounded.
+    A sender may write `7`, `0.1` or `0.10000000000000001`, which is how some libraries print `0.1`.
+    A number that a float cannot hold is refused, not rounded, such as `1e400`, `1e-400` or
+    `9007199254740993`. NaN and the infinities are refused too, even if a handler has computed them.
 
     Args:
         min: The lowest value, if there is one.

@@ -35,7 +35,8 @@ class PartSchema(FastSchema):
     """The base class for the schema of a dataclass nested in a message, such as an order item.
 
     Declare only the fields that need a special form: the others are derived from the dataclass. Use
-    the schema in a `Nested` field.
+    the schema in a `Nested` field. A field of the dataclass with `init=False` is published only if
+    the schema declares it.
 
     Attributes:
         part: The dataclass.

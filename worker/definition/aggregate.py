@@ -52,6 +52,33 @@ class Aggregate:
     Only `name` and `handler` are required. The table, the schemas, the view and the key are derived
     from the handler's classes, unless you pass them.
 
+    **The key** is chosen by the first of these rules that applies. If none does, the process does
+    not start, and asks for `keys`.
+
+    1. The first name in `keys`.
+    2. The field that all commands have, and that has the `NewType` of the DTO's `id` or the name
+        `<aggregate>_id`, after the entry or the class. If several fields qualify, the one with both
+        the type and the name is chosen.
+    3. A `UUID` field that is the first one in every command, unless a type or a name suggests
+        another field. An `int` or `str` key is never chosen by its position.
+
+    An aggregate without commands has the key `<aggregate>_id`. If the key is `command_id`, events
+    carry the aggregate's id as `id`. A handler that a unit test creates without its entry does not
+    know `keys`. It uses rules 2 and 3, and otherwise `<aggregate>_id`.
+
+    **A private aggregate** keeps all its events from the exchange, replies, `republish` and the
+    catalogue. Single events cannot be hidden, because subscribers would wait at the gap in the
+    versions. `expected-version` and `new-version` refer to the command's own aggregate, also if the
+    outcome is an event of another one. To hide a command too, make it an `InternalCommand`. In a
+    test, `world.published` and `world.outcomes` have no private event. Collect them with a
+    listener: `world.facade.commands.register(events.append)`.
+
+    When you make an aggregate private, events that are in the outbox are still published, and a
+    repeated command gets its original outcome. `republish` leaves out the earlier events too, so
+    send any that a subscriber has missed before you switch. A subscription of the component to its
+    own events no longer gets them: use a reaction. If you make the aggregate public again, the
+    events of the private period are never published.
+
     Example:
         ```python
         AGGREGATES = (
@@ -65,8 +92,9 @@ class Aggregate:
             `account`. A derived table is named by its plural.
         handler: The command handler class. If its generated events do not carry the id under the
             first of `keys`, this attribute holds a subclass whose events do.
-        commands: The module that defines the commands. Every command in it must have a handler.
-            By default, the module of the handler's commands.
+        commands: The module that defines the commands. Every command in it must have a handler,
+            so put a common base class into another module. By default, the module of the handler's
+            commands.
         schemas: Schema classes for messages whose JSON form you define yourself. The schemas of
             all other messages are derived, and added to this attribute.
         aggregate: The class of the aggregate. By default, the type argument of the handler's base

@@ -42,6 +42,15 @@ _OUTCOMES_OF_ANY_COMMAND = ("CommandRejected", "CommandFailed")
 def build_asyncapi_document(component: Component, release: str) -> JsonObject:
     """Build the AsyncAPI document that describes all messages of a component.
 
+    The channel `commands` has a message for each public command and version, and `events` has one
+    for each published event. Each command has an operation, whose `reply` lists its possible
+    outcomes. For the command of an aggregate, these always include `CommandAccepted`, because any
+    handler may find that it has nothing to change.
+
+    The schema of a command allows only the fields that it lists. That of an event allows further
+    fields, because a later release may add some. A `pattern` works in Go, PHP, Java, .NET and
+    JavaScript. Any other regular expression is an `x-pattern`, which validators ignore.
+
     Args:
         component: The component, with its aggregates and settings.
         release: The version of the contract, for `info.version`.

@@ -31,6 +31,17 @@ def build_subscription_channels(component: Component) -> JsonObject:
 
     The messages are inline, because `components.messages` holds the component's own messages, from
     which other teams generate code.
+
+    A channel has the exchange as its `address`, and the component's queue in
+    `x-subscription-queue`. Each of its messages has these keys:
+
+    - `name` and `x-schema-version`: the event's type or routing key, and its version. If the
+      subscription takes any, they are `(any)` and null.
+    - `x-binding-key`: the subscription's `key`, if it has one.
+    - `summary` and `description`: the docstring of the dataclass that its function takes.
+    - `payload`: the fields that are read. Others are allowed. `x-decimal` marks a decimal, which
+      may be a number or text, and holds any declared `digits`, `places`, `minimum` and `maximum`.
+    - `x-event-id`: `message_id`, or `body` if the function `id` finds the id of the event.
     """
     subscriptions = sorted(
         component.definition.subscriptions,
