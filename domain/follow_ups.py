@@ -14,10 +14,26 @@ MAX_FOLLOW_UPS_PER_COMMAND = 10_000
 class FollowUp:
     """A command that the component sends to itself once another one, its parent, is applied.
 
-    Create it with `Change.then`. With neither `after` nor `at`, it is due at once.
+    Create it with `Change.then`. A reaction, the method of a task and the function of a schedule
+    return it in place of a command. With neither `after` nor `at`, or with a time in the past, it
+    is due at once. It can be late, because it needs a running consumer, which also serves the
+    queue. It is early only if an operator makes it so.
+
+    It inherits the correlation id of its parent, or the parent's `command_id` if that has none. It
+    also inherits the trace and the headers in `CORRELATION_HEADERS`, but not `reply_to`,
+    `expected-version` or a date.
+
+    The attempt of the parent fails if the follow-up cannot be encoded and read back: for example,
+    if a value is outside the limits of its field or would be rounded, or if the body exceeds
+    `MAX_MESSAGE_BYTES`. It also fails if the parent has more than 10,000 follow-ups, including
+    those of reactions.
+
+    Nothing limits the length of a chain. A follow-up that adds itself for ever does not stop the
+    queue, but shares the consumer's time with the commands from the queue.
 
     Attributes:
-        command: The command to apply. Its `command_id` is replaced by a derived one.
+        command: A task, or a command of any aggregate of this component, and so not `CancelCommand`
+            or `SendSnapshot`. Its `command_id` is replaced by a derived one.
         after: The delay, counted from the parent by the database's clock.
         at: The time at which it is due, with a time zone.
 

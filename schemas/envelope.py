@@ -10,7 +10,8 @@ class Envelope:
     """Where a foreign event was published, and the properties and headers of its message.
 
     Give the dataclass of a subscription a field of this type. It is filled from the message, never
-    from the body. The replay of a dead letter gets the same envelope as the first delivery.
+    from the body. It must be a field of the event's own class, and not of a nested one. The replay
+    of a dead letter gets the same envelope as the first delivery.
 
     Attributes:
         exchange: The exchange to which the event was published, as the broker reports it.
@@ -18,9 +19,11 @@ class Envelope:
         type: The property `type`, or else the header of that name.
         message_id: The property `message_id`.
         correlation_id: The property `correlation_id`.
-        timestamp: The property `timestamp` as it was sent, usually in seconds since 1970.
+        timestamp: The property `timestamp` as it was sent. It should count seconds since 1970, but
+            some publishers count milliseconds.
         headers: The publisher's headers as JSON values. Bytes, decimals and times become text.
-            Those that the broker adds, and those that begin with `retry-`, are left out.
+            Those that the broker adds, such as `x-death`, and those that begin with `retry-`, are
+            left out.
 
     Example:
         ```python

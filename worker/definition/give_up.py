@@ -22,7 +22,15 @@ def on_give_up(task: type[Task]) -> Callable[[MethodT], MethodT]:
     The method takes the task and the reason of the dead letter. It returns what a task's method
     may return, and runs like a task of its own: at least once, with a result that takes effect
     once. It is not called for a task that was cancelled or cannot be read, nor again if a replay
-    fails too. The task's work may have been done, and a replay may still do it.
+    fails too, even a corrected one. The task's work may have been done, and a replay may still do
+    it.
+
+    The task that the method gets has its original `command_id`. The reason has up to 1,024 bytes.
+
+    A *give-up task* calls the method. It is stored together with the dead letter, and has a type
+    such as `task.Charge:give-up`. The threads, `timeout`, `retry_for` and crash counts of the class
+    apply to it, but neither the rate limit nor a pause. If it fails for good, it becomes a dead
+    letter of its own. Keep the method until no such task waits.
 
     Args:
         task: The class of the task. The same handler must have its method under `@handles`.

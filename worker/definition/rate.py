@@ -25,7 +25,12 @@ _PERIOD_NAMES = {
 class Rate:
     """The greatest number of attempts that may begin in any period, over all task processes.
 
-    The attempts are spread evenly over the period. A backlog reaches about 0.9 of the limit.
+    Retries count too. The attempts are spread evenly over the period, in bursts of at most a tenth
+    of the limit, but at least one. Unused time is not saved up. With enough threads, a backlog
+    reaches about 0.9 of the limit. Tasks that have to wait stay `due`, and begin in the order of
+    their due times.
+
+    `rate_limit` is an attribute of the class, so it cannot come from `self.settings`.
 
     Attributes:
         limit: The number of attempts, of all types of task of one handler class.

@@ -27,6 +27,10 @@ _EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
 class Reaction:
     """A function of `REACTIONS`, with the types of its parameters.
 
+    It is called with a copy of each public event of its classes, whichever handler or listener has
+    saved that. Results that are due together keep this order for their aggregate: the handler's own
+    follow-ups, and then those of each entry of `REACTIONS`, event by event.
+
     Attributes:
         function: Takes an event, and perhaps the id of its aggregate. Returns follow-ups.
         name: The function's name without its module. The ids of its results are derived from it.

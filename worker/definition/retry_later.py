@@ -11,7 +11,11 @@ class RetryLater(Exception):
     """Raised by a task's method to end its attempt, and to get another one after a given time.
 
     The task keeps its `command_id`. The attempt does not count as failed, and does not lengthen the
-    pauses after failures. If the time lies beyond `retry_for`, the next attempt is the last.
+    pauses after failures. If the time lies beyond `retry_for`, the next attempt is the last: if
+    that fails or raises `RetryLater` again, the task becomes a dead letter.
+
+    The time is never shortened. Until then the task is `planned`, and the other tasks of its class
+    go on. With a time of zero, the next attempt follows at once, so wait at least a second.
 
     Args:
         after: How long to wait, for example as a `Retry-After` header says. A negative time counts

@@ -25,14 +25,29 @@ class Schedule:
     or output: let it return a task for that. After an outage, the first missed run happens late,
     and later missed runs are skipped.
 
+    A run is a built-in internal command of the type `RunSchedule`, with the fields `schedule` and
+    `planned_at`. Its `command_id` is derived from these two. If the function raises a
+    `DomainError`, the run becomes a dead letter at once. A replay gets the original planned time.
+
+    A new or renamed schedule has its first run at the first planned time after a consumer with that
+    code has begun. After a schedule was changed, renamed or removed, a stored or replayed run whose
+    time is no longer planned ends unchanged, without calling the function.
+
+    The inbox remembers a run for `INBOX_RETENTION_DAYS`. If an operator makes a run happen earlier
+    than that before its planned time, it is stored again, and happens a second time. A cancelled
+    run stays cancelled for as long as its entry in the inbox or its dead letter is kept.
+
     Attributes:
         name: Identifies the schedule among those of the component. The ids of its runs are derived
             from it.
-        cron: Minute, hour, day of month, month and day of week. With six fields, the first one has
-            the seconds.
+        cron: Minute, hour, day of month, month and day of week, as in Debian's cron. With six
+            fields, the first one has the seconds. If the minute or the hour begins with `*`, an
+            hour that the clock skips has no run, and one that it repeats has runs both times.
         function: Takes the planned time, in the schedule's zone. Returns a command, a task, a list
             of them, or `None`: these are the follow-ups of the run.
-        zone: The IANA name of the time zone whose clock `cron` refers to.
+        zone: The IANA name of the time zone whose clock `cron` refers to. Every process checks it
+            at its start, and so needs the time zone database. Update that when a zone changes its
+            rules.
 
     Raises:
         DefinitionError: An attribute is invalid, or `cron` never fires or is misleading.

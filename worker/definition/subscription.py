@@ -36,6 +36,33 @@ class Subscription:
     List it in `SUBSCRIPTIONS`. The component binds its queue `<component>.subscriptions` to the
     exchange, which it never declares. An event that arrives twice takes effect once.
 
+    **Bindings.** The consumer renews them every few seconds, and never removes one. A subscription
+    with neither a name nor a key binds `#` and the empty key. If you remove the last subscription,
+    nothing reads the queue any more: delete it.
+
+    - A fanout exchange delivers every event, and a topic exchange those that fit a key.
+    - A direct exchange knows no wildcards, so list a subscription for each of its routing keys.
+      There, the name `None` without a key gets only the events with an empty routing key.
+    - On a topic exchange, give the name `None` the key `#`, and list it last, because the first key
+      that fits wins. On RabbitMQ 4.3, a binding with the empty key also gets messages of other
+      topic exchanges and virtual hosts, until the feature flag `topic_binding_projection_v5` is
+      enabled. If the queue already has that binding, remove it once all consumers have the new key.
+    - RabbitMQ delivers a message with the name of the exchange to which it was published. So the
+      events that an exchange-to-exchange binding passes on to `exchange` become dead letters.
+
+    **Matching.** The version is compared last, so an event in another version does not go on to a
+    subscription with another name. If the component also publishes to the exchange, its own events
+    match only by name, so that they cannot cause each other without end. A shard takes every event
+    there for its own whose type it publishes.
+
+    **Versions.** To read two versions, list two subscriptions with the same exchange and name. The
+    `command_id` is derived from the exchange, the name and the text form of the event's id, and not
+    from `key` or `version`. So if a publisher sends one event in both shapes with one id, the shape
+    that arrives first takes effect.
+
+    **Order.** There is no order between an event and a message in the command queue. Later events
+    do not wait for one that has become a dead letter.
+
     Attributes:
         exchange: The exchange to which the other system publishes.
         name: The event's AMQP `type`, or its routing key. `None` takes each event of the exchange
@@ -43,10 +70,14 @@ class Subscription:
         function: Takes the event, and returns one command of this component, or `None`. It must not
             do input or output. The annotation of its parameter is a dataclass with the fields that
             it needs; other fields of the event are ignored. A field of the type `Envelope` gets
-            the routing key, the properties and the headers.
+            the routing key, the properties and the headers. The function may be called more than
+            once for an event, and cannot read state: the command's handler does that. It can also
+            be a method, a `functools.partial` or an object with `__call__`.
         version: The value of the header `schema-version` that is read. An absent header means 1.
-            `None` reads any version.
-        id: Takes the event and returns its id. By default, that is the `message_id`.
+            `None` reads any version that no subscription with the same name reads, also one such as
+            `v1`.
+        id: Takes the event and returns its id. By default, that is the `message_id`. If several
+            publishers number their events each on its own, include the publisher.
         key: The key of the binding, by default the name. An event whose routing key fits it as a
             topic pattern, such as `order.paid.*`, matches too.
         event_class: The dataclass that `function` takes.
@@ -150,6 +181,42 @@ class Subscription:
 
     def read(self, body: bytes, envelope: Envelope | None = None) -> Any:
         """Read the JSON body of an event.
+
+        Unknown fields are ignored at every depth, and so is a byte order mark. A value may have any
+        usual spelling with one meaning.
+
+        - `Decimal` takes `12.5`, `12.500`, `1E+2`, `12` and `"12.5"`, all exactly, with up to 1,000
+          digits on each side of the point. It needs no `Meta`. With `Meta(digits=18, places=2)`,
+          `12.500` is read as `12.50`, and `12.505` is refused.
+        - `int` and `float` take `7`, `7.0` and `"7"`. An `int` refuses `7.5`, `"007"` and
+          `"1.000"`.
+        - `bool` takes `true`, `false`, `1` and `0`, each also in quotes.
+        - `UUID` takes either case: with hyphens, also in braces or after `urn:uuid:`, or as 32
+          digits.
+        - `datetime` takes ISO 8601 with `Z`, `UTC`, `+01:00`, `+0100` or `+01`, also before
+          `[Europe/Paris]`. It also takes `Sat, 31 Jan 2026 12:00:00 GMT`, `/Date(1769860800000)/`,
+          and PHP's object with an offset or in UTC. Digits beyond microseconds are dropped. A time
+          without an offset is refused, and so is a number.
+        - `date` takes `"2026-01-31"`, `"2026-01-31T00:00:00"` and `[2026, 1, 31]`. A time that is
+          not midnight is refused, and so is a number.
+        - `Enum` and `Literal` take their values, which may be strings or integers. If no value is a
+          string, integers may stand in quotes. A `Flag` takes combined values. Other values are
+          refused, unless the enum has a `_missing_` method.
+        - `set` and `frozenset` take an array, also with repeated items.
+        - `dict` and a dataclass take an object, or `[]` for an empty one.
+        - `str`, `tuple` and `list` take the same as in a command. A number is refused for a `str`,
+          and an object for a list.
+
+        A field without a default must be present, and no field may occur twice. One with a default
+        has that if it is absent or `null`, except that `null` is `None` if its type has `| None`.
+        So give a list a default if the publisher writes `null` for an empty one, as Go does.
+
+        .NET writes an unset time as `0001-01-01T00:00:00+01:00`. That is read, but UTC cannot
+        express it, so no command can hold it. Test for `year == 1` in the subscription's function.
+
+        .NET writes a `DateTime` of the kind `Unspecified` without an offset. If you know the
+        publisher's zone, declare the field as `str`, and add the zone in the function, as in
+        `datetime.fromisoformat(event.paid_at).replace(tzinfo=UTC)`.
 
         Args:
             body: The body as it was published.

@@ -100,10 +100,63 @@ class TaskHandler(Generic[SettingsT]):
     `command_id` to the other system as an idempotency key.
 
     An exception causes another attempt. A `DomainError` makes a dead letter at once, and
-    `RetryLater` sets the time of the next attempt. `@on_give_up` answers a dead letter.
+    `RetryLater` sets the time of the next attempt. `@on_give_up` answers a dead letter. If the
+    result is not a command or cannot be stored, the attempt has failed, and the work is repeated.
 
     Each thread has its own instance, so a `functools.cached_property` can hold a client that is not
     thread-safe. The type argument is the class of the project's settings.
+
+    **What attempts share.** The instance is created in its thread's context (`contextvars`). Each
+    attempt runs in a copy of that context, with a copy of the `decimal` context. So all attempts
+    see what `__init__` sets there, and none sees what another attempt has set.
+
+    - The attempts of one thread share the handler's attributes, and `threading.local`.
+    - All attempts of a process share module and class variables, environment variables, the working
+      folder, `sys.stdout` and `sys.stderr`, the locale, the time zone, and the settings of
+      `logging`, `warnings`, `random` and `socket`.
+
+    The process keeps its database and its log if a task changes the working folder or replaces a
+    stream. Do not change the `PG…` variables, which apply to each new connection. A forked child
+    ends when it returns from the method.
+
+    **Timeouts.** An attempt that exceeds `timeout` fails with `TaskTimeout`, whose traceback shows
+    where it was. The thread of a plain method is then *overdue*: it goes on, and counts against
+    `concurrency` until it returns. Its success still counts unless the task has ended, but its
+    exception is ignored. The thread of a coroutine is overdue if that has not ended two seconds
+    after its cancellation, because it blocks, ignores the cancellation or has a call in
+    `asyncio.to_thread`.
+
+    A class whose threads are all overdue begins no task. If that lasts five minutes, or if no other
+    class can go on, the process lets the running attempts end, and exits with 70.
+
+    **Coroutines.** Each thread keeps one event loop, which also runs between attempts.
+    `self.queries(…)` is not awaited, and blocks only its own thread. If a method raises while calls
+    that it has started are running, as with `asyncio.gather`, they are cancelled. The thread then
+    gets a new instance and a new loop, and the connections of the old loop are closed.
+
+    If all failed calls of an `asyncio.TaskGroup` have raised `RetryLater`, the longest time counts.
+    If all have raised a `DomainError`, the first counts.
+
+    **Programs that a task starts.** Under `worker run` and `worker dev`, they are killed when the
+    task process ends, unless they have left its process group, as with `start_new_session=True`. If
+    you start `worker tasks` yourself, that is left to the container or to systemd. Cancelling a
+    coroutine does not end its program, so kill that yourself.
+
+    ```python
+    async def run(*arguments: str) -> int:
+        program = await asyncio.create_subprocess_exec(*arguments)
+        try:
+            return await program.wait()
+        finally:
+            if program.returncode is None:
+                program.kill()
+                await program.wait()
+    ```
+
+    **Outages of the database.** Running attempts go on, and their results stay in memory until the
+    database takes them. If the process dies meanwhile, or if a lease ends and another process
+    claims the task first, the task runs again. An error in `self.queries(…)` is an exception of the
+    method, and so a failed attempt.
 
     Args:
         settings: The project's own settings.
@@ -117,13 +170,18 @@ class TaskHandler(Generic[SettingsT]):
         rate_limit: How many attempts may begin in a period, over all processes. By default, any.
         retry_for: How long a failing task is retried, from its first attempt on. The pauses are
             those of `RETRY_DELAYS`, and the last one repeats. Then the task becomes a dead letter.
+            The last pause is cut short, so that an attempt is due when this time ends. The time
+            also passes while no task process runs, but its end never prevents an attempt: after a
+            long outage, a task that has failed before gets one more. Crashes are not limited by it.
         schemas: Schemas and upcasters for tasks whose JSON form you define yourself.
         settings: The project's own settings, as `read_team_settings` has returned them.
         context: The `CommandContext` of the running task, which tells who has sent the command
             that caused it. An attribute of your own with this name takes its place.
         database: The database that `queries` reads, for SQL of your own. It refuses to write.
             `self.database.read(query)` returns the rows of an SQLAlchemy query, such as one of a
-            projection. All threads of a process share four connections.
+            projection, and `self.database.engine` is the engine. All threads of a process share
+            four connections for this and for `queries`, so do not keep one during a call to another
+            system. Each query sees the state of its own moment.
         owns: `self.owns("order", order_id)` tells whether that aggregate belongs to this shard,
             whether or not it exists. Without `SHARD_KEYS`, every one does. It takes the names that
             `queries` takes, and raises `TypeError` for an id of another type.

@@ -23,6 +23,8 @@ RECHECK_INTERVAL = timedelta(minutes=1)
 class SchedulePlanner:
     """Keeps one future run of each schedule stored, for the consumer that takes waiting commands.
 
+    There is only one such consumer, even with `SINGLE_ACTIVE_CONSUMER=false`.
+
     A run does not store its successor, so a run that fails or is cancelled cannot end the series.
     """
 

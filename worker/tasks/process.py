@@ -1,7 +1,8 @@
 """The main loop of a task process: record finished attempts, claim due tasks, and wait.
 
 The main thread alone writes to the database. The threads of `pool.py` run the tasks, with no
-transaction open. Any number of these processes may run, and none needs the broker.
+transaction open. Any number of these processes may run, and none needs the broker. During an outage
+of the database, a process claims nothing, and is not ready.
 """
 
 from contextlib import suppress

@@ -25,7 +25,8 @@ LOCKED_TASK_RETRY_SECONDS = 0.05
 # would read the same index entries again and again.
 LOOK_AHEAD_SECONDS = 0.5
 BUSY_LOOK_AHEAD_SECONDS = 0.05
-# How often the paused types are read. Each claim checks its own type too.
+# How often the paused types are read. Each claim checks its own type too. So a pause takes effect
+# at once, and its end within two seconds.
 PAUSE_POLL_SECONDS = 0.5
 
 
