@@ -4,6 +4,8 @@
 #   docker compose up --build
 #
 # Who sets them himself: letters and digits, as they become part of URLs; the token has 16 characters or more.
+# The broker reads a changed password when it starts, but PostgreSQL does not. So first open
+# `docker compose exec database psql --username=postgres`, and run `\password component_worker` there.
 # BROKER_PORT, MANAGEMENT_PORT, DATABASE_PORT and CONSOLE_PORT choose the ports published on the loopback interface.
 # With `--profile tasks`, or COMPOSE_PROFILES=tasks in .env: the task process, which TASK_HANDLERS need.
 # With `--profile watch`: Prometheus with our alerts, and Grafana with our dashboard (PROMETHEUS_PORT, GRAFANA_PORT).

@@ -1,6 +1,6 @@
 # Only with SINGLE_ACTIVE_CONSUMER "false" in settings.yaml: otherwise one consumer works, and further ones stand by.
 # Scales the consumers by how many seconds the oldest command of the queue has waited; deadlines and
-# incoming commands do not count, because only one consumer takes those.
+# incoming commands do not count, because only one consumer takes those. Nor do tasks count.
 # Needs KEDA and Prometheus.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject

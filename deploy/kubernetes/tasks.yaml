@@ -34,6 +34,7 @@ spec:
         - name: tasks
           image: ddd-component
           args: [tasks]
+          # Without AMQP_URL, the timeouts that depend on the heartbeat have their defaults.
           envFrom:
             - configMapRef: {name: component}
             # If tasks ask another component, put AMQP_URL into this secret (docs/reference/security.md#tasks).
@@ -99,5 +100,6 @@ spec:
         - namespaceSelector: {} # the pods of this cluster
         # Tasks call providers whose addresses this file cannot know. Narrow these two blocks to yours.
         # Other hosts, except the link-local and private IPv6 ranges in which clouds serve a node's credentials.
+        # If your tasks get their own cloud credentials there, allow that address.
         - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16]}
         - ipBlock: {cidr: "::/0", except: ["fe80::/10", "fc00::/7"]}

@@ -1,10 +1,27 @@
--- Creates the component's three users: the owner, the worker and a reader.
--- Docker Compose runs this at its first start. On your own server, run it as a superuser or as a
--- user with CREATEROLE and CREATEDB; see docs/reference/security.md.
+-- Creates the component's three users, and the database `component` for them. The owner owns the
+-- tables. The worker reads and changes rows, except the schema version, and can only add to the
+-- audit log. The reader reads rows. With DATABASE_SCHEMA, the script also creates that schema.
 --
--- It creates the database `component` for them. With DATABASE_SCHEMA, it creates that schema, and
--- can instead join the database that DATABASE_NAME names, or that psql has connected to (unless
--- that is `postgres`). There, it changes no rights of other users.
+-- Docker Compose runs this at its first start. On your own server, run it with psql 15 or newer, as
+-- a superuser or as a user with CREATEROLE and CREATEDB; see docs/reference/security.md. On
+-- PostgreSQL 14, that user must also own the schema `public` of a new database, which normally only
+-- a superuser does.
+--
+-- To join an application's database, export DATABASE_SCHEMA, and connect to that database or name
+-- it in DATABASE_NAME. If its name is `postgres`, you must export DATABASE_NAME=postgres. The script
+-- then creates the schema instead of a database, and changes no rights of other users. So everybody
+-- keeps the right to create temporary tables, and you grant the rights on the application's tables
+-- yourself.
+--
+-- If the database has the component's tables already, do not run the script. Instead:
+--
+-- 1. Create the roles and the default privileges as it does below. The role that owns the tables
+--    takes the place of component_owner.
+-- 2. Grant the same privileges on the existing tables, with your schema in place of `public`:
+--      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO component_worker;
+--      GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO component_worker;
+--      GRANT SELECT ON ALL TABLES IN SCHEMA public TO component_reader;
+-- 3. Run `migrate` as the owner. It restricts the privileges on the audit log and the schema version.
 \set ON_ERROR_STOP on
 \getenv owner DATABASE_OWNER_PASSWORD
 \getenv worker DATABASE_PASSWORD

@@ -1,5 +1,6 @@
 # Alerts of a component, for `rule_files` of Prometheus. Each links to its runbook, and to the console:
 # docs/reference/metrics.md says how to put your addresses in.
+# In an address, {{ $labels.component }} stands for the name of the component.
 # The thresholds are starting points: adjust them to the needs of your subscribers.
 groups:
   - name: component
@@ -138,6 +139,7 @@ groups:
           console_url: https://console.example.com/waiting
       - alert: ComponentCommandsStored
         # Tasks, deadlines and other commands that wait for a date are left out. The count stops at one million.
+        # To watch the disk space of those with a date, add a rule for component_waiting_bytes{reason="date"}.
         expr: >-
           sum by (component) (max by (component, reason) (component_waiting_bytes{reason!~"date|task"})) > 1e9
           or max by (component) (component_retries_waiting) >= 1e6

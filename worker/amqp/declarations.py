@@ -96,10 +96,12 @@ def queue_and_exchange_declarations(settings: BrokerSettings) -> list[Declaratio
     }
     command_arguments = {
         **quorum,
+        # From RabbitMQ 4.3 on, `basic.nack` and `consumer-timeout` do not count towards this limit.
         "x-delivery-limit": QUEUE_DELIVERY_LIMIT,
         "x-dead-letter-exchange": "",
         "x-dead-letter-routing-key": dead_letter_queue_name(settings),
         # Together these two make dead-lettering safe: the broker waits for that queue's confirm.
+        # Before RabbitMQ 3.10, dead-lettering can lose commands.
         "x-dead-letter-strategy": "at-least-once",
         "x-overflow": "reject-publish",
     }
@@ -108,6 +110,7 @@ def queue_and_exchange_declarations(settings: BrokerSettings) -> list[Declaratio
     # Earlier releases used the first on RabbitMQ 3, and the second on RabbitMQ 4.
     legacy_arguments = [quorum, {**quorum, "x-delivery-limit": -1}]
     return [
+        # If another system owns this exchange, the worker needs only the write permission on it.
         Declaration(
             "exchange", settings.event_exchange, {}, is_foreign=not settings.declare_event_exchange
         ),

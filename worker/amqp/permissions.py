@@ -49,6 +49,7 @@ def why_sender_is_not_allowed(
     """Return the reason why a user may not send a type of command, or None if the user may.
 
     Anyone may send a type to which no rule applies, except `SendSnapshot`, which requires a rule.
+    `user` is the property `user_id`. Headers such as `user-id` are not verified, and do not count.
     """
     user_sets = [rules[name] for name in (command_type, _ANY_COMMAND_TYPE) if name in rules]
     if not user_sets:

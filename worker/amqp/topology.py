@@ -384,6 +384,9 @@ def declare_subscription_queue(
 ) -> dict[Binding, BindingObstacle]:
     """Declare and bind the queue; with `DECLARE=false`, check that it and the exchanges exist.
 
+    Only binding needs the read permission on an exchange. So the console needs no permission on
+    foreign exchanges, and with `DECLARE=false` neither does the worker.
+
     Returns:
         The bindings that are not possible now. A foreign exchange is never declared.
 

@@ -36,11 +36,27 @@ class Client:
     """Sends commands to the project's component, and waits for their outcomes.
 
     Create one client for a process, and share it between threads and event loops. It connects
-    when it first needs the broker. If the connection is lost, it connects again, and repeats the
-    commands that are under way with the same `command_id`. A forked process gets a connection of
-    its own.
+    when it first needs the broker, and declares nothing. A background thread answers heartbeats, so
+    it may be idle for any time. A forked process gets a connection of its own. The client is closed
+    at the end of a `with` block, when it is garbage collected, and when the program exits.
 
-    Import the project's package before you create the client: that selects the component.
+    Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
+    set already, and so selects the component. If a program imports two projects, the first decides.
+
+    The commands of one thread reach the queue in order, as long as no call times out. Two threads
+    that call with the same object both get its outcome.
+
+    The client handles outages until the timeout of a call, and publishes nothing for it afterwards:
+
+    - If the broker is down, it tries to connect, with pauses of up to a second.
+    - If the connection is lost, it connects again, and repeats the commands that are under way with
+      the same `command_id`. It logs a warning to the logger `worker.client`.
+    - If the queue is full, it sends the command again about every half second.
+    - While the broker blocks publishers, it publishes no further commands.
+
+    Each command carries the name of the broker's user in `user_id`, for `ALLOWED_SENDERS`, unless
+    the broker knows that user by another name. If the caller is in an OpenTelemetry span, the
+    command also carries its trace context. The client creates no span of its own.
 
     Args:
         settings: The settings that name the broker and the queue. By default, they are read from
@@ -100,26 +116,36 @@ class Client:
         """Send a command, and return when the broker has confirmed that it is in the queue.
 
         With `connection`, the command is inserted into the table `incoming_commands` instead. It
-        takes effect if, and only if, the caller's transaction commits.
+        takes effect if, and only if, the caller's transaction commits. An invalid command raises
+        its error before the transaction is touched.
+
+        Within `INBOX_RETENTION_DAYS`, a command that is sent again takes effect only once. After
+        `QueueMissing` or `PermissionError`, it can take effect only if it was sent before, which
+        includes a committed transaction.
 
         Args:
             command: A public command of the component. With `queue`, a `RemoteCommand`.
             timeout: The seconds to wait, including the time to connect. None for no limit.
-            expected_version: Reject the command unless its aggregate has this version.
+            expected_version: Reject the command unless its aggregate has this version. A new
+                aggregate has 0.
             deliver_at: Apply the command at this time, which must have a time zone.
-            correlation_id: Copied to all events of the command. By default, its `command_id`.
+            correlation_id: Copied to all events of the command. By default, its `command_id`. Many
+                commands may share one.
             headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
                 `CORRELATION_HEADERS` names.
             connection: A connection to the component's database: a `Session` or `Connection` of
                 SQLAlchemy, Django's `connection`, or a `Connection` of psycopg 3. The client does
-                not commit it, and leaves the timeouts and errors of the insert to it.
+                not commit it, and leaves the timeouts and errors of the insert to it. If a session
+                routes between databases or to a replica, pass the connection that writes:
+                `session.connection(bind_arguments={"bind": engine})`.
 
         Raises:
             TimeoutError: The time is over. The command may still take effect: send the same
                 object again.
             TypeError: The command is internal, or is not one of this component. Or `connection`
                 is of another kind.
-            ValueError: A field or an option is invalid, or cannot be encoded exactly. Or
+            ValueError: A field or an option is invalid, or cannot be encoded exactly, such as
+                `Decimal("1.005")` in a field with two places. Or the body is too large. Or
                 `connection` is given to a client with `queue` or `COMMAND_EXCHANGE`.
             RuntimeError: The database of `connection` does not have the table.
             QueueMissing: The command queue does not exist, or no shard takes the command.
@@ -181,21 +207,28 @@ class Client:
         """Send a command, and wait for its outcome.
 
         It is applied after all commands that were sent with a `connection`, and committed before.
+        So it waits for a backlog of those, and the queue waits with it. Parallel consumers do not
+        promise this order.
+
+        A copy made by `dataclasses.replace` keeps the `command_id`. If its content differs, its
+        outcome is the failure `command-id-reused`.
 
         Args:
             command: A public command of the component. With `queue`, a `RemoteCommand`.
             timeout: The seconds to wait, including the time to connect. None for no limit.
-            expected_version: Reject the command unless its aggregate has this version.
+            expected_version: Reject the command unless its aggregate has this version. A new
+                aggregate has 0.
             deliver_at: Apply the command at this time, which must have a time zone. The outcome
                 arrives only then.
-            correlation_id: Copied to all events of the command. By default, its `command_id`.
+            correlation_id: Copied to all events of the command. By default, its `command_id`. Many
+                commands may share one.
             headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
                 `CORRELATION_HEADERS` names.
             connection: Must be None, because a command has no outcome before the commit.
 
         Returns:
             The outcome, also of a command that was rejected or has failed. A command that was sent
-            before returns its first outcome.
+            before, within `INBOX_RETENTION_DAYS`, returns its first outcome.
 
         Raises:
             TimeoutError: The time is over. The command may still take effect: call again with the

@@ -71,7 +71,8 @@ class Session:
             raise publisher.error
         if publisher.pending and publisher.is_overdue():
             raise BrokerUnavailable(f"no answer within {CONFIRM_TIMEOUT_SECONDS:g} s")
-        # Confirms and outcomes arrive only on the channel that has sent the command.
+        # Confirms and outcomes arrive only on the channel that has sent the command. So overlapping
+        # calls to other shards can delay the replacement of a channel that the broker refuses.
         is_in_use = publisher.pending or self._publications
         if publisher.was_refused and not is_in_use and not self._broker.blocked:
             self._close_channel()

@@ -27,7 +27,10 @@ _TASK_STATE_LABELS = {WaitState.PLANNED: "scheduled"}
 
 
 class BacklogMetrics(Collector):
-    """Queries the database at each scrape, and exports the backlog and the database's health."""
+    """Queries the database at each scrape, and exports the backlog and the database's health.
+
+    The gauges of the backlog are left out if a query fails or times out.
+    """
 
     def __init__(
         self,
@@ -77,6 +80,7 @@ class BacklogMetrics(Collector):
             "outbox_messages", "Events and replies to be sent.", backlog.outbox
         )
         returned = backlog.returned
+        # The labels are their period. `until` is empty until a later event reaches a queue.
         period = format_period_options(returned.since, returned.until) if returned else ("", "")
         yield build_metric_family(
             "missed_events",

@@ -1,6 +1,7 @@
 """Reports exceptions as records of the logger `worker.errors`, for an error tracker to read.
 
-The text of an exception may hold a sender's data. So these records never reach the worker's log.
+The text of an exception may hold a sender's data. So these records never reach the worker's log,
+or the handlers of the root logger.
 """
 
 import logging
@@ -20,7 +21,13 @@ _logger = logging.getLogger("worker.errors")
 
 
 class FailedAttempt(NamedTuple):
-    """An attempt of a command or a task that has failed. `number` counts from the last replay."""
+    """A failed attempt of a command, a task or the run of a schedule, reported after its commit.
+
+    Attributes:
+        error: The record's `exc_info`. It is a `GivenUp` if there is no exception.
+        number: The record's `attempt`. It begins again at 1 after a replay.
+        is_last: Whether the command or the task has become a dead letter.
+    """
 
     error: BaseException
     command_id: UUID | None

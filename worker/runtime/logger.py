@@ -35,13 +35,16 @@ def configure_logs(
 ) -> None:
     """Set up structlog, and send `logging`, warnings and uncaught exceptions through it.
 
-    It can be called again, after a project has changed the configuration.
+    It can be called again, after a project has changed the configuration. So a project's lines from
+    structlog always have our format.
 
     Args:
-        level: The lowest level that is logged.
+        level: The lowest level that is logged. `debug` adds a line for each batch and each command.
         format: `console` for readable text. Any other value selects JSON.
-        process: A name to add to each line, for processes that share one log.
-        project_packages: The top-level packages whose loggers get that level too.
+        process: A name to add to each line, for processes that share one log: `run`, `relay`,
+            `tasks`, or that of a consumer, such as `consume-1`.
+        project_packages: The top-level packages whose loggers get that level too: that of the
+            project, those of its handlers and, in a source folder, those beside it.
     """
     streams = _own_streams[-1] if _own_streams else Streams(sys.stdout, sys.stderr)
     renderer: Processor = structlog.processors.JSONRenderer(default=str)

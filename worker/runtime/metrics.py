@@ -27,6 +27,7 @@ MetricValueCallback = Callable[[], MetricValue | None]
 
 # Senders can write any type, so all unknown ones share a label. That bounds the number of series.
 UNKNOWN_COMMAND_TYPE_LABEL = "unknown"
+# `retry` counts waiting commands that became due, except follow-ups at their first attempt.
 OUTGOING_MESSAGE_KINDS = ("event", "reply", "retry", "snapshot")
 
 _BATCH_SIZE_BUCKETS = (1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000)
@@ -88,6 +89,7 @@ class Metrics(Collector):
             type=[*types, UNKNOWN_COMMAND_TYPE_LABEL],
             ending=COMMAND_RESULTS,
         )
+        # Follow-ups have no sender, and are not counted.
         self.commands_by_sender = counter(
             "commands_by_sender",
             "Commands by type, version and sender.",
@@ -146,7 +148,11 @@ class Metrics(Collector):
         return histogram
 
     def count_commands(self, command_type: str | None, result: str, count: int) -> None:
-        """Add `count` to the Prometheus counter of commands with this type and result."""
+        """Add `count` to the Prometheus counter of commands with this type and result.
+
+        An internal command is counted under its own type. A follow-up is counted when it is due,
+        not when it is stored.
+        """
         if command_type not in self._command_types:
             command_type = UNKNOWN_COMMAND_TYPE_LABEL
         self._commands_counter.labels(command_type, result).inc(count)
@@ -188,6 +194,8 @@ class Metrics(Collector):
 
 class CommandLatencyHistogram(Collector):
     """A histogram of the time from publishing a command to committing it.
+
+    It covers only messages with a `timestamp`, and no retries.
 
     Unlike Prometheus's own, it records many equal values in one call. Only one thread may record.
     """

@@ -1,6 +1,7 @@
 """Connects Python's `logging`, which projects and libraries use, to the worker's log.
 
 A project may configure `logging` too, at its import or in `ON_START`. Its levels and handlers stay.
+In `ON_START`, `basicConfig` needs `force=True`, because the root logger has our handler by then.
 """
 
 import json
@@ -99,7 +100,10 @@ def _is_printed_by_others(record: LogRecord) -> bool:
 
 
 def _prints(handler: Any) -> bool:
-    """Tell whether a handler writes where our log goes. One for a file or a tracker does not."""
+    """Tell whether a handler writes where our log goes. One for a file or a tracker does not.
+
+    A `QueueHandler` counts as one that does, unless its targets are known.
+    """
     if isinstance(handler, QueueHandler):
         listener = getattr(handler, "listener", None)  # Only a `dictConfig` tells its targets.
         return listener is None or any(map(_prints, listener.handlers))
@@ -166,6 +170,7 @@ class _DefaultLevel(int):
 
 def _set_levels(level: int, project_packages: Iterable[str]) -> None:
     root = logging.getLogger()
+    # A project's own `WARNING` has no effect, because it cannot be told from Python's default.
     is_root_untouched = root.level == WARNING or isinstance(root.level, _DefaultLevel)
     if is_root_untouched:
         root.setLevel(_DefaultLevel(max(level, WARNING)))

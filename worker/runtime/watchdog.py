@@ -59,6 +59,7 @@ class Watchdog:
         """Start the watchdog thread, and set up a CPU timer that exits if the thread cannot run."""
         # No thread runs while a C function holds the GIL, so the timer's SIGPROF must end the
         # process. Its handler is `_exit`, because PID 1 of a container ignores the default action.
+        # The exit code is thus the number of the signal, 27.
         libc = ctypes.CDLL(None)
         libc.signal(signal.SIGPROF, ctypes.cast(libc._exit, ctypes.c_void_p))
         faulthandler.register(signal.SIGPROF, file=open_nonblocking_stderr(), chain=True)

@@ -1,4 +1,8 @@
-"""Tools for testing a project's aggregates. Load them as a pytest plugin by `-p worker.testing`."""
+"""Tools for testing a project's aggregates. Load them as a pytest plugin by `-p worker.testing`.
+
+A project does that in its `pyproject.toml`, where the option `component` names the module to test.
+The plugin needs pytest-bdd only for feature files.
+"""
 
 import os
 from collections.abc import Callable

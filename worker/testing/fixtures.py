@@ -2,6 +2,8 @@
 
 An application may use names such as `sqlite` or `postgresql` for fixtures of its own. So their work
 is done by fixtures with the prefix `_worker_`, and `_get_fixture` passes over the application's.
+Its fixture named `backend`, `kind` or `aggregates` is set up for `world` and `wire`, with its
+parameters. But the value is ignored, unless it is of the kind that ours has.
 """
 
 import logging
@@ -139,7 +141,11 @@ def _worker_no_database_url() -> None:
 
 @pytest.fixture(scope="session")
 def world_database_url(_worker_no_database_url: None) -> object:
-    """Override it with the URL of the application's test database, to run `world` only there."""
+    """Override it with the URL of the application's test database, to run `world` only there.
+
+    `wire` then runs only there, too. The fixture may have any scope, and returns a string or an
+    `sqlalchemy.URL`.
+    """
     return None
 
 

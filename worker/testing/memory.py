@@ -30,7 +30,8 @@ class Saved(NamedTuple):
 class MemoryRepository(Repository[Any]):
     """A repository that keeps aggregates in a dictionary, for testing a command handler alone.
 
-    As in a database transaction, loading an aggregate twice gives the same DTO object.
+    As in a database transaction, loading an aggregate twice gives the same DTO object. The
+    handler's `now` is the real time, unless you assign another to it.
 
     Attributes:
         aggregate: The class of the aggregate.

@@ -94,7 +94,21 @@ class World:
     """The state of one test scenario: the commands that it has run, and their outcomes.
 
     The fixture `world` provides it. Each command is written as JSON, and then read, applied and
-    stored by the consumer's own code, with the project's listeners and reactions.
+    stored by the consumer's own code, with the project's listeners and reactions. `ALLOWED_SENDERS`
+    does not apply.
+
+    In the run `memory`, a table of yours that needs PostgreSQL has only its columns and its keys.
+    The run `postgresql` follows `DATABASE_SCHEMA`.
+
+    For a foreign table, each run creates all tables of its `MetaData`, without the triggers and
+    extensions of their migrations. If SQLite cannot hold one of them, as with a `Numeric` column,
+    both runs on SQLite are skipped in all tests. The run on PostgreSQL leaves out a table that it
+    cannot create, and the log of a failed test says why.
+
+    With the fixture `world_database_url`, the component's tables are emptied before each test.
+    These include the tables of your own migrations, also the rows that a migration has added. The
+    application's tables are neither created nor emptied. If a table of yours has a foreign key to
+    one of them, the application's fixtures need `CASCADE` to truncate or drop that one.
 
     Attributes:
         facade: Runs the commands. `facade.commands.register` adds a listener.
@@ -129,7 +143,10 @@ class World:
 
     @property
     def now(self) -> datetime:
-        """The time of the scenario, in UTC. It starts at the real time; only the test moves it."""
+        """The time of the scenario, in UTC. It starts at the real time; only the test moves it.
+
+        It does not affect `datetime.now()`, or the default `timestamp` of commands and events.
+        """
         return self._timeline.now
 
     @property
@@ -154,8 +171,13 @@ class World:
 
         It applies each command at once, like `handle`. One with a future `deliver_at` waits for
         `advance`, so `call` raises `TimeoutError`. With a `connection`, it inserts the same row as
-        in production, which the next `advance` or `call` applies if it was committed. It also
-        takes a `RemoteCommand` for this component.
+        in production, which the next `advance` or `call` applies if it was committed. They also
+        apply the rows of a real `Client`. The connection must lead to the database of the scenario,
+        whose address is `database.url`. The client also takes a `RemoteCommand` for this component.
+
+        An exception of a handler reaches the caller. If a client raises that class itself, as it
+        does `ValueError`, the exception becomes the cause of an `AssertionError`, so that your
+        program does not take it for a bad request.
         """
         return ScenarioClient(self._timeline, self._apply_new)
 
@@ -178,6 +200,9 @@ class World:
         A refusal is stored in `error` and not raised. Any other exception propagates, and leaves no
         retry. The command's follow-ups wait in `follow_ups` until `advance` applies them. A repeat
         of a command changes nothing, and has the `error` of the original.
+
+        Given the command of an entry of `follow_ups`, it applies that follow-up ahead of its time.
+        The follow-up then no longer waits.
 
         Args:
             command: A command of any aggregate of the project. It may be internal.
@@ -205,10 +230,12 @@ class World:
 
         An event whose id has been delivered before has no effect. If the event cannot be read,
         `error` holds the reason. An exception of the subscription's function propagates, except
-        for a `DomainError`, which goes to `error`.
+        for a `DomainError`, which goes to `error`. If the function returns a task, that appears in
+        `tasks`.
 
         Args:
-            event: An instance of the dataclass that a subscription takes, or the entry's name.
+            event: An instance of the dataclass that a subscription takes, or the entry's name,
+                which may be None. An instance is written as JSON, and read back.
             body: After a name: the JSON as a dict, text or bytes, or an instance of the dataclass.
             message_id: The id of the event, unless the subscription has `id`. By default a new one.
             exchange: Chooses among subscriptions that differ in their exchange.
@@ -246,12 +273,16 @@ class World:
         A task is never run: it appears in `tasks` when it is due. A schedule runs only after
         `start_schedule`.
 
+        In production, a rejected internal command becomes a dead letter. So assert afterwards that
+        `error` is None.
+
         Args:
             by: The time that passes. By default none, which applies the follow-ups without a date.
 
         Raises:
             ValueError: `by` is negative.
-            AssertionError: The follow-ups keep causing others, and seem never to end.
+            AssertionError: The follow-ups seem never to end: more than 100,000 commands are due, or
+                more than 1,000 follow-ups cause each other without a delay.
 
         Example:
             ```python
@@ -359,11 +390,16 @@ class World:
         The handler's `queries` and `database` read the scenario. The commands that it returns wait
         in `follow_ups` until `advance` applies them. A `DomainError` ends the task, and is stored
         in `error`; its method under `@on_give_up` runs at once. After `RetryLater`, the task is due
-        again at that time. Any other exception propagates, and the task stays in `tasks`.
+        again at that time, or is given up if `retry_for` allows no further attempt. Any other
+        exception propagates, and the task stays in `tasks` with the same `command_id`.
+
+        A coroutine is run to its end. `timeout` cancels only a coroutine, and `rate_limit` and
+        `concurrency` have no effect.
 
         Args:
             task: An entry of `tasks`.
             settings: The handler's `self.settings`. By default, those of the environment.
+                `read_team_settings` is called in any case, so its required variables must be set.
 
         Raises:
             ValueError: The task has ended, or is not due yet.
@@ -419,6 +455,7 @@ class World:
         """Call the function of a schedule for one planned time. The clock does not move.
 
         Its commands wait in `follow_ups` until `advance` applies them, and its tasks in `tasks`.
+        Their ids are derived as in production, but with the component's name `tests`.
         A `DomainError` is stored in `error`. Any other exception propagates.
 
         Args:

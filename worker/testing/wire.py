@@ -94,7 +94,8 @@ class Wire:
         """Handle one command, and return the events that it publishes.
 
         The message counts as a sender's, so an internal command is refused. If its aggregate has
-        a follow-up that is due, the command waits behind that one until `advance` is called.
+        a follow-up that is due, the command waits behind that one until `advance` is called. An
+        exception of the handler is not raised: `advance` makes the further attempts.
 
         Args:
             type: The type of the message, such as `account.Deposit`.
