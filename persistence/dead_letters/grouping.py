@@ -35,6 +35,8 @@ _dead_letter_group_columns = dead_letter_groups.c
 class DeadLetterGroup:
     """The dead letters that have one cause.
 
+    The note is kept when the dead letters are deleted, and is shown again if the cause returns.
+
     Attributes:
         id: The hash of the cause (the column `fingerprint`).
         count: The number of dead letters.

@@ -29,6 +29,14 @@ def import_dead_letters(
     A dead letter is already stored if the component has one with the same time, kind,
     `command_id` and body. Imports of one component wait for each other.
 
+    A dead letter keeps its original age, so `DEAD_LETTER_RETENTION_DAYS` may have it deleted soon
+    after the import.
+
+    Import only dead letters that you trust, because a replay relies on their headers. With
+    `retry-cause` or `retry-schedule`, a command counts as the component's own: it may be internal,
+    and `ALLOWED_SENDERS` does not apply. With `retry-event`, `retry-exchange` and
+    `retry-routing-key`, the body is replayed as a subscribed event.
+
     Args:
         database: The component's database.
         component: The component's name.

@@ -53,7 +53,7 @@ class DeadLetterSelection:
         since: The earliest time at which the message became a dead letter, inclusive.
         until: The latest such time, exclusive.
         text: A text in the reason, the traceback or the body. Case, Unicode normal form,
-            encoding and JSON escapes are ignored.
+            encoding and JSON escapes are ignored. A body may be in UTF-8, UTF-16 or Latin-1.
         up_to: The highest id, inclusive. Use it to exclude dead letters that arrive later.
         after: The lowest id, exclusive.
         but_held: Whether to exclude groups on hold and, unless `kind` is given, cancelled commands.

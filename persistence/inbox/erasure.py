@@ -33,7 +33,11 @@ _HAS_DATA = sa.or_(
 
 
 class _Outcomes(ErasableData):
-    """A row loses its outcome, type and subjects. It stays, so duplicates are still known."""
+    """A row loses its outcome, type and subjects. It stays, so duplicates are still known.
+
+    The sender of such a duplicate gets no reply. The command leaves every history, and none of its
+    events can be republished, not even those of other aggregates.
+    """
 
     def erase(self, connection: sa.Connection, component_name: str, row: sa.Row[Any]) -> None:
         erased = {"outcome": sa.null(), "type": "", "subject_type": None, "subject_id": None}

@@ -161,7 +161,10 @@ class AuditLogReader:
 
 
 class _AuditParameters(RedactableData):
-    """On PostgreSQL, only a function with the rights of the table's owner can redact them."""
+    """On PostgreSQL, only a function with the rights of the table's owner can redact them.
+
+    That function adds an entry of its own, which names the redacted one.
+    """
 
     def redact(
         self, connection: sa.Connection, component_name: str, row: sa.Row[Any], search: PersonSearch

@@ -203,6 +203,9 @@ class AggregateDataEraser(PersonalDataEraser):
 
     A search for the text `7` would also find each amount 7, and parcel 7 beside invoice 7.
 
+    An aggregate of another kind keeps its data, even if it has the same UUID. A dead letter is not
+    found if it has outlasted its history and does not name the aggregate.
+
     Args:
         database: The component's database.
         component_name: The component's name.

@@ -52,6 +52,15 @@ class Operation:
     A replayed event or reply has no result, so it counts only as `sent`. So does a subscribed event
     that is a duplicate or causes no command, and a command that waits for a date in the future.
 
+    The fields are the keys of `dead operations --json`. A terminal shows `waiting` as "on the way",
+    `skipped` as "could not be sent", and `cancelled` as "not sent". If `waiting` does not fall,
+    check that a consumer and a relay are running, and for tasks a task process.
+
+    A replay is `stopped` if a failure has occurred again, or if its tasks cannot run. It is
+    `cancelled` if somebody has stopped it, and `broken off` if its process has ended or the
+    database was not available. After any of these, start a new replay for the remaining dead
+    letters.
+
     Attributes:
         id: The number of the operation.
         actor: The name of the person or program that started it.

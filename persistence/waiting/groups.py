@@ -42,6 +42,9 @@ class WaitingCommandGroup(NamedTuple):
 
     Commands that are only planned never share a group with others.
 
+    Poison messages form a group of their own, from their second start on. The fields are the keys
+    of `waiting groups --json`.
+
     Attributes:
         id: The hash of the cause.
         type: The message type.

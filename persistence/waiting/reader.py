@@ -81,12 +81,14 @@ class WaitingCommandView(NamedTuple):
     Attributes:
         id: The `command_id`.
         attempt: The number of the attempt that the command waits for.
-        reason: Why it waits: for a lock, a retry, its date, its turn in a wait list, or a
-            task process.
+        reason: What it waits for: a database `lock`, its next `attempt`, its `date`, or its `turn`
+            in a wait list. A task has the reason `task`.
         due_at: When the command is due; None while it waits for its turn. For a running task, it
             is the end of the lease, when the task is due again unless a result is recorded.
-        since: When it began to wait: the time of its first attempt, if one has failed.
-        error: The error of the previous attempt, if that one failed.
+        since: When it began to wait: the time of its first attempt if one has failed, and else
+            when it was stored. `--since` compares with this time.
+        error: The error of the previous attempt, if that one failed: its first line, and the
+            innermost place in the project's code.
         command: The body and the properties of the message.
         may_have_run: Whether it is a task that was ever claimed or replayed.
         blocked_by: The first command of its wait list, if it has to wait for that one.

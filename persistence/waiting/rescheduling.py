@@ -59,6 +59,9 @@ def reschedule(
     A command that waits for its turn is not changed, because it would lose its position. One
     that waits for a lock can be made due now, but not postponed. One that a consumer is
     applying at this moment is skipped: it will end, or begin a new wait. So is a running task.
+
+    A move can therefore come too late for a command that is already due: if a consumer has just
+    taken it, it may still run.
     """
     now = database.now()
     new_time = max(to or now, now)

@@ -83,7 +83,12 @@ def is_running_task(now: _Time) -> sa.ColumnElement[bool]:
 
 
 def has_failed(now: _Time) -> sa.ColumnElement[bool]:
-    """Build the condition that an earlier attempt has failed, whatever the state is now."""
+    """Build the condition that an earlier attempt has failed, whatever the state is now.
+
+    `--failed` selects by this. It holds for a command that was moved since, or whose next attempt
+    is blocked or running. It also holds if its process has died, if its lease has run out, or if it
+    was replayed from a dead letter. It does not hold for a first attempt, nor after `RetryLater`.
+    """
     # A claim raises the crash count, and each result resets it. So a count beyond that of the
     # running attempt shows that a process has died, or that a lease has run out.
     has_lost_attempt = retries.c.starts > sa.case((is_running_task(now), 1), else_=0)

@@ -44,7 +44,17 @@ _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"
 def erase_personal_data(
     text: str, aggregate_type: str | None, dry_run: bool, wait_seconds: float
 ) -> None:
-    """Find the rows that contain an id or a text, and erase them after asking for confirmation."""
+    """Find the rows that contain an id or a text, and erase them after asking for confirmation.
+
+    These keys of the JSON have what the question shows:
+
+    - `rows`: the number of matching rows in each table of the component.
+    - `errors`: the number of other rows, in which only an error matches, by table.
+    - `aggregates`: the number of matching rows in each table of an aggregate. These stay.
+    - `words`: the commonest words that match, with their numbers.
+    - `waiting`: the aggregates whose commands are cancelled, with the number of these.
+    - `follow_ups`: the number of follow-ups among the cancelled commands, by type.
+    """
     search_text = text.strip()
     if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:
         raise click.UsageError(

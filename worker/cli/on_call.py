@@ -28,7 +28,11 @@ _AUDIT_LIST_COLUMNS = ("id", "at", "actor", "os_user", "action", "parameters")
 
 
 def show_processes() -> None:
-    """Print the consumers, relays and task processes of the last hour, with their activity."""
+    """Print the consumers, relays and task processes of the last hour, with their activity.
+
+    A table lists the running ones first. Its column `release` is the project's release, unlike that
+    key of the JSON.
+    """
     with open_read_only_database() as (database, component_name):
         rows = list_processes(database, component_name)
         items = [processes.describe_process(row) for row in rows]
@@ -49,7 +53,11 @@ def show_processes() -> None:
 
 
 def show_handover(since: PastTime | None) -> None:
-    """Print the incidents and operator actions since a time, by default of the last shift."""
+    """Print the incidents and operator actions since a time, by default of the last shift.
+
+    On a terminal, the problems that `doctor` finds now come first. The JSON has only the incidents,
+    and after them the next run of each schedule.
+    """
     with open_read_only_database() as (database, component_name):
         period = handover.DEFAULT_HANDOVER_REPORT_PERIOD if since is None else since
         start = resolve_past_time(database.now(), period)

@@ -51,7 +51,7 @@ def print_items_as_table_or_json(
     """Print items as a table on a terminal, as a JSON array with `--json`, or as JSON lines.
 
     Args:
-        items: The items, as they appear in JSON.
+        items: The items, as they appear in JSON. Each has an `id`.
         columns: The keys to show in the table, most important first. A column is omitted if it
             does not fit, or if it is empty for all items.
         empty_text: The text to show instead of an empty table.

@@ -274,7 +274,10 @@ def run_console() -> None:
 
 
 def run_development(trial: bool) -> None:
-    """Run the development server, or with `--trial` only check the code and migrate."""
+    """Run the development server, or with `--trial` only check the code and migrate.
+
+    A migration is applied only once, so later changes need a new one.
+    """
     if trial:
         # First, so that invalid code cannot migrate the database.
         component = compose(load_settings_and_logging())

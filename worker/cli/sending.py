@@ -80,7 +80,11 @@ def _send_commands_from_stdin(
     version: int,
     timeout_seconds: float,
 ) -> None:
-    """Publish a command for each line of standard input. Invalid lines are reported and skipped."""
+    """Publish a command for each line of standard input. Invalid lines are reported and skipped.
+
+    If each line has a `command_id`, the whole input can be sent again after an interruption,
+    because each command is applied only once.
+    """
     input_status = os.fstat(STDIN)
     total_bytes = input_status.st_size if stat.S_ISREG(input_status.st_mode) else None
     done_bytes = 0

@@ -153,7 +153,22 @@ def _group_for_terminal(group: WaitingCommandGroup) -> dict[str, Any]:
 
 
 def list_schedules() -> None:
-    """Print each schedule with its next and its last run."""
+    """Print each schedule with its next and its last run.
+
+    `cron` and `zone` are those of the schedule. `id`, `planned_at`, `due_at` and `state` describe
+    the run for the next planned time. Its `state` is one of these:
+
+    - `waiting`: The run is stored.
+    - `not stored`: No consumer has stored it yet. If this lasts, no consumer with this schedule may
+      be running.
+    - `applied`: It was run early.
+    - `failed`: It was cancelled, or it was run early and failed.
+
+    After the last two, the following run is stored when the planned time has passed.
+
+    `last_run`, `last_id` and `last_state` are the planned time, the id and the state of the
+    `LastRun`. They are null if the inbox has no run for the last `MAX_SEARCHED_RUNS` planned times.
+    """
     component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, component_name):
         schedules = read_schedule_status(database, component_name, component.definition.schedules)

@@ -22,7 +22,11 @@ def watch_events(
     aggregate_type: str | None,
     correlation: str | None,
 ) -> None:
-    """Print each published event that matches the filters, until a signal arrives."""
+    """Print each published event that matches the filters, until a signal arrives.
+
+    `--aggregate` leaves out `CommandAccepted`, `CommandRejected` and `CommandFailed`, because these
+    outcomes do not name an aggregate.
+    """
     settings = load_settings_and_logging()
     stop = StopFlag(drain_timeout=0)
     aggregate_ids: list[AggregateId | None] = [None]  # None lets the events of all aggregates pass

@@ -331,6 +331,9 @@ class OperatorActions:
         waiting commands are cancelled, and their senders get the outcome. Everything else is erased
         only after the relay has sent the messages that mention the person.
 
+        The incoming commands get no outcome, and their ids are not kept. So the same command would
+        still be applied if it were sent again.
+
         Args:
             personal_data: The rows that mention the person.
             findings: The result of its search. The audit log records only the numbers of rows.

@@ -38,6 +38,9 @@ def parse_aggregate_id(
 ) -> list[AggregateReference]:
     """Return the aggregates that an operator can mean by an id: one of each kind that takes it.
 
+    Ids are compared exactly, so `7` does not match `007`, and `LAMP` does not match `lamp`. Order 7
+    and invoice 7 are different aggregates, and so are two kinds with the same UUID.
+
     Raises:
         InvalidInput: There is no such kind of aggregate, or the text is no id of any that is meant.
     """
@@ -78,6 +81,8 @@ def restrict_to_aggregate(
 
     A UUID without a kind also selects the dead letters that only mention it, such as those whose
     body is no JSON. Any other id must be that of the message's own aggregate.
+
+    A foreign event belongs to the aggregate of its command, so it must be possible to translate it.
 
     Raises:
         InvalidInput: There is no such kind of aggregate, or the text is no valid id.

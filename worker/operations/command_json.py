@@ -10,7 +10,19 @@ Json = dict[str, Any]
 
 
 def waiting_json(command: CommandView) -> Json:
-    """Return the form for lists of waiting commands."""
+    """Return the form for lists of waiting commands.
+
+    It has the fields of `WaitingCommandView` and of `CommandOrigin`, and these keys among others:
+
+    - `is_planned`: whether it only waits for a date that has not come, also after `RetryLater`.
+    - `is_task`, `is_internal`: whether it is a task, and whether it is an internal command.
+    - `is_running`: whether a process holds the task's lease. If that process dies, the value stays
+      true until the lease ends.
+    - `next_attempt`: the attempt that it waits for, such as `4 of 5`. The limit is the
+      `MAX_ATTEMPTS` of the program that shows it. A task has only the number.
+    - `aggregate_id`: the id of its aggregate, or of the only aggregate that a task names, as the
+      body has it. In a list, it is null if the body is larger than `MAX_LISTED_BODY_BYTES`.
+    """
     assert command.wait is not None
     row = command.wait._asdict()
     del row["command"]
@@ -28,7 +40,15 @@ def waiting_json(command: CommandView) -> Json:
 
 
 def status_json(command: CommandView) -> Json:
-    """Return the form for a command that was looked up, or that a search has found."""
+    """Return the form for a command that was looked up, or that a search has found.
+
+    It has the fields of `CommandOrigin`, and these keys among others:
+
+    - `state`: `applied`, `rejected`, `failed`, `waiting` or `unknown`. A task is `waiting` even
+      while it runs. A terminal and the console show the exact `WaitState` instead.
+    - `waiting`: the details of an unfinished command or task, as `waiting_json` returns them.
+    - `error`: the last error of a command that has failed before it ended.
+    """
     return _common_json(command) | {
         "state": WAITING if command.wait else command.state,
         "at": command.at,
@@ -40,7 +60,10 @@ def status_json(command: CommandView) -> Json:
 
 
 def entry_json(command: CommandView) -> Json:
-    """Return the form for an entry of a timeline."""
+    """Return the form for an entry of a timeline.
+
+    `depth` tells its nesting under its parents. `at` is when it ended, or began to wait.
+    """
     aggregate_type, aggregate_id = command.subject or (None, None)
     return _common_json(command) | {
         "type": command.type or command.reported_type,
@@ -63,7 +86,12 @@ def entry_json(command: CommandView) -> Json:
 
 
 def running_json(command: CommandView) -> Json:
-    """Return the form for a command whose handler is slow or has timed out."""
+    """Return the form for a command whose handler is slow or has timed out.
+
+    It has the command's `type` and its aggregate. `is_running` is false if the handler has timed
+    out, or if its consumer has exited or does not respond. A terminal and the console then show
+    `interrupted` instead of `running`.
+    """
     return _names_json(command) | {"is_running": command.is_running, "explanation": command.summary}
 
 

@@ -33,7 +33,15 @@ SearchResult = tuple[list[CommandView], list[DeadLetterView]]
 def search_commands(
     component: Component, database: Database, text: str, aggregate_type: str | None
 ) -> SearchResult:
-    """Search for the aggregate with this id or, if nothing is found, for the text."""
+    """Search for the aggregate with this id or, if nothing is found, for the text.
+
+    The search for an aggregate covers the whole inbox. It is the only one if `aggregate_type` is
+    given, or if the text is the integer or text id of an aggregate that has commands.
+
+    The search for a text covers the waiting commands, and the latest `MAX_SEARCHED_ROWS` outcomes
+    and dead letters. The body of an applied or rejected command is not stored, so a text can only
+    be found in its outcome.
+    """
     if aggregate_type is not None:
         aggregates = aggregate_lookup.parse_aggregate_id(component, text, aggregate_type)
         return _search_by_aggregate(component, database, aggregates, text, aggregate_type)

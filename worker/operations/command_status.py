@@ -37,6 +37,9 @@ from worker.settings import Settings
 class CommandReport:
     """The command with an id, or the results of a search. The field names are keys of the JSON.
 
+    A command from the queue is recorded only when its transaction commits. So its `state` in the
+    JSON is `unknown` while it is `running`, as is that of an incoming command.
+
     Attributes:
         command: The command as it is recorded. Its keys stand at the top level of the JSON.
         running: The same command, if a process reports that its handler is slow or has timed out.

@@ -30,6 +30,13 @@ def with_corrected_body(
 
     To send the correction, pass the body to `replay_dead_letter`.
 
+    The corrected command keeps its type, its headers, `reply_to` and `correlation_id`. If it had no
+    `correlation_id`, the id of the old command is used. For a subscribed event, the body is the
+    event's JSON.
+
+    A corrected task has a new id too, so a system that takes the `command_id` as an idempotency key
+    may do the work again.
+
     Args:
         component: The component that owns the dead letter.
         letter: The dead letter of a command, or of a subscribed event.

@@ -47,6 +47,19 @@ MAX_DEPTH = 4  # A command may schedule its successor for ever.
 class History:
     """The timeline of an aggregate, or of a command that has none.
 
+    The fields are keys of the JSON. A command is in the timeline of its *subject*:
+
+    - That of a command or a follow-up is its aggregate, and each other aggregate whose events it
+      saves.
+    - That of a task is the aggregate whose id it has in a field such as `order_id`. If it names
+      none or several, it has the subject of its parent.
+    - A foreign event has the subject of its command. If it cannot be translated, it has the
+      aggregate that it names, as a task does.
+    - A run of a schedule has none. Its own id shows it with its follow-ups.
+
+    A follow-up also stands under its parent if it is for another aggregate. Duplicates, and
+    messages without a `command_id`, are not shown.
+
     Attributes:
         type: The kind of the aggregate, if any.
         id: Its id.

@@ -168,7 +168,17 @@ class _EventReplaySimulation:
 
 
 def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
-    """Return a dead letter as a dict for display, with its body as text, and its origin."""
+    """Return a dead letter as a dict for display, with its body as text, and its origin.
+
+    The origin is in these keys:
+
+    - `cause_id`: the parent of a follow-up.
+    - `schedule`: the name of the schedule, for one of its runs.
+    - `exchange`, `routing_key`: where a foreign event was published. Every user of the console can
+      see these.
+    - `is_event`: true if the dead letter holds that event, which could not be read or translated.
+      It is false if it holds the event's command, which has failed, or was internal and rejected.
+    """
     values = asdict(letter)
     values["group"] = values.pop("fingerprint")
     values["body"] = letter.body.decode(errors="backslashreplace")

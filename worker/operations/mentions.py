@@ -50,6 +50,10 @@ def has_id_among(
     A UUID counts in any field, except one that is named after another kind with UUIDs. An integer
     or a text counts only in a field that is named after this kind, because 7 may also be an amount.
     Any spelling of a name counts: `order_id`, `orderId` or `OrderId`.
+
+    Such a field is `<type>_id`, or has the name of a key of the aggregate. It may be nested, or be
+    a list with the plural name, such as `order_ids`. A key does not count if it is called `id`, or
+    if several kinds share its name.
     """
     own_names = set(map(normalize_name, id_field_names(component, aggregate.type)))
     if not isinstance(aggregate.id, UUID):

@@ -47,7 +47,18 @@ _REPORTING_GAPS = (ProcessState.NO_DATABASE, ProcessState.FROZEN)
 
 
 def describe_process(process: ProcessStatus) -> dict[str, Any]:
-    """Return a worker process's status as a dict for display, with its activity and duration."""
+    """Return a worker process's status as a dict for display, with its activity and duration.
+
+    These are among the keys of the JSON:
+
+    - `state`: `active`, `standby`, `stopped`, or `gone` if it has exited abnormally or has stopped
+      reporting.
+    - `activity`: what it is doing, and `seconds`: for how long.
+    - `held`: the number of a consumer's unacknowledged messages, or of the tasks that a task
+      process is running.
+    - `busy`: the share of its time that it has spent working.
+    - `release`: the version of ddd-component. That of the project is `project_release`.
+    """
     period = _current_period(process)
     current = period or StatePeriod(process.state, 0.0)
     return {
@@ -102,6 +113,21 @@ def is_stuck_in_its_command(process: ProcessStatus) -> bool:
 class HandoverIncident(NamedTuple):
     """One incident in the on-call handover report, such as an outage or an operator's action.
 
+    The fields are keys of the JSON. `kind` is one of these:
+
+    - `hold`: A cause of dead letters is on hold.
+    - `outage`: Processes could not work for a period.
+    - `process`: A process has started or stopped.
+    - `death`: A process has exited abnormally, has stopped responding, or had a handler that timed
+      out.
+    - `new cause`, `known cause`: The period has dead letters of this cause.
+    - `action`: An operator has acted.
+    - `failing commands`, `failing tasks`: These wait for a retry now, even if they first failed
+      before the period.
+    - `missing exchange`: The active consumer cannot bind to a subscribed exchange now. With
+      `DECLARE=false`, only `doctor` reports this.
+    - `schedule`: This is the next run of a schedule.
+
     Attributes:
         at: When the incident began; for a schedule, the time of its next run.
         kind: The category, such as `outage`, `new cause` or `action`.
@@ -148,6 +174,9 @@ def list_process_incidents(
     processes: Sequence[ProcessStatus], since: datetime, locked_since: datetime | None = None
 ) -> list[HandoverIncident]:
     """Return the incidents that the processes have reported since a time, in no special order.
+
+    A report has the last `MAX_PROCESS_STATE_HISTORY` states of its process. So an outage is not
+    listed if every process was restarted during it.
 
     Args:
         processes: The processes that have reported since that time.

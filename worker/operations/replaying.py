@@ -72,6 +72,15 @@ class Replay:
     and when it waits for a task that is paused or has no process to run it. It does not wait for a
     command with a date in the future, which keeps that date and gets all its attempts.
 
+    The batches have 1, 2, 5, 20, 50, 200 and then 500 commands. A batch has at most one command of
+    each aggregate, which waits behind the waiting commands of that aggregate.
+
+    A task gets one attempt too, even if that raises `RetryLater`. It counts as applied when its
+    result is recorded, and its follow-ups are not awaited. If tasks cannot run, the replay stops
+    after 5 seconds, and those that it has sent keep waiting.
+
+    Otherwise each dead letter is treated as by `replay_dead_letter`.
+
     Args:
         component: The component that owns the dead letters.
         ids: The ids of the dead letters in the order of sending, as
@@ -302,6 +311,16 @@ def replay_dead_letter(
     outbox. A subscribed event is translated again; if it is a duplicate or causes no command, its
     dead letter is only deleted. A command keeps a date in the future, unless it was cancelled or
     an operator had moved it.
+
+    The command keeps its `command_id`, and the dead letter is deleted. A run of a schedule keeps
+    its planned time. A command of the kind `crash` or `cancelled` is validated only by the
+    consumer, because the project's classes may hang or end the process on it.
+
+    The work of a task may already have been done. Its method under `@on_give_up` is not called a
+    second time.
+
+    The dead letter is kept if its command has an invalid date. So is that of a subscribed event
+    which still cannot be read or translated, has no id, or matches no subscription.
 
     Args:
         component: The component that owns the dead letter.

@@ -67,7 +67,11 @@ def summarize_dead_letter(letter: DeadLetterView) -> LetterSummary:
 
 
 def describe_waiting_command(component: Component, row: WaitingCommandView) -> CommandView:
-    """Describe a waiting command, with its type, aggregate and origin."""
+    """Describe a waiting command, with its type, aggregate and origin.
+
+    Only its JSON is read. So an operator can list and cancel a command whose `__post_init__`,
+    schema or upcaster hangs or ends the process.
+    """
     settings = component.settings
     message = message_from_stored_command(row.command)
     decoded = inspect_message(component, message).command

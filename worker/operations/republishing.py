@@ -63,7 +63,8 @@ class EventSelection:
         since: The earliest time of their commit.
         until: The latest such time.
         types: Their types. If it is empty, any type matches.
-        queue: The queue that gets them; None for the event exchange.
+        queue: The queue that gets them; None for the event exchange. If this queue is full, the
+            relay drops the events that it refuses, and logs that.
     """
 
     since: datetime
@@ -84,6 +85,12 @@ class Republication(AbstractContextManager["Republication"]):
 
     The plan may have millions of events, so it is a temporary database. It has no bodies, which
     are read when their turn comes: `forget` may erase them meanwhile.
+
+    Each event is sent in all its published versions, with its id, body and headers. Those of one
+    aggregate go in the order of its versions. The events of private aggregates are left out.
+
+    A subscription of another component recognizes a repeat for its own `INBOX_RETENTION_DAYS`. It
+    cannot know an event from before its first start, so that one takes effect.
 
     Attributes:
         selection: The events to republish.

@@ -25,7 +25,10 @@ MAX_UNCONFIRMED_COMMANDS = 1000  # sending pauses while this many await the brok
 
 
 def is_rejection_or_failure(outcome: ReceivedMessage) -> bool:
-    """Return whether an outcome says that its command was rejected or has failed."""
+    """Return whether an outcome says that its command was rejected or has failed.
+
+    `CommandAccepted` counts as applied.
+    """
     return result_of(outcome) is not Result.APPLIED
 
 

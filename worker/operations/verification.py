@@ -45,7 +45,22 @@ def verify_all_stored_aggregates(
 def aggregate_problem_to_json(
     aggregate: Aggregate, problem: StoredAggregateProblem
 ) -> dict[str, Any]:
-    """Return a problem with a stored aggregate as the JSON object that `verify` prints."""
+    """Return a problem with a stored aggregate as the JSON object that `verify` prints.
+
+    It has the keys `aggregate`, `table`, `id`, `field`, `problem` and `reason`. The reason may
+    quote a stored value. `problem` is one of these:
+
+    - `cannot-be-loaded`: Typical causes are a new part without a default, a removed member of an
+      enum, and a stricter `__post_init__` of a value object. Each attempt of the aggregate's
+      commands fails, and snapshots leave it out. Other aggregates are not affected.
+    - `unknown-parts`: A part of a value object was renamed or removed. It stays stored while the
+      value is unchanged. A command that changes the value loses it, and logs a warning.
+    - `wrong-type`: The handler gets a value of another type than its DTO declares, as with an enum
+      in an `Integer` column, or a NULL in a field that is not optional. `id` is null if that holds
+      for every row.
+    - `wrong-shard`: The aggregate was stored before `SHARD_KEYS` was set. No command reaches it,
+      and its owner can create it again.
+    """
     if isinstance(problem, UnknownStoredJsonKeys):
         kind = PROBLEM_UNKNOWN_STORED_FIELDS
         reason = f"The class does not know the stored parts {', '.join(problem.parts)}."

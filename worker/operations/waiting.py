@@ -118,6 +118,9 @@ def cancel_waiting_command(component: Component, command_id: UUID) -> bool:
 
     If a consumer is applying the command, the transaction that commits first wins. After the
     cancellation, a copy of the command that is still in the queue counts as a duplicate.
+
+    An internal command has no sender, so nobody is notified. The replay of a cancelled command
+    applies it at once, whatever its date.
     """
     for _ in range(MAX_CANCEL_ATTEMPTS):
         with suppress(ConcurrentWrite):

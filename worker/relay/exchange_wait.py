@@ -16,7 +16,10 @@ READ_RECORD_INTERVAL_SECONDS = 0.2
 
 
 class ExchangeWait:
-    """Holds events back until their exchange exists, and its subscribers could bind to it."""
+    """Holds events back until their exchange exists, and its subscribers could bind to it.
+
+    Replies go on meanwhile.
+    """
 
     def __init__(self, name: str) -> None:
         self._name = name

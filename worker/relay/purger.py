@@ -25,7 +25,10 @@ PURGE_RETRY_SECONDS = 3600.0  # after an error, or after a doubt about the clock
 
 
 def retention_days_by_table(settings: Settings) -> dict[PurgeRule, float]:
-    """Return the days for which rows are kept, for each purged table other than the inbox."""
+    """Return the days for which rows are kept, for each purged table other than the inbox.
+
+    The days of a sender count from its last command.
+    """
     days = {
         FURTHER_SUBJECT_PURGE_RULE: settings.inbox_retention_days,
         DEAD_LETTER_PURGE_RULE: settings.dead_letter_retention_days,
@@ -43,6 +46,9 @@ class Purger:
     The other tables have a session of their own, so that an error there does not end the relay's
     term. A table with an error is left out for an hour, and the others until the next batch. So a
     database that does not answer delays the relay only once.
+
+    The age of a row is measured by the database's clock. The relay's database user needs the
+    privileges `UPDATE` and `DELETE`.
 
     Args:
         open_session: Opens the session for the other tables.
