@@ -102,7 +102,10 @@ async def run_slow_handler(state: ConsoleState, handler: Callable[[], Response])
 
 
 def _error_response_for_exception(starlette_request: Request, exception: Exception) -> Response:
-    """Turn an expected exception into an error page or a JSON error."""
+    """Turn an expected exception into an error page or a JSON error.
+
+    The JSON has the message in the key `error`.
+    """
     request = ConsoleRequest(starlette_request.scope)
     error = _as_request_error(exception, request.app_state)
     data: dict[str, object] = {"error": str(error)}

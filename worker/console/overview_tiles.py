@@ -1,6 +1,8 @@
 """Builds the figures of the overview from a sample. A value that was not measured is `unknown`.
 
 The colours come from the doctor's findings. Only a trouble that a process reports is amber without.
+A figure is red if a finding about it is `wrong`, amber if one is `warning` or `unknown`, and
+otherwise green.
 """
 
 from collections.abc import Mapping, Sequence
@@ -204,7 +206,11 @@ def _broker_tile(sample: MetricsSample, is_stalled: bool) -> Tile:
 
 
 def _describe_unacknowledged(sample: MetricsSample, is_stalled: bool) -> str:
-    """Describe the number of unacknowledged commands, which both of its sources report late."""
+    """Describe the number of unacknowledged commands, which both of its sources report late.
+
+    The management API and the active consumers each report a number, and the larger one is shown.
+    The plot uses only that of the management API.
+    """
     if not sample.consumers:
         return "0"  # RabbitMQ has requeued any that a consumer last reported.
     consumers = _running_processes(sample.work, "consumer") if sample.work else []

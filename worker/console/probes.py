@@ -54,7 +54,10 @@ class DatabaseProbe:
         self._find_aggregate = partial(find_aggregate, component) if component else None
 
     def measure(self, report: DoctorReport, sample: MetricsSample, interval: float) -> None:
-        """Fill in the sample and the report. Rates are means over the last `interval` seconds."""
+        """Fill in the sample and the report. Rates are means over the last `interval` seconds.
+
+        The commands for these rates are counted in the inbox.
+        """
         name = self._settings.component_name
         try:
             result_counts = count_per_interval(self._database, name, COMMAND_SERIES, interval, 1)[0]
@@ -127,7 +130,8 @@ class BrokerProbe:
     def _read_subscription_status(self, broker: Broker) -> SubscriptionStatus:
         """Inspect the queue of subscriptions.
 
-        Permissions are not probed: the console's user needs none on foreign exchanges.
+        Permissions are not probed: the console's user needs none on foreign exchanges. Nor are the
+        queue's policies and arguments checked, so the overview lacks the findings about them.
         """
         queue = subscription_queue_declaration(self._settings.component_name)
         return self._read(lambda api: read_subscription_status(broker, api, queue, self._bindings))

@@ -96,7 +96,10 @@ class Redactor:
         )
 
     def redact_history(self, history: History) -> History:
-        """Return a timeline with redacted commands. It does not even name the class of an error."""
+        """Return a timeline with redacted commands. It does not even name the class of an error.
+
+        The ids of commands and aggregates, the types and the times stay visible.
+        """
         if self.may_see_bodies:
             return history
         entries = [replace(self.redact_command(entry), error=None) for entry in history.entries]

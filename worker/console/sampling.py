@@ -24,6 +24,7 @@ SAMPLE_INTERVAL_SECONDS = 5.0
 # Opening the overview replaces an older sample.
 MAX_METRICS_AGE_BEFORE_REFRESH = timedelta(seconds=2)
 METRICS_REFRESH_TIMEOUT_SECONDS = 0.5
+# The overview calls the database `slow` if the server answers, but a query takes longer than this.
 QUERY_TIMEOUT_SECONDS = 2
 THREAD_JOIN_TIMEOUT_SECONDS = 5.0
 

@@ -24,7 +24,15 @@ from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
 
 def show_aggregate(request: ConsoleRequest) -> Response:
-    """Show the search form for aggregates, and the aggregate with this id or with this command."""
+    """Show the search form for aggregates, and the aggregate with this id or with this command.
+
+    The JSON has the aggregate's timeline in the key `history`. Below the timeline, the page lists
+    the tasks and dead letters that only name the aggregate. Commands that are still in the queue or
+    in `incoming_commands` are not shown.
+
+    Without the field `type`, the types are tried in alphabetical order, and the first aggregate
+    that has the id is shown.
+    """
     state = request.app_state
     historian = Historian(state.component, state.read_database)
     type_names = sorted(aggregate.name for aggregate in state.component.aggregates)

@@ -17,7 +17,11 @@ from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
 
 def show_command_status_page(request: ConsoleRequest) -> Response:
-    """Show the command with the given id, or the results of a search for it."""
+    """Show the command with the given id, or the results of a search for it.
+
+    A search, also for an aggregate's id, needs the role `bodies`. The field `aggregate_type` tells
+    order 7 from invoice 7.
+    """
     search_text = (request.field("id") or "").strip()
     if not search_text:
         return request.render("command.html", {"id": None}, report=None)

@@ -34,7 +34,11 @@ SORTABLE_CAUSE_COLUMNS = ("count", "kind", "type", "reason", "first_at", "last_a
 
 
 def list_dead_letters(request: ConsoleRequest) -> Response:
-    """List one page of the dead letters that match the filter."""
+    """List one page of the dead letters that match the filter.
+
+    `sort=id` sorts all dead letters, and the field `after` then continues the list. Any other
+    `sort` orders only the rows of one page.
+    """
     state = request.app_state
     filters = parse_dead_letter_filter_form(request)
     if request.field("sort") == "id":

@@ -24,6 +24,7 @@ from worker.console.tokens import ROLE_READ, ROLE_VIEW_MESSAGE_BODIES, ConsoleAc
 from worker.operations import events as events_module
 from worker.runtime.showing import json_text
 
+# Each update sends at most one full buffer, so a page shows about a hundred events a second.
 STREAM_UPDATE_INTERVAL_SECONDS = 0.5
 # A new stream begins with the outcomes of this many recent commands.
 RECENT_OUTCOMES_TO_PRELOAD = 100

@@ -37,7 +37,11 @@ MAX_REPLAY_MESSAGES_PER_SECOND = 1_000_000
 
 
 def show_replay_preview(request: ConsoleRequest) -> Response:
-    """Show how many of the selected dead letters a replay could send, without changing any."""
+    """Show how many of the selected dead letters a replay could send, without changing any.
+
+    The JSON has their number in `count`, and the id of the newest dead letter to include in
+    `up_to`. A request to replay them passes both back.
+    """
     state = request.app_state
     filters = parse_dead_letter_filter(request)
     max_letter_id = request.parse_int_field("up_to")
@@ -70,7 +74,10 @@ def show_replay_preview(request: ConsoleRequest) -> Response:
 def _notice_about_replayed_tasks(
     state: ConsoleState, selection: DeadLetterSelection, letter_ids: list[int]
 ) -> dict[str, str]:
-    """Return the JSON key `notice` if any of these dead letters is a task, otherwise no key."""
+    """Return the JSON key `notice` if any of these dead letters is a task, otherwise no key.
+
+    The notice warns that the work of these tasks may have been done.
+    """
     task_letter_ids: set[int] = set()
     for task_type in state.component.handler_by_task_type:  # These queries read no bodies.
         tasks = replace(selection, type=task_type)
@@ -140,7 +147,10 @@ def _start_background_replay(
 
 
 def replay_one_dead_letter(request: ConsoleRequest) -> Response:
-    """Replay one dead letter, and redirect to the page of its command."""
+    """Replay one dead letter, and redirect to the page of its command.
+
+    For a task, the key `notice` of the answer warns that its work may have been done.
+    """
     state = request.app_state
     task_counts = count_task_letters(state.component, state.dead_letters, [request.id_from_path()])
     notice = {"notice": REPLAYED_TASK_NOTICE} if task_counts else {}
@@ -164,7 +174,8 @@ def _report_no_command(request: ConsoleRequest, result: SingleReplayResult) -> R
 def resend_edited_dead_letter(request: ConsoleRequest) -> Response:
     """Send an edited body of a dead letter as a new command.
 
-    If the field `check` is set, only validate the body against the schema.
+    If the field `check` is set, only validate the body against the schema. For a task, the key
+    `notice` of the answer warns that its work may have been done.
     """
     state = request.app_state
     body = dict(request.fields).get("body", "").encode(errors="surrogatepass")

@@ -23,7 +23,11 @@ STALE_SAMPLE_SECONDS = 20.0  # If the latest sample is older, the component's st
 
 
 def show_overview(request: ConsoleRequest) -> Response:
-    """Render the overview page: health checks, metrics, and plots of the last hour or day."""
+    """Render the overview page: health checks, metrics, and plots of the last hour or day.
+
+    The page refreshes itself every five seconds. While a finding is `wrong`, the pages that list no
+    findings show the worst one at their top.
+    """
     sampler = request.app_state.sampler
     span = request.field("span") or "hour"
     if span not in ("hour", "day"):

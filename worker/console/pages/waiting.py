@@ -48,7 +48,24 @@ class _ActionResult(NamedTuple):
 
 
 def list_waiting_commands(request: ConsoleRequest) -> Response:
-    """List one page of the waiting commands, with a summary of their reasons for waiting."""
+    """List one page of the waiting commands, with a summary of their reasons for waiting.
+
+    With `failed=1` or `failed=true`, only the commands that have failed are selected. `planned=1`
+    lists only the planned ones, and `planned=0` only the others. Without that field, the JSON lists
+    both, and the page lists the others.
+
+    Among the keys of the JSON are these:
+
+    - `count`, `failed`, `planned` and `states` count the selected commands: all of them, those that
+      have failed, those that are only planned, and those in each state.
+    - `task_states` counts the selected tasks of each type in each state.
+    - `is_estimate` says whether the planned commands were too many to count.
+    - `tasks` has the counts of all tasks of each type. Of the filters, only `type` applies to it.
+    - `task_types` has each type of task with its attempts a second, its rate limit and its last
+      success. Task processes report the attempts, so a success is forgotten seven days after its
+      process has ended.
+    - `schedules` has each schedule with its last run, that run's result, and its next run.
+    """
     state = request.app_state
     offset = request.parse_int_field("skip") or 0
     command_type = request.field("type")
@@ -142,7 +159,10 @@ def reschedule_commands(request: ConsoleRequest) -> Response:
 
 
 def cancel_commands(request: ConsoleRequest) -> Response:
-    """Cancel the selected waiting commands."""
+    """Cancel the selected waiting commands.
+
+    If they include tasks whose work may have been done, the key `notice` of the answer says so.
+    """
     waiting = request.app_state.waiting_commands
     notice: dict[str, str] = {}
 
@@ -167,6 +187,8 @@ def _confirmed_ids(
 
     The page's buttons tell when it was built, and so need no exact count: that moves during an
     incident. They select the commands that were shown then, which were never only planned.
+    These must still match the filter, and `count` is their upper limit. `shown_at` must be a time
+    of the last seven days.
     """
     shown_at = request.parse_field("shown_at", TIME_FIELD)
     if shown_at is None:
@@ -189,6 +211,9 @@ def _change_selected_commands(
     request: ConsoleRequest, change: Callable[..., list[UUID]]
 ) -> _ActionResult:
     """Apply an action to the waiting commands with the given ids, or to all that match a filter.
+
+    If an action on several commands includes some that are only planned, the key `planned` of the
+    answer has their number.
 
     Args:
         request: Has either the field `id`, or the field `all` with a filter and a confirmed count.

@@ -26,7 +26,8 @@ class CheckFinding(NamedTuple):
     """The result of one `worker doctor` check: its severity, a description and a remedy.
 
     Attributes:
-        code: The stable name of the problem or of the passed check, such as `no-consumer`.
+        code: The stable name of the problem or of the passed check, such as `no-consumer`. It
+            stays the same when the wording, the numbers or the state change.
         subject: The part of the system that was checked, such as `broker`.
         state: `FINDING_OK`, `FINDING_WARNING`, `FINDING_WRONG` or `FINDING_UNKNOWN`.
         sentence: The description for the operator: a short headline, then the facts in further
@@ -65,7 +66,12 @@ class CheckFinding(NamedTuple):
         return self.code, self.state, self.page if has_own_page else self.remedy
 
     def to_dict(self) -> dict[str, str]:
-        """Return this check result as a dictionary for JSON output and templates."""
+        """Return this check result as a dictionary for JSON output and templates.
+
+        The keys are a public format. `code`, `subject` and `state` are the attributes of these
+        names. `sentence` is the description, and `headline` and `facts` are its two parts.
+        `way_out` is the remedy, and `page` is the console's page about the problem.
+        """
         return {
             "code": self.code,
             "subject": self.subject,

@@ -1,4 +1,8 @@
-"""Judges the queue of subscriptions and its bindings, by the broker and the consumers' reports."""
+"""Judges the queue of subscriptions and its bindings, by the broker and the consumers' reports.
+
+The active consumer reports refused bindings and arriving events in the table `processes`. So the
+doctor needs no permissions on foreign exchanges, but its findings can be a few seconds late.
+"""
 
 from collections.abc import Sequence
 

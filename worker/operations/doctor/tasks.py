@@ -69,6 +69,7 @@ def check_tasks(
     running = running_task_processes(work.processes)
     has_rates = any(map(rate_limit_of, handler_by_type.values()))
     has_pauses = any(tasks.paused_at for tasks in work.tasks)
+    # A process of an older release matters only if there is a rate limit or a pause to ignore.
     if (has_rates or has_pauses) and (warning := old_process_warning(running)):
         sentence, _, remedy = warning.rpartition(". ")
         yield PROCESSES_CHECK_SUBJECT.warning(
@@ -110,6 +111,7 @@ def _check_deferrals(handler: TaskHandlerClass, attempts: AttemptReport) -> Find
 
 
 def _describe_rates(attempts: AttemptReport) -> str:
+    """Describe the recent attempts. The doctor gives these numbers, and guesses no cause."""
     return (
         f"Attempts a second in the last minute: {attempts.succeeded:,.2f} succeeded,"
         f" {attempts.failed:,.2f} failed, {attempts.deferred:,.2f} deferred."
@@ -233,7 +235,11 @@ def _check_threads(
     attempts: AttemptReport,
     thread_count: int,
 ) -> FindingIterator:
-    """Report due tasks of one handler class that wait although task processes work."""
+    """Report due tasks of one handler class that wait although task processes work.
+
+    A warning says that all threads are busy, or that the class is falling behind: some of its tasks
+    are running, but another is late. If a task is late and none is running, that is `wrong`.
+    """
     delay_seconds = max(tasks.overdue for tasks in statuses)
     due_count = sum(tasks.due for tasks in statuses)
     running_count = sum(tasks.running for tasks in statuses)
@@ -311,7 +317,10 @@ def _command_for_failed(action: str, task_type: str) -> str:
 
 
 def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
-    """Report stored tasks without a handler. During an upgrade, another release may run them."""
+    """Report stored tasks without a handler. During an upgrade, another release may run them.
+
+    The finding is therefore a warning, and becomes `wrong` only when one of the tasks is late.
+    """
     sentence = (
         f"This release has no handler for {format_count_with_noun(tasks.total, 'stored task')}."
         f" Type: {tasks.type}"
@@ -335,7 +344,10 @@ def _explain_unknown_type(tasks: TaskTypeStatus) -> CheckFinding:
 
 
 def check_schedule(schedule: ScheduleStatus) -> FindingIterator:
-    """Name a schedule's last and next run. Another check reports an overdue one."""
+    """Name a schedule's last and next run. Another check reports an overdue one.
+
+    The warning about a failed run lasts until that run is applied, or the next one is due.
+    """
     run = schedule.last_run
     if run and run.state in ("failed", "retrying"):
         yield BACKLOG_CHECK_SUBJECT.warning(

@@ -106,6 +106,7 @@ def _check_outbox_delay(work: WorkStatus) -> CheckFinding:
 
 
 def _check_waiting_delay(work: WorkStatus) -> CheckFinding:
+    """Report a command, such as a deadline, that is late. `check_tasks` reports late tasks."""
     counts = work.waiting_by_state
     amount = format_estimate(counts.total(), is_estimate=work.is_estimate)
     if states := describe_states(counts, is_estimate=work.is_estimate):
@@ -139,7 +140,12 @@ def _check_inbox_retention(work: WorkStatus, settings: Settings) -> CheckFinding
 
 
 def build_failing_commands_warning(work: WorkStatus, max_attempts: int) -> CheckFinding:
-    """Name the types and the error of the failing commands, the blocked ones, and the release."""
+    """Name the types and the error of the failing commands, the blocked ones, and the release.
+
+    All commands that wait for a retry are reported in this one warning. A command is blocked if it
+    waits behind a failed command of the same aggregate. The release helps the operator to see
+    whether the failures began with a deployment.
+    """
     return BACKLOG_CHECK_SUBJECT.warning(
         "commands-failing",
         f"{describe_failing_commands(work)} New in the last minute: {work.newly_failing:,}.",
