@@ -337,7 +337,7 @@ task_rates = _table_with_component_primary_key(
     sa.Column("next_at", sa.Float, primary_key=True),
 )
 
-#: Messages that could not be processed, kept until an operator replays or discards them.
+#: Messages that could not be processed, until they are replayed or purged, or their retention ends.
 # A new column needs a migration (see CONTRIBUTING.md), and a field in `DeadLetter`, in
 # `DeadLetterView` and in `DeadLetterStore.add`. The consumer and the relay must fill it, and the
 # import of dead letters must read it. The console shows it to users without the role `bodies` only

@@ -110,6 +110,11 @@ def _mask_secrets(finding: CheckFinding) -> CheckFinding:
 
 
 def _print_doctor_report_as_json(report: DoctorReport, missing_by_format: dict[str, str]) -> None:
+    """Print the report as one JSON object, whose keys are a public format.
+
+    Beside `exit_code`, `findings` has all findings, also those that are `ok`. If `DECLARE` is
+    false, `missing` has the objects that an administrator has to declare.
+    """
     findings = [_mask_secrets(finding).to_dict() for finding in report.findings]
     missing: dict[str, Any] = dict(missing_by_format)
     if "definitions" in missing:
@@ -120,6 +125,7 @@ def _print_doctor_report_as_json(report: DoctorReport, missing_by_format: dict[s
 def _print_doctor_report_as_text(
     report: DoctorReport, missing_by_format: dict[str, str], *, lists_all: bool
 ) -> None:
+    """Print the problems, and the areas without any. In a pipe, each problem is one line."""
     for finding in report.findings:
         if finding.state != FINDING_OK and printing.console.is_terminal:
             print_problem(finding)

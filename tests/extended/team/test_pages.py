@@ -5,6 +5,7 @@ import json
 import os
 import sys
 from datetime import timedelta
+from inspect import getdoc
 
 import pytest
 
@@ -45,7 +46,7 @@ def test_the_setup_of_sentry_sends_no_data_of_a_sender(jobs):
 
 def test_a_timeout_ends_a_program():
     programs = []
-    listing = pages.example("reference/tasks.md", "kill a program")
+    listing = getdoc(TaskHandler).split("```python")[1].partition("```")[0]
     names = {"asyncio": asyncio, "programs": programs}
     exec(listing.replace("try:", "programs.append(program.pid)\n    try:"), names)
 

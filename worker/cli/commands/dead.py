@@ -20,7 +20,7 @@ _DEAD_LETTER_IDS_CLI_ARGUMENT = Argument(["ids"], nargs=-1, type=int, metavar="[
 # The names of these options are the names of the fields of a selection of dead letters.
 _DEAD_LETTER_FILTER_CLI_OPTIONS = (
     Option(
-        ["--kind"], help="Select by kind, such as malformed, invalid, failed, rejected or crash."
+        ["--kind"], help="Select by kind, such as invalid, failed, rejected, crash or cancelled."
     ),
     Option(["--type"], help="Select by message type."),
     Option(
@@ -118,7 +118,7 @@ _replay_dead_letters_command = lazy_cli_command(
         Option(
             ["--all", "select_all"],
             is_flag=True,
-            help="Replay all dead letters, except those whose cause is on hold.",
+            help="Replay all dead letters, except cancelled ones and those whose cause is on hold.",
         ),
         Option(
             ["--first"],

@@ -14,7 +14,7 @@ dev = lazy_cli_command(
     "processes:run_development",
     help="""Run the component for development, until Ctrl-C.
 
-    Migrates the database, and starts a consumer, a relay and the console. Uses the broker at
+    Migrates the database, and starts the processes and the console. Uses the broker at
     AMQP_URL, or starts a temporary one. When you save a Python file, the new code is checked and
     the processes are restarted. If the check fails, the old code keeps running.
 

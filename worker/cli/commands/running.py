@@ -53,7 +53,7 @@ verify = lazy_cli_command(
     Run this with the new code before you deploy a changed class. It loads all aggregates, or those
     of the given types, without locking them. It lists those that cannot be loaded, have stored
     parts that their class lacks, have a value of another type, or belong to another shard, and
-    then exits with status 1. `migrate`, `dev` and `doctor` make this check for only two seconds.
+    then exits with status 1. `migrate`, `dev` and `doctor` look for only two seconds.
     """,
     params=[Argument(["names"], nargs=-1, metavar="[AGGREGATE]..."), JSON_OPTION],
 )

@@ -56,7 +56,7 @@ _list_waiting_cli_command = lazy_cli_command(
 _list_waiting_causes_cli_command = lazy_cli_command(
     "groups",
     "waiting:list_waiting_causes",
-    help="List the causes of waiting commands, most frequent first.",
+    help="List the causes of waiting commands, problems first.",
     params=[*_WAITING_COMMAND_FILTER_OPTIONS, LIMIT_OPTION, JSON_OPTION],
 )
 
