@@ -168,7 +168,8 @@ class CommandHandler(Generic[A]):
     Attributes:
         repository: Loads aggregates in the transaction of the current command.
         now: The time at which the command is applied, in UTC and by the database's clock. `after`
-            in `Change.then` counts from it. In a scenario, it is `world.now`.
+            in `Change.then` counts from it. The commands of one batch share it. In a scenario, it
+            is `world.now`.
         context: The `CommandContext` of the running command, which tells who has sent it. A unit
             test may assign one. An attribute of your own with this name takes its place.
         events: The classes of the public events. List those that the project defines itself, and
@@ -334,6 +335,9 @@ class CommandHandler(Generic[A]):
         The command counts as applied, with the outcome `CommandAccepted`, and the aggregate keeps
         its version. As after a rejection, the handler's changes to aggregates and its SQL are
         undone. Follow-ups that `then` adds to the result are stored.
+
+        The aggregate does not have to exist. In a list of changes, this one adds only its
+        follow-ups, and the first published event of the others is the outcome.
 
         Returns:
             A change that stores no aggregate.

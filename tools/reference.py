@@ -19,8 +19,7 @@ import click
 import sqlalchemy as sa
 
 from persistence import tables
-from worker.cli import cli
-from worker.cli.commands import options
+from worker.cli.commands import cli, options
 from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
 

@@ -164,6 +164,7 @@ class PersonSearch:
         # Most rows repeat the same keys and short values.
         self._cached_matches = lru_cache(_MAX_CACHED_TEXTS)(self._find_matches)
         names = (*declarations.names, *declarations.types)
+        # A word of the project's own names finds nothing in a plain name, such as a routing key.
         self._is_declared = any(match.is_whole for name in names for match in self._matches(name))
 
     def may_be_in(self, *columns: str | bytes | None) -> bool:
@@ -321,6 +322,7 @@ class PersonSearch:
         return [*in_type, *self._words_in_json(values, {})]
 
     def _words_in_body(self, body: str | bytes, outline: Outline) -> list[str]:
+        """Search a body. One that is no JSON is one value, without its UUIDs, times and keys."""
         content = _parse(body)
         if isinstance(content, _Members | list):
             with suppress(RecursionError):
@@ -369,6 +371,7 @@ class PersonSearch:
             yield from self._separate_words(name)
 
     def _words_in_sender(self, name: str) -> list[str]:
+        """Find a whole word or a mail address: `lin` finds `lin_wei`, but not `billing`."""
         if name in self._declarations.types or name.startswith(_BROKER_QUEUE_PREFIX):
             return []
         if self._is_declared and _TECHNICAL_NAME.fullmatch(name):

@@ -399,7 +399,8 @@ def _create_private_file(path: Path) -> None:
     if log.exists() and not path.exists():
         raise OSError(f"{path} is gone, and {log} belongs to it: put it back, or remove both")
     # Never open an existing file here. Closing it would release the POSIX locks of this process's
-    # other connections, and another process could then delete the log.
+    # other connections, and another process could then delete the log. So an existing file keeps
+    # its mode, and an operator restricts it with `chmod 600`.
     with suppress(FileExistsError):
         os.close(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
 

@@ -26,7 +26,11 @@ KEY_CHECK_TIMEOUT_SECONDS = 2.0
 
 
 def declare_topology() -> None:
-    """Declare the queues and the exchange or, if DECLARE is false, check that they exist."""
+    """Declare the queues and the exchange or, if DECLARE is false, check that they exist.
+
+    A subscribed exchange that is missing or forbidden is reported on standard error. The exit
+    status is still 0, because commands do not depend on that exchange.
+    """
     settings = load_settings_and_logging()
     bindings = load_bindings(settings)
     actor = user_name_for_audit_log()

@@ -74,7 +74,10 @@ def doctor(declarations_format: str | None, lists_all: bool) -> None:
 
 
 def _render_whole_topology(settings: Settings) -> dict[str, str]:
-    """Render all that the component declares in each supported format, keyed by its name."""
+    """Render all that the component declares in each supported format, keyed by its name.
+
+    This includes the queue of subscriptions and its bindings, but not the foreign exchanges.
+    """
     required = [each for each in queue_and_exchange_declarations(settings) if not each.is_foreign]
     if exchange := shard_exchange(settings):
         required.append(exchange)

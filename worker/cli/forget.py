@@ -36,6 +36,7 @@ _ERASURE_EFFECT_TEXT_BY_TABLE = {
     "dead_letter_groups": "the text is erased",
     "operations": "the text is erased",
     "audit": "the text is erased",
+    "processes": "the text is erased",
     "removed": "contains only the id: not changed",
 }
 _AGGREGATE_TABLE_NOT_ERASED_TEXT = "a table of an aggregate: not changed"

@@ -88,6 +88,7 @@ class ConsumerMetrics:
         self._metrics.published.labels(MESSAGE_KIND_RETRY).inc(retries)
 
     def _oldest_unacked_message_age(self) -> float | None:
+        """Return its age by its `timestamp`, or else since its delivery."""
         intake = self._activity.intake  # read once: this is another thread, and it may become None
         if intake is None:
             return None

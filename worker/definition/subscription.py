@@ -77,7 +77,8 @@ class Subscription:
             `None` reads any version that no subscription with the same name reads, also one such as
             `v1`.
         id: Takes the event and returns its id. By default, that is the `message_id`. If several
-            publishers number their events each on its own, include the publisher.
+            publishers number their events each on its own, include the publisher. An event that
+            cannot be read gets no id from this function, so each copy becomes a dead letter.
         key: The key of the binding, by default the name. An event whose routing key fits it as a
             topic pattern, such as `order.paid.*`, matches too.
         event_class: The dataclass that `function` takes.

@@ -63,7 +63,7 @@ class History:
     Attributes:
         type: The kind of the aggregate, if any.
         id: Its id.
-        entries: The oldest first, with each follow-up under its cause.
+        entries: The oldest first, with each follow-up under its parent.
         notes: A sentence for each reason why something may be missing.
     """
 
@@ -233,7 +233,7 @@ def _version_after(row: HistoryRow, subject: Subject) -> tuple[float, bool]:
 
 
 def _arrange(entries: Sequence[CommandView]) -> list[CommandView]:
-    """Sort the entries by their due time or end, and put each follow-up under its cause."""
+    """Sort the entries by their due time or end, and put each follow-up under its parent."""
     known_ids = {entry.id for entry in entries}
     by_cause: dict[UUID | str | None, list[CommandView]] = defaultdict(list)
     for entry in sorted(entries, key=lambda entry: entry.due_at or entry.at or 0):

@@ -184,6 +184,7 @@ def list_process_incidents(
         locked_since: Since when commands have been blocked by a database lock, if any are now.
             The reports do not show whether a lock has ended.
     """
+    # All timeouts of one command are one entry.
     hung_by_command: dict[UUID, list[ProcessStatus]] = defaultdict(list)
     for process in processes:
         if process.hung_command:

@@ -288,6 +288,7 @@ def _why_sender_is_refused(
     if not message.is_stored and item.command_id and is_derived_command_id(item.command_id):
         return RESERVED_COMMAND_ID_REASON
     # Only a message that a sender publishes is checked; a stored one was checked when it came.
+    # A replay is checked again.
     if message.is_stored and (entry is not None or message.origin is not FROM_SENDER):
         return None
     # The releases that published retries had no internal commands.

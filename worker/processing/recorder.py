@@ -119,6 +119,7 @@ class Recorder:
         )
         outcome = self.encode_outcome(event, item.message)
         entry = self._unit.inbox.get(item.command_id)
+        # The `command_id` of a command that is not allowed stays free.
         owns_id = (
             is_awaited_attempt(item, entry)
             if entry

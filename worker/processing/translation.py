@@ -41,7 +41,7 @@ class EventFate(StrEnum):
     TRANSLATED = "translated"
     SKIPPED = "skipped"  # The subscription's function has returned None.
     OTHER_SHARD = "other_shard"  # Another shard keeps its command.
-    FAILED = "failed"
+    FAILED = "failed"  # It has become a dead letter.
     OTHER_VERSION = "other_version"
     UNSUBSCRIBED = "unsubscribed"
 

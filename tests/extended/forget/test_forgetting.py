@@ -15,6 +15,7 @@ from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
+from persistence.operations import erasure
 from persistence.operations.audit import (
     AUDIT_ENTRIES_PER_PAGE,
     AuditEntry,
@@ -36,6 +37,7 @@ from persistence.tables import (
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
+from worker.cli.forget import _ERASURE_EFFECT_TEXT_BY_TABLE
 from worker.operations import actions
 from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
@@ -322,3 +324,8 @@ def test_a_body_of_one_character_is_searched_in_a_moment():
     for character in "\\\\ m0":
         assert not PersonalDataSearch("01701234567 m").is_in(character * 2**20)
         assert not PersonalDataSearch('"mm"').is_in(character * 2**20)
+
+
+def test_no_table_that_is_erased_is_announced_as_unchanged():
+    erased = (*erasure._PENDING, *erasure._DELETED, *erasure._REMARKS)
+    assert {each.table.name for each in erased} <= set(_ERASURE_EFFECT_TEXT_BY_TABLE)
