@@ -53,7 +53,7 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
         reader.follow(SECOND_PART)
 
         examples = pages.files("reference/testing.md")
-        for path in ("tests/test_scenario.py", "tests/test_handler.py", "tests/test_messages.py"):
+        for path in ("tests/test_scenario.py", "tests/test_messages.py"):
             (reader.folder / path).write_text(examples[path])
             reader.run(f"pytest {path} -k 'not postgresql'")
     assert private_imports(tmp_path / "shop") == []

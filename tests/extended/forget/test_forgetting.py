@@ -328,4 +328,4 @@ def test_a_body_of_one_character_is_searched_in_a_moment():
 
 def test_no_table_that_is_erased_is_announced_as_unchanged():
     erased = (*erasure._PENDING, *erasure._DELETED, *erasure._REMARKS)
-    assert {each.table.name for each in erased} <= set(_ERASURE_EFFECT_TEXT_BY_TABLE)
+    assert {each.name for each in erased} <= set(_ERASURE_EFFECT_TEXT_BY_TABLE)

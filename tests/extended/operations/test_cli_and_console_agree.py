@@ -270,4 +270,4 @@ def test_both_doors_do_the_same_and_write_the_same_row(name, databases, tmp_path
 
 def test_each_audited_action_of_the_console_has_a_case():
     tried = {re.sub(r"/(\d+|\{group\})", "/{id}", case.path) for case in CASES.values()}
-    assert tried | {"/operations/{id}/stop"} == set(ACTIONS)
+    assert tried | {"/operations/{id}/stop"} == {path.replace(":int", "") for path in ACTIONS}
