@@ -44,7 +44,8 @@ def table(name: str) -> sa.Table:
         return metadata.tables[name]
     if name in metadata.tables:
         raise MappingError(
-            f"there is a table {name} already: write a Table of another name, and `mapping` with it"
+            f"there is a table {name} already: if the aggregate has a second entry, delete that;"
+            " otherwise write a Table of another name, and `mapping` with it"
         )
     is_positive = sa.CheckConstraint("version > 0", name="version_is_positive")
     return sa.Table(name, metadata, is_positive)

@@ -245,7 +245,7 @@ retries = _table_with_serial_id(
     sa.Column("task_type", sa.Text),
     #: The time from which it can be claimed. While an attempt runs, this is the end of its lease.
     sa.Column("task_due_at", Timestamp),
-    #: The id of the latest claim, until the attempt's result is recorded.
+    #: The id of the latest claim, until the end of its attempt is recorded.
     sa.Column("task_lease", sa.Uuid),
     #: When it was first claimed. `retry_for` counts from here.
     sa.Column("task_began_at", Timestamp),
@@ -456,7 +456,7 @@ operations = _table_with_serial_id(
     ),
 )
 
-#: The commands that a replay has sent, and whose result it has not seen yet.
+#: The commands that a replay has sent, and whose ending it has not seen yet.
 operation_commands = sa.Table(
     "operation_commands",
     metadata,

@@ -9,7 +9,7 @@ import io
 import os
 import re
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import redirect_stderr
 from inspect import cleandoc, getdoc, getsource
 from pathlib import Path
@@ -24,7 +24,7 @@ from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
 
 REFERENCE = Path(__file__).parents[1] / "docs" / "reference"
-_GENERATED_PATTERN = re.compile(r"(<!-- generated .*-->\n)(?s:.*?)(<!-- end of generated -->)")
+_PAGE_PATTERN = re.compile(r"(.*<!-- generated [^\n]*\n).*(<!-- end of generated -->.*)", re.DOTALL)
 
 _COMMON_OPTIONS = [value for value in vars(options).values() if isinstance(value, click.Option)]
 # Unlike in `Settings`, these attributes are not all named after their variables.
@@ -83,7 +83,10 @@ def _option_table(shown: list[click.Option]) -> str:
         spelling, text = option.get_help_record(context) or ("", "")
         default = re.search(r"\[default: ([^;\]]+)", text)
         meaning = f"{option.help} Default: `{default[1]}`." if default else f"{option.help}"
-        rows.append([f"`{spelling.removesuffix(' RANGE')}`", meaning])
+        if option.required:
+            meaning += " Required."
+        # Not every renderer takes a pipe inside code in a table.
+        rows.append([f"`{spelling.removesuffix(' RANGE').replace('|', ', ')}`", meaning])
     return _table(["Option", "Meaning"], rows)
 
 
@@ -99,18 +102,41 @@ def _refer_to_options(shared: list[click.Option], sections: dict[click.Option, s
 
 def describe_settings() -> list[str]:
     """Return the settings, with the meanings in their classes' docstrings and their defaults."""
-    # The default of `LOG_FORMAT` depends on whether standard error is a terminal.
-    with patch.dict(os.environ, clear=True), redirect_stderr(io.StringIO()):
-        defaults = read_settings()
     variables = {name: name.upper() for name in _read_attributes(Settings) if name != "team"}
-    rows = _setting_rows(defaults, variables) + _setting_rows(ConsoleSettings(), _CONSOLE_VARIABLES)
+    defaults = _read_defaults(variables)
+    console_defaults = {
+        name: _as_variable(getattr(ConsoleSettings(), name)) for name in _CONSOLE_VARIABLES
+    }
+    rows = _setting_rows(Settings, variables, defaults)
+    rows += _setting_rows(ConsoleSettings, _CONSOLE_VARIABLES, console_defaults)
     return [_table(["Setting", "Default", "Meaning"], rows)]
 
 
-def _setting_rows(defaults: object, variables: dict[str, str]) -> list[list[str]]:
-    meanings = _read_attributes(type(defaults))
+def _read_defaults(names: Iterable[str]) -> dict[str, str]:
+    """Return the default of each setting. One that follows another names it, as in `<NAME>`."""
+    examples = {"COMPONENT_NAME": "example-name", "DATABASE_URL": "sqlite:///example.db"}
+    plain, derived = _read_settings_with({}), _read_settings_with(examples)
+    defaults = {}
+    for name in names:
+        text = _as_variable(getattr(plain if name.upper() in examples else derived, name))
+        for variable, example in examples.items():
+            text = text.replace(example, f"<{variable}>")
+        defaults[name] = text
+    return defaults
+
+
+def _read_settings_with(variables: dict[str, str]) -> Settings:
+    # The default of `LOG_FORMAT` depends on whether standard error is a terminal.
+    with patch.dict(os.environ, variables, clear=True), redirect_stderr(io.StringIO()):
+        return read_settings()
+
+
+def _setting_rows(
+    documented: type, variables: dict[str, str], defaults: dict[str, str]
+) -> list[list[str]]:
+    meanings = _read_attributes(documented)
     return [
-        [f"`{variable}`", _format_default(getattr(defaults, name)), meanings[name]]
+        [f"`{variable}`", f"`{defaults[name]}`" if defaults[name] else "unset", meanings[name]]
         for name, variable in variables.items()
     ]
 
@@ -120,11 +146,6 @@ def _read_attributes(documented: type) -> dict[str, str]:
     section = (getdoc(documented) or "").partition("\nAttributes:\n")[2]
     unwrapped = re.sub(r"\n {8}", " ", section)
     return dict(re.findall(r"^ {4}(\w+): (.+)$", unwrapped, re.MULTILINE))
-
-
-def _format_default(value: object) -> str:
-    text = _as_variable(value)
-    return f"`{text}`" if text else "unset"
 
 
 def _as_variable(value: object) -> str:
@@ -188,12 +209,8 @@ def _comment_above(node: ast.stmt | ast.expr, lines: list[str]) -> str:
 
 
 def _table(header: list[str], rows: list[list[str]]) -> str:
-    head, *body = (f"| {' | '.join(_escape(row))} |" for row in (header, *rows))
+    head, *body = (f"| {' | '.join(row)} |" for row in (header, *rows))
     return "\n".join([head, "|---" * len(header) + "|", *body])
-
-
-def _escape(cells: list[str]) -> list[str]:
-    return [cell.replace("|", "\\|") for cell in cells]
 
 
 PAGES: dict[str, Callable[[], list[str]]] = {
@@ -205,9 +222,11 @@ PAGES: dict[str, Callable[[], list[str]]] = {
 
 def render(name: str) -> str:
     """Return a page with its generated part up to date."""
-    page = (REFERENCE / name).read_text(encoding="utf-8")
+    page = _PAGE_PATTERN.fullmatch((REFERENCE / name).read_text(encoding="utf-8"))
+    if page is None:
+        raise ValueError(f"docs/reference/{name} lacks the comments around its generated part.")
     generated = "\n\n".join(PAGES[name]())
-    return _GENERATED_PATTERN.sub(lambda old: f"{old[1]}\n{generated}\n\n{old[2]}", page)
+    return f"{page[1]}\n{generated}\n\n{page[2]}"
 
 
 def main() -> None:

@@ -46,8 +46,7 @@ class Settings(BrokerSettings):
 
     Attributes:
         database_url: The database. Use PostgreSQL in production. The URL may name several hosts.
-        read_database_url: The database for queries, which may be a replica. It follows
-            `DATABASE_URL` unless it is set.
+        read_database_url: The database for queries, which may be a replica.
         database_schema: The PostgreSQL schema for the component's tables, in a shared database.
         amqp_url: The broker. For a cluster, separate the URLs of the nodes by commas.
         management_url: RabbitMQ's management API, for the doctor and the console. If it is unset,

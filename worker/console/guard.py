@@ -118,7 +118,11 @@ def _add_security_headers_fix_redirect(request: ConsoleRequest, headers: Mutable
 def _check_request_host_origin_and_size(request: ConsoleRequest) -> None:
     """Reject a request with a wrong host, a foreign origin, or an oversized URL or cookie."""
     if not _is_allowed_host(request):
-        raise RequestError(400, "Unknown host name. Set CONSOLE_URL to the console's address.")
+        raise RequestError(
+            400,
+            "Unknown host name. Set CONSOLE_URL to the console's address. Also set tokens, unless a"
+            " proxy authenticates every user.",
+        )
     if _is_cross_site_request(request):
         raise RequestError(403, "Requests from another site are not allowed.")
     is_oversized = (

@@ -4,11 +4,13 @@ A step either does all of its work or raises `MigrationStopped`, which rolls the
 Migration files import this package, so its names and their behaviour do not change.
 
 Example:
+    ```python
     from persistence import steps
 
     def upgrade() -> None:
         steps.fill_column("orders", "colour", sa.Text(), lambda: "black")
         steps.set_nullable("orders", "colour", False)
+    ```
 """
 
 from persistence.schema.column_types import TextOf

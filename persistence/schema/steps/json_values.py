@@ -33,11 +33,13 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
         MigrationStopped: `change` has raised, or has returned None or something that is not JSON.
 
     Example:
+        ```python
         def rename_zip(address):
             address["postcode"] = address.pop("zip")
             return address
 
         steps.rewrite_json("customers", "address", rename_zip)
+        ```
     """
     present = metadata.tables[table].c.get(column) if table in metadata.tables else None
 
@@ -68,7 +70,9 @@ def rename_part(table: str, column: str, old: str, new: str) -> None:
             it has another value at the new path, or None instead of the object to move it into.
 
     Example:
+        ```python
         steps.rename_part("orders", "lines", "*.amount", "*.quantity")
+        ```
     """
     if not can_rename_part(old, new):
         raise MigrationStopped(

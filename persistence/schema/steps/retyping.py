@@ -46,9 +46,11 @@ def convert_column(
         MigrationStopped: There is no function, it has raised, or a result cannot be stored exactly.
 
     Example:
+        ```python
         steps.convert_column(
             "orders", "due", old=steps.TextOf("str"), new=sa.Date(), convert=date.fromisoformat
         )
+        ```
     """
     if convert is None:
         raise MigrationStopped(

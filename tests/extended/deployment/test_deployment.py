@@ -67,7 +67,8 @@ def patience() -> int:
 def known_settings() -> set[str]:
     """Return the settings of docs/reference/settings.md, which another test keeps complete."""
     page = (ROOT / "docs" / "reference" / "settings.md").read_text()
-    return set(re.findall(r"`([A-Z_]+)`", page))
+    rows = re.findall(r"^\| `([A-Z_]+)` \|", page, re.MULTILINE)
+    return {*rows, *re.findall(r"`(\w+_URL_FILE|AGGREGATES)`", page)}
 
 
 def test_kubernetes_takes_every_resource_that_is_its_own() -> None:

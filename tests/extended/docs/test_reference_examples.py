@@ -1,9 +1,10 @@
 """The examples of the reference run as printed.
 
-Each Python listing adds to the module on the page about aggregates. A test appends the listings to
-that module, with the classes that they only name, and checks what their page says of them.
+The Python listings build on the module of the page about aggregates. `combine` puts them together
+as that page tells the reader to, and a test then checks what the listing's page says of it.
 """
 
+import ast
 import json
 import re
 import shlex
@@ -17,7 +18,7 @@ import pytest
 
 from tests.support import pages
 from tests.support.foreign import SentCommand, cancel
-from tests.support.new_project import NewProject
+from tests.support.new_project import NO_SERVER, NewProject
 from tests.support.project import ROOT
 from tests.support.waiting import wait_for
 from tools.prometheus import programs
@@ -28,38 +29,40 @@ pytestmark = pytest.mark.slow
 
 
 def listing(page, name):
-    """Return a listing. If it shows the changed methods of the handler, it inherits the others."""
-    text = pages.example(f"reference/{page}.md", name)
-    if page != "aggregates":
-        text = text.replace("OrderHandler(CommandHandler[Order])", "OrderHandler(OrderHandler)")
-    return f"\n{text}\n"
+    return pages.example(f"reference/{page}.md", name)
 
 
-# A module can have only one entry for the order, which must come after the handler's changes.
-ORDER, ENTRY = re.split(r"(?=\nAGGREGATES = )", listing("aggregates", "order"))
-EXPIRED_EVENT = """
-    @dataclass(frozen=True)
-    class Expired:
-        pass
+def name_of(node):
+    return node.targets[0].id if isinstance(node, ast.Assign) else getattr(node, "name", node)
 
-    def pay(self)"""
-SETTINGS = """
-from datetime import timedelta
-from worker import RetryLater, TeamSettings, on_give_up
 
-@dataclass(frozen=True, kw_only=True)
-class ShopSettings(TeamSettings):
-    payments_url: str = "http://127.0.0.1:1"
+def combine(*listings):
+    """Return one module, in which a repeated class keeps its members, and the lists come last."""
+    statements = {}
+    for node in (node for text in listings for node in ast.parse(text).body):
+        earlier = statements.pop(name_of(node), None)
+        if isinstance(earlier, ast.ClassDef):
+            node.body = list({name_of(each): each for each in earlier.body + node.body}.values())
+        statements[name_of(node)] = node
+    ordered = sorted(statements.values(), key=lambda node: name_of(node) in LISTS)
+    return "\n".join(map(ast.unparse, ordered)) + "\n"
 
-def read_team_settings(env):
-    return ShopSettings()
-"""
+
+LISTS = ("AGGREGATES", "TASK_HANDLERS", "SCHEDULES", "SUBSCRIPTIONS", "REACTIONS")
+# Here, the entry stands in the module from which it imports.
+ENTRY = listing("aggregates", "entry").replace("from shop.domain.order import OrderHandler", "")
+ORDER = (listing("aggregates", "order"), ENTRY)
+TASK = (*ORDER, listing("tasks", "task"))
+
+# The classes that the pages leave to the reader.
 REVIEW = """
+from worker import RetryLater, on_give_up
+
 @dataclass(frozen=True, kw_only=True)
 class Review(Command):
     order_id: int
 
-class OrderHandler(OrderHandler):
+class OrderHandler(CommandHandler[Order]):
     @handles(Review)
     def review(self, command):
         return self.unchanged()
@@ -76,9 +79,12 @@ class Books(TaskHandler):
     def reconcile(self, task):
         pass
 
-TASK_HANDLERS = (*TASK_HANDLERS, Books)
+TASK_HANDLERS = (Payments, Books)
 """
 PARCEL = """
+from dataclasses import dataclass
+from domain import AggregateRoot, Command, CommandHandler, handles
+
 @dataclass(frozen=True, kw_only=True)
 class Pack(Command):
     parcel_id: int
@@ -98,27 +104,27 @@ class ParcelHandler(CommandHandler[Parcel]):
     def pack(self, command):
         return self.saved(Parcel(ParcelDTO(command.parcel_id)), Parcel.Packed())
 """
-RENAME = """
-@dataclass(frozen=True, kw_only=True)
-class Rename(Command):
-    order_id: int
-    owner: str
+WITH_PARCEL = """
+from shop.domain.parcel import Pack, ParcelHandler
 
-class OrderHandler(OrderHandler):
-    @handles(Rename)
-    def rename(self, command):
-        assert command.owner == "Ann"
-        return self.unchanged()
+AGGREGATES = (
+    Aggregate(name="order", handler=OrderHandler),
+    Aggregate(name="parcel", handler=ParcelHandler),
+)
 """
-TASK = ORDER + SETTINGS + listing("tasks", "task")
-SCHEDULE = TASK + ENTRY + RECONCILE + listing("schedules", "schedule")
-GIVING_UP = indent(listing("tasks", "giving up"), " " * 4)
-RETRY_LATER = indent(listing("tasks", "retry later"), " " * 8)
+WITH_SCHEMA_AND_TABLE = """
+AGGREGATES = (Aggregate(name="order", handler=OrderHandler, schemas=(PaySchema,), mapping=MAPPING),)
+"""
+CHECK_OF_RESPONSE = "        response.raise_for_status()\n"
+DEFERRING_TASK = listing("tasks", "task").replace(
+    CHECK_OF_RESPONSE, indent(listing("tasks", "retry later"), " " * 8) + CHECK_OF_RESPONSE
+)
+GIVING_UP = "class Payments(TaskHandler):\n" + indent(listing("tasks", "giving up"), " " * 4)
 
-# For each topic, its module and the body of a test with `world` and `wire`.
+# For each topic, its listings and the body of a test.
 TOPICS = {
     "aggregates": (
-        ORDER + ENTRY + listing("aggregates", "value-object"),
+        (*ORDER, listing("aggregates", "value-object")),
         """
         world.handle(Place(order_id=7))
         world.handle(Pay(order_id=7))
@@ -133,22 +139,16 @@ TOPICS = {
         """,
     ),
     "fields": (
-        ORDER
-        + RENAME
-        + listing("fields", "schema")
-        + listing("fields", "table")
-        + "AGGREGATES = (Aggregate("
-        + 'name="order", handler=OrderHandler, schemas=(RenameSchema,), mapping=MAPPING),)',
+        (*ORDER, listing("fields", "schema"), listing("fields", "table"), WITH_SCHEMA_AND_TABLE),
         """
-        (accepted,) = wire.send("order.Rename", order_id=7, ownerName="Ann")
-        assert accepted.type == "CommandAccepted"
+        wire.send("order.Place", order_id=7)
+        (paid,) = wire.send("order.Pay", orderNumber=7)
+        assert paid.type == "order.Paid"
         assert set(orders.c.keys()) == {"id", "is_paid", "version"}
         """,
     ),
     "follow-ups": (
-        ORDER.replace("\n    def pay(self)", EXPIRED_EVENT, 1)
-        + listing("follow-ups", "deadline")
-        + ENTRY,
+        (*ORDER, listing("follow-ups", "deadline")),
         """
         for command in (Place(order_id=7), Place(order_id=8), Pay(order_id=7)):
             world.handle(command)
@@ -158,11 +158,7 @@ TOPICS = {
         """,
     ),
     "reactions": (
-        ORDER
-        + ENTRY
-        + "from shop.domain.parcel import Pack, ParcelHandler\n"
-        + 'AGGREGATES += (Aggregate(name="parcel", handler=ParcelHandler),)\n'
-        + listing("reactions", "reaction"),
+        (*ORDER, WITH_PARCEL, listing("reactions", "reaction")),
         """
         world.handle(Place(order_id=7))
         world.handle(Pay(order_id=7))
@@ -171,7 +167,7 @@ TOPICS = {
         """,
     ),
     "listeners": (
-        ORDER + listing("listeners", "listener"),
+        (*ORDER, listing("listeners", "listener")),
         """
         world.handle(Place(order_id=7))
         world.handle(Pay(order_id=7))
@@ -179,25 +175,26 @@ TOPICS = {
         """,
     ),
     "tasks": (
-        TASK
-        + REVIEW
-        + listing("tasks", "retries")
-        + listing("tasks", "rate limit")
-        + f"class AllPayments(PatientPayments, PolitePayments):\n{GIVING_UP}"
-        + "    @handles(Charge)\n    def charge(self, task):\n"
-        + f"        response = RESPONSES[0]\n{RETRY_LATER}        return super().charge(task)\n"
-        + "RESPONSES = []\nTASK_HANDLERS = (AllPayments,)\n"
-        + ENTRY,
+        (
+            *ORDER,
+            DEFERRING_TASK,
+            REVIEW,
+            listing("tasks", "retries"),
+            listing("tasks", "rate limit"),
+            GIVING_UP,
+        ),
         """
-        monkeypatch.setattr(httpx, "post", lambda *_, **__: RESPONSES[0])
-        request = httpx.Request("POST", "http://provider")
-        RESPONSES[:] = [httpx.Response(429, headers={"Retry-After": "60"})]
+        (payments,) = TASK_HANDLERS
+        assert (payments.retry_for, payments.rate_limit.limit) == (timedelta(days=3), 100)
+
+        monkeypatch.setattr(httpx, "post", lambda *_, **__: response)
+        response = httpx.Response(429, headers={"Retry-After": "60"})
         world.handle(Place(order_id=7))
         world.run_task(*world.tasks)
         assert not world.tasks
 
         world.advance(timedelta(seconds=60))
-        RESPONSES[:] = [httpx.Response(200, request=request)]
+        response = httpx.Response(200, request=httpx.Request("POST", "/"))
         world.run_task(*world.tasks)
         world.advance()
         assert world.view(7).is_paid
@@ -208,25 +205,26 @@ TOPICS = {
         """,
     ),
     "schedules": (
-        SCHEDULE,
+        (*TASK, RECONCILE, listing("schedules", "schedule")),
         """
         world.run_schedule("nightly")
         assert [type(task) for task in world.tasks] == [Reconcile]
         """,
     ),
     "subscriptions": (
-        ORDER
-        + ENTRY
-        + listing("subscriptions", "subscription")
-        + "FIRST = SUBSCRIPTIONS\n"
-        + listing("subscriptions", "envelope")
-        + "SUBSCRIPTIONS += FIRST\n",
+        (*ORDER, listing("subscriptions", "subscription")),
         """
         world.handle(Place(order_id=7))
-        world.handle(Place(order_id=8))
         world.deliver("payment.Received", {"order_id": "7", "bank": "any"})
-        world.deliver("settled", {}, envelope=Envelope(routing_key="settled.8"))
-        assert [world.view(7).is_paid, world.view(8).is_paid] == [True, True]
+        assert world.view(7).is_paid
+        """,
+    ),
+    "envelope": (
+        (*ORDER, listing("subscriptions", "envelope")),
+        """
+        world.handle(Place(order_id=7))
+        world.deliver("settled", {}, envelope=Envelope(routing_key="settled.7"))
+        assert world.view(7).is_paid
         """,
     ),
 }
@@ -238,13 +236,13 @@ from shop.domain.order import *
 NAME = "shop"
 MIGRATIONS = Path(__file__).parent / "persistence" / "migrations"
 """
-PARCEL_IMPORTS = ORDER[: ORDER.index("@dataclass")]
 
 
-def project_with(module, folder, **variables):
+def project_with(listings, folder, **variables):
     project = NewProject(folder, **variables)
+    module = combine(*listings).replace("https://payments.example", f"http://{NO_SERVER}")
     project.write("shop/domain/order.py", module)
-    project.write("shop/domain/parcel.py", PARCEL_IMPORTS + PARCEL)
+    project.write("shop/domain/parcel.py", PARCEL)
     project.write("shop/component.py", COMPONENT)
     project.run("shop new migration orders")
     return project
@@ -252,8 +250,8 @@ def project_with(module, folder, **variables):
 
 @pytest.mark.parametrize("topic", TOPICS)
 def test_the_listings_of_a_topic_do_what_its_page_says(topic, tmp_path):
-    module, body = TOPICS[topic]
-    project = project_with(module, tmp_path)
+    listings, body = TOPICS[topic]
+    project = project_with(listings, tmp_path)
     fixture = "wire" if "wire." in body else "world"
     test = f"from shop.domain.order import *\ndef test_topic({fixture}, monkeypatch):{body}"
     project.write("tests/test_topic.py", test)
@@ -285,7 +283,7 @@ class Service:
         urls = {"AMQP_URL": system.amqp_url, "DATABASE_URL": system.database_url}
         # No provider answers, so each charge fails, and is then retried after an hour.
         settings = {**urls, "COMPONENT_NAME": system.name, "RETRY_DELAYS": "3600"}
-        self.project = project_with(SCHEDULE, folder, **settings)
+        self.project = project_with(TOPICS["schedules"][0], folder, **settings)
         self.project.call("shop migrate")
         del system._environment["AGGREGATES"]
         for role in ("consume", "relay", "tasks"):

@@ -87,7 +87,7 @@ pause = lazy_cli_command(
 resume = lazy_cli_command(
     "resume",
     "pausing:resume",
-    help="End the pause of one type of task.",
+    help="End the pause of one type of task, within two seconds.",
     params=[_TASK_TYPE_ARGUMENT, AUDIT_ACTOR_OPTION],
 )
 

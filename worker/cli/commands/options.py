@@ -18,7 +18,7 @@ LIMIT_OPTION = Option(
 AGGREGATE_TYPE_OPTION = Option(
     ["--aggregate-type"],
     metavar="TYPE",
-    help="The type of the aggregate, if several types can have its id.",
+    help="The type of the aggregate. Without it, all types that can have the id are meant.",
 )
 BEFORE_ID_OPTION = Option(
     ["--before"], type=int, metavar="ID", help="List only entries older than the entry with ID."
