@@ -98,7 +98,10 @@ class ConsumerMetrics:
         return monotonic() - oldest.arrived if age is None else age
 
     def _message_age_seconds(self, published: int | None) -> float | None:
-        """Return the seconds since a message was published; None for an implausible timestamp."""
+        """Return the seconds since a message was published; None for an implausible timestamp.
+
+        If a sender's clock is behind, its commands look older than they are.
+        """
         age = self._database.now().timestamp() - (published or 0)
         return (
             max(0.0, age)
