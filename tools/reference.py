@@ -82,11 +82,13 @@ def _option_table(shown: list[click.Option]) -> str:
     for option in shown:
         spelling, text = option.get_help_record(context) or ("", "")
         default = re.search(r"\[default: ([^;\]]+)", text)
-        meaning = f"{option.help} Default: `{default[1]}`." if default else f"{option.help}"
+        meaning = option.help or ""
+        if default:
+            meaning += f" Default: `{default[1]}`."
         if option.required:
             meaning += " Required."
         # Not every renderer takes a pipe inside code in a table.
-        rows.append([f"`{spelling.removesuffix(' RANGE').replace('|', ', ')}`", meaning])
+        rows.append([f"`{spelling.removesuffix(' RANGE').replace('|', ' or ')}`", meaning])
     return _table(["Option", "Meaning"], rows)
 
 
@@ -155,7 +157,7 @@ def _as_variable(value: object) -> str:
         case bool():
             return str(value).lower()
         case float():
-            return f"{value:g}"
+            return str(value).removesuffix(".0")
         case tuple() | frozenset() | dict():
             return ",".join(map(_as_variable, value))
     return str(value)
@@ -209,7 +211,8 @@ def _comment_above(node: ast.stmt | ast.expr, lines: list[str]) -> str:
 
 
 def _table(header: list[str], rows: list[list[str]]) -> str:
-    head, *body = (f"| {' | '.join(row)} |" for row in (header, *rows))
+    escaped = [[cell.replace("|", "\\|") for cell in row] for row in rows]
+    head, *body = (f"| {' | '.join(row)} |" for row in (header, *escaped))
     return "\n".join([head, "|---" * len(header) + "|", *body])
 
 
@@ -230,7 +233,7 @@ def render(name: str) -> str:
 
 
 def main() -> None:
-    """Write the outdated pages. With `--check`, name them and exit with 1 instead."""
+    """Write the outdated pages. With `--check`, exit with 1 at the first one instead."""
     for name in PAGES:
         path, page = REFERENCE / name, render(name)
         if page == path.read_text(encoding="utf-8"):

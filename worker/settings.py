@@ -56,7 +56,8 @@ class Settings(BrokerSettings):
         command_queue: The queue from which commands are consumed.
         event_exchange: The exchange to which events are published.
         declare: Whether the component declares its queues, its exchange and its bindings.
-        declare_event_exchange: False if another system owns the event exchange.
+        declare_event_exchange: False if another system owns the event exchange. Everything else
+            is still declared.
         command_exchange: The direct exchange that routes commands to shards.
         shard_keys: The routing keys whose aggregates this shard owns, such as `0,1,2,3`.
         single_active_consumer: If it is unset, one consumer is active at a time, which keeps the

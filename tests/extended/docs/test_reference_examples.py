@@ -40,6 +40,8 @@ def combine(*listings):
     """Return one module, in which a repeated class keeps its members, and the lists come last."""
     statements = {}
     for node in (node for text in listings for node in ast.parse(text).body):
+        if getattr(node, "module", None) == "shop.domain.order":
+            continue  # This module has those names itself.
         earlier = statements.pop(name_of(node), None)
         if isinstance(earlier, ast.ClassDef):
             node.body = list({name_of(each): each for each in earlier.body + node.body}.values())
@@ -49,9 +51,7 @@ def combine(*listings):
 
 
 LISTS = ("AGGREGATES", "TASK_HANDLERS", "SCHEDULES", "SUBSCRIPTIONS", "REACTIONS")
-# Here, the entry stands in the module from which it imports.
-ENTRY = listing("aggregates", "entry").replace("from shop.domain.order import OrderHandler", "")
-ORDER = (listing("aggregates", "order"), ENTRY)
+ORDER = (listing("aggregates", "order"), listing("aggregates", "entry"))
 TASK = (*ORDER, listing("tasks", "task"))
 
 # The classes that the pages leave to the reader.
