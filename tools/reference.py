@@ -115,9 +115,10 @@ def describe_settings() -> list[str]:
 
 
 def _read_defaults(names: Iterable[str]) -> dict[str, str]:
-    """Return the default of each setting. One that follows another names it, as in `<NAME>`."""
+    """Return the default of each setting. One that follows another names it, in angle brackets."""
     examples = {"COMPONENT_NAME": "example-name", "DATABASE_URL": "sqlite:///example.db"}
-    plain, derived = _read_settings_with({}), _read_settings_with(examples)
+    plain = _read_settings_with({})
+    derived = _read_settings_with(examples)
     defaults = {}
     for name in names:
         text = _as_variable(getattr(plain if name.upper() in examples else derived, name))
@@ -235,7 +236,8 @@ def render(name: str) -> str:
 def main() -> None:
     """Write the outdated pages. With `--check`, exit with 1 at the first one instead."""
     for name in PAGES:
-        path, page = REFERENCE / name, render(name)
+        path = REFERENCE / name
+        page = render(name)
         if page == path.read_text(encoding="utf-8"):
             continue
         if "--check" in sys.argv:
