@@ -375,7 +375,7 @@ dead_letter_groups = _table_with_component_primary_key(
     "dead_letter_groups",
     #: The hash of the cause.
     sa.Column("fingerprint", sa.Text, primary_key=True),
-    #: The operator's note, and who takes care of the cause.
+    #: The operator's note, and the person who is responsible for the cause.
     sa.Column("note", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     sa.Column("owner", sa.Text, info=PERSONAL_DATA_COLUMN_MARKER),
     #: Whether the cause is on hold, until when, and how many dead letters it had then.
@@ -456,7 +456,7 @@ operations = _table_with_serial_id(
     ),
 )
 
-#: The commands that a replay has sent, and whose ending it has not seen yet.
+#: The commands that a replay has sent, and is still waiting for.
 operation_commands = sa.Table(
     "operation_commands",
     metadata,
@@ -521,7 +521,7 @@ processes = sa.Table(
     sa.Column("waiting", sa.Float, nullable=False),
     #: The recent periods in which it was in a particular state, such as an outage.
     sa.Column("spans", OrjsonColumnType, nullable=False),
-    #: The command in whose handler it is stuck, if any.
+    #: The command that the process is stuck on, if any.
     sa.Column("command", sa.Uuid),
     #: Whether it has shut down in an orderly way.
     sa.Column("has_stopped", sa.Boolean, nullable=False),
