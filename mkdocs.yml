@@ -57,33 +57,30 @@ nav:
       - Run the project on your servers: tutorial/run-the-project.md
   - How-to guides:
       - Model:
-          - Validate a command: how-to/validate-a-command.md
           - Set a deadline: how-to/deadline.md
           - Change a second aggregate: how-to/second-aggregate.md
           - Change two aggregates in one command: how-to/two-aggregates.md
           - Find an aggregate by another key: how-to/index-aggregate.md
           - Let the service pick the number: how-to/numbering.md
+          - Wait for many tasks: how-to/many-tasks.md
+      - Read:
+          - Write a report: how-to/report.md
           - Store a list in its own table: how-to/child-rows.md
           - Keep a projection: how-to/projection.md
-          - Remove an aggregate: how-to/remove-an-aggregate.md
       - Connect:
           - Call an HTTP API: how-to/http-call.md
           - Send a mail: how-to/mail.md
           - Run a nightly job: how-to/nightly-job.md
           - React to a foreign event: how-to/foreign-event.md
-          - Try a subscription: how-to/try-a-subscription.md
+          - Write a component that only subscribes: how-to/only-subscribe.md
           - Ask another component: how-to/ask-another-component.md
           - Write a web API: how-to/web-api.md
           - Use it with Django: how-to/django.md
           - Send commands from another system: how-to/send-from-other-libraries.md
-          - Test a subscriber: how-to/test-a-client.md
           - Adopt it in an existing service: how-to/adopt.md
-          - Replace the delayed-message plugin: how-to/replace-delayed-messages.md
       - Develop:
-          - Add an example to your project: how-to/combine-examples.md
           - Add a setting: how-to/own-settings.md
-          - Add a metric: how-to/own-metrics.md
-          - Log, and report errors: how-to/log-and-report-errors.md
+          - Add logs, metrics and error reports: how-to/log-and-report-errors.md
           - Test every order of events: how-to/every-order.md
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
@@ -98,7 +95,6 @@ nav:
           - Respond to an alert: how-to/runbooks.md
           - Repair dead letters: how-to/dead-letters.md
           - Replace a queue: how-to/replace-a-queue.md
-          - Older installations: how-to/older-installations.md
   - Reference:
       - Code:
           - Glossary: reference/glossary.md
@@ -137,6 +133,7 @@ nav:
           - History and missed events: reference/history.md
           - Retention: reference/retention.md
           - Supported systems: reference/server-versions.md
+          - Stability: reference/stability.md
       - Monitoring:
           - Console: reference/console.md
           - Access to the console: reference/console-access.md
@@ -156,5 +153,7 @@ nav:
       - Reliability: explanation/reliability.md
       - Architecture: explanation/architecture.md
       - Benchmarks: explanation/benchmarks.md
+  - Apart from the manual:
+      - Older installations: how-to/older-installations.md
       - Decisions: decisions/README.md
 not_in_nav: decisions/0*.md # that page lists them

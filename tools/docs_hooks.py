@@ -20,7 +20,7 @@ log = getLogger("mkdocs.hooks")  # Its warnings fail a strict build.
 def on_page_markdown(markdown: str, *, page: Page, **_: Any) -> str:
     """Give listings their file names as titles, and take away links that lead nowhere."""
     name = page.file.src_uri
-    if name.startswith("decisions/"):
+    if name.startswith(("decisions/", "how-to/older-installations")):
         page.meta["search"] = {"boost": 0.2}  # Search results list the manual first.
     text = LINK.sub(partial(_inside, name), FENCE.sub(_titled, markdown))
     return text + _decisions() if name == "decisions/README.md" else text

@@ -56,7 +56,8 @@ class Program(NamedTuple):
 
 def programs() -> dict[str, Program]:
     """Return the programs by their libraries."""
-    all_of_them = [Program(path.name, path.read_text()) for path in sorted(PROGRAMS.iterdir())]
+    paths = sorted(PROGRAMS.glob("create_*"))
+    all_of_them = [Program(path.name, path.read_text()) for path in paths]
     return {program.library: program for program in all_of_them}
 
 

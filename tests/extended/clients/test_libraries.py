@@ -12,7 +12,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 from tools.libraries import CORE, programs
 
-DELAY_PAGE = pages.page_path("how-to/replace-delayed-messages.md").read_text()
+DELAY_PAGE = pages.page_path("how-to/send-from-other-libraries.md").read_text()
 (HEADER_TABLE,) = re.findall(r"<!-- table: headers -->\n+((?:\|.*\n)+)", DELAY_PAGE)
 HEADERS = re.findall(r"^\| (\w+) \| `(headers.*)` \|$", HEADER_TABLE, re.MULTILINE)
 

@@ -5,7 +5,6 @@ of those tests are `long`. A faster test runs the programs of all pages together
 """
 
 import ast
-import json
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -29,18 +28,21 @@ JOINED_PAGES = (
     "index-aggregate",
     "log-and-report-errors",
     "mail",
+    "many-tasks",
     "nightly-job",
     "numbering",
-    "own-metrics",
+    "only-subscribe",
     "own-settings",
     "projection",
-    "remove-an-aggregate",
+    "report",
     "second-aggregate",
     "two-aggregates",
-    "validate-a-command",
 )
 # tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
-PAGES = (*JOINED_PAGES, "combine-examples", "web-api")
+PAGES = (*JOINED_PAGES, "web-api")
+EXAMPLES_WITH_OWN_TESTS = ("smallest", "publisher", "publish")
+# These test the programs of two pages against real servers, which would be too long to print.
+SERVER_TESTS = sorted(Path(__file__).parent.glob("against_*.py"))
 PUBLIC_MODULES = {*PACKAGES, "worker.testing"}
 COMPONENT = """
 from dataclasses import make_dataclass
@@ -79,6 +81,12 @@ PYPROJECT = """
 addopts = "-p worker.testing -p no:cacheprovider"
 component = "shop.component"
 """
+TEST_OF_THE_SMALLEST_SCHEDULE = """
+def test_smallest(world, capsys):
+    world.run_schedule("clean-up")
+    world.run_task(*world.tasks)
+    assert "Cleaning up" in capsys.readouterr().out
+"""
 
 
 def listings_by_path(page: str) -> dict[str, str]:
@@ -114,6 +122,8 @@ def project(tmp_path: Path) -> Path:
         for path, text in listings.items():
             if "/migrations/" not in path:  # It follows a migration of the page's own project.
                 write_new_file(tmp_path / path, text)
+    for test_file in SERVER_TESTS:
+        write_new_file(tmp_path / "tests" / f"test_{test_file.name}", test_file.read_text())
     write_new_file(tmp_path / "shop/component.py", COMPONENT.format(modules=modules))
     write_new_file(tmp_path / "pyproject.toml", PYPROJECT)
     for package in ("shop", "shop/domain", "shop/persistence"):
@@ -128,37 +138,12 @@ def test_a_page_works_in_a_new_project(page: str, tmp_path: Path) -> None:
     assert " passed" in follow_page(page, NewProject(tmp_path))
 
 
-def test_two_pages_can_be_combined(tmp_path: Path) -> None:
+def test_the_smallest_schedule_runs_its_task(tmp_path: Path) -> None:
     project = NewProject(tmp_path)
-    for path, text in (listings_by_path("http-call") | listings_by_path("mail")).items():
-        project.write(path, text)
-    output = follow_page("combine-examples", project)
-    assert "tests/test_booking.py ." in output
-    assert "tests/test_customer.py ." in output
-
-
-def test_the_index_can_change_the_parcel_in_the_same_command(tmp_path: Path) -> None:
-    page = "how-to/index-aggregate.md"
-    files = pages.files(page)
-    entry = pages.example(page, "direct-entry")
-    files["shop/domain/parcel.py"] += pages.example(page, "direct-handler")
-    files["shop/component.py"] = (
-        files["shop/component.py"]
-        .replace(", TrackingHandler", ", DirectTrackingHandler")
-        .replace(
-            'TRACKING = Aggregate(name="tracking", handler=TrackingHandler, publish=False)', entry
-        )
-    )
-    files["tests/test_parcel.py"] = """
-def test_direct(wire):
-    wire.send("parcel.Dispatch", parcel_id=7, tracking_code="A")
-    (event,) = wire.send("tracking.ReportDelivery", tracking_code="A")
-    assert (event.type, event.body["parcel_id"]) == ("parcel.Delivered", 7)
-"""
-    project = NewProject(tmp_path)
-    for path, text in files.items():
-        project.write(path, text)
-    assert "1 passed" in project.run(*pages.commands(page))
+    with (project.folder / "shop/component.py").open("a") as component:
+        component.write(pages.example("how-to/nightly-job.md", "smallest"))
+    project.write("tests/test_smallest.py", TEST_OF_THE_SMALLEST_SCHEDULE)
+    assert "1 passed" in project.run("pytest -k sqlite")
 
 
 def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:
@@ -177,17 +162,11 @@ def test_the_migration_of_the_projection_adds_a_row_for_each_card() -> None:
     engine.dispose()
 
 
-def test_the_foreign_message_is_the_one_that_the_page_tests() -> None:
-    shown = pages.example("how-to/foreign-event.md", "foreign-message")
-    tested = listings_by_path("foreign-event")["tests/test_seat.py"].split('"""')[1]
-    assert json.loads(shown) == json.loads(tested)
-
-
 @pytest.mark.parametrize("page", PAGES)
 def test_every_listing_is_marked(page: str) -> None:
     blocks = pages.blocks(f"how-to/{page}.md")
-    markers = {block.marker for block in blocks if block.language == "python"}
-    assert markers == ({"file", "example"} if page == "index-aggregate" else {"file"})
+    blocks = [block for block in blocks if block.argument not in EXAMPLES_WITH_OWN_TESTS]
+    assert {block.marker for block in blocks if block.language == "python"} == {"file"}
     assert {block.marker for block in blocks if block.language == "sh"} == {"run"}
 
 
@@ -220,7 +199,7 @@ def test_the_tests_of_each_page_pass_in_memory_and_on_both_databases(
         backend = case.attrib["name"].partition("[")[2].removesuffix("]")
         if backend:
             backends_by_module.setdefault(case.attrib["classname"], set()).add(backend)
-    assert len(backends_by_module) == len(JOINED_PAGES)
+    assert len(backends_by_module) == len(JOINED_PAGES) + len(SERVER_TESTS)
     for module, backends in backends_by_module.items():
         assert backends == {"memory", "sqlite", "postgresql"}, module
 

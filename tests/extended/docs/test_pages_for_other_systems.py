@@ -18,9 +18,7 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 
 SENDING_PAGE = "how-to/send-from-other-libraries.md"
-FAULTS_PAGE = "how-to/test-a-client.md"
 FOREIGN_EVENT_PAGE = "how-to/foreign-event.md"
-TRYING_PAGE = "how-to/try-a-subscription.md"
 
 
 class Terminals:
@@ -121,7 +119,8 @@ def test_the_faulty_exchange_repeats_and_reorders_events_as_the_page_says(
     terminals: Terminals,
 ) -> None:
     copy(ROOT / "examples" / "faults.py", terminals.project)
-    start_faults, watch, send = pages.commands(FAULTS_PAGE)
+    names = "faults", "watch", "eight versions"
+    start_faults, watch, send = (pages.example(SENDING_PAGE, name) for name in names)
 
     faults_output = terminals.start(start_faults)
     wait_for(lambda: "Bind your queue" in faults_output(), "the faulty exchange")
@@ -143,7 +142,8 @@ def test_a_program_stands_in_for_the_publisher_of_a_subscription(
     tmp_path: Path, make_system: Callable[..., System], postgresql_database: str
 ) -> None:
     project = create_project(tmp_path)
-    for name, text in (pages.files(FOREIGN_EVENT_PAGE) | pages.files(TRYING_PAGE)).items():
+    (project / "publish_event.py").write_text(pages.example(FOREIGN_EVENT_PAGE, "publisher"))
+    for name, text in pages.files(FOREIGN_EVENT_PAGE).items():
         (project / name).parent.mkdir(exist_ok=True)
         (project / name).write_text(text)
     system = make_system(postgresql_database, AGGREGATES="shop.component")
@@ -152,8 +152,7 @@ def test_a_program_stands_in_for_the_publisher_of_a_subscription(
     system.call("migrate", root=project)
     system.start("run", root=project).wait_for_log("cannot bind to a subscribed exchange")
     terminals = Terminals(system, project)
-    publish, show = pages.commands(TRYING_PAGE)
 
-    terminals.run(publish)
+    terminals.run(pages.example(FOREIGN_EVENT_PAGE, "publish"))
 
-    wait_for(lambda: "120.10" in terminals.run(show), "the payment")
+    wait_for(lambda: "120.10" in terminals.run("shop show seat 17"), "the payment")
