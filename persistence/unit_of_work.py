@@ -149,6 +149,9 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Calling `commit` or `rollback` on the session raises a `RuntimeError`, and so does a `SET`
         statement without `LOCAL`.
 
+        A new aggregate is written after the handler's SQL. So a row that refers to it needs a
+        foreign key with `deferrable=True, initially="DEFERRED"`, unless you add it by `insert`.
+
         Undoing a write needs a savepoint for each command, which is slow. A command that has only
         read needs none. A read is a `select` without SQL text or a writing CTE. It calls only
         common functions such as `count`, `sum` and `coalesce`, and loads no ORM object.

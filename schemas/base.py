@@ -28,12 +28,30 @@ class CommandSchema(MessageSchema):
     class. The schema of an older version declares all its fields. Register the schema in the
     `schemas` of the aggregate.
 
+    **An upcaster** is the static method `upcast` of an older version's schema. It takes the JSON
+    content of its version as a dictionary, and returns that of the next version. So when you add a
+    further version, the earlier upcasters stay as they are.
+
+    - An optional field that was omitted or `null` is missing from the content, so read it with
+        `content.get`.
+    - The result needs no `command_id` and no `timestamp`. Both keep the values that were sent.
+    - The content and the result use the field names of the JSON messages, which `Meta(name=...)`
+        may have changed. The schema of an older version ignores `Meta`, so give such a field a
+        `data_key`.
+    - If an upcaster raises an exception or returns invalid content, the attempt fails, as it does
+        when a handler raises.
+    - An older version needs no upcaster if it only lacks fields that have defaults in the class.
+        The next version then needs a schema that sets `version`.
+
+    A sender that repeats a command must use the same version as the first time, because the two
+    are compared as they were sent.
+
     Attributes:
         message: The class of the command.
         type: The public name. Defaults to `<aggregate>.<Class>`, such as `account.Rename`.
         version: The value of the header `schema-version` that selects this schema. Defaults to 1.
-        upcast: For an older version, a static method that converts its content to that of the
-            next version. It takes and returns a dictionary of JSON values.
+            A consumer refuses a version that it does not know, with the code `unknown-type`.
+        upcast: The upcaster of an older version.
 
     Example:
         ```python
@@ -65,6 +83,7 @@ class EventSchema(MessageSchema):
     Declare only the fields that need a special form: the others are derived from the event's
     class. The schema of an older version declares all its fields. Register the schema in the
     `schemas` of the aggregate. An event with several schemas is published once in each version.
+    So each version costs one more message for every event, and an older one should end soon.
 
     Attributes:
         message: The domain event, such as `Account.Renamed`, or its public event.

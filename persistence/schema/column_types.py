@@ -80,7 +80,9 @@ class TextOf(sa.Text):
     """A `TEXT` column in a migration, with a note on the kind of its content.
 
     Strings, enums and value objects have the same SQL type. The note lets `new migration` see that
-    a field has changed from one to another.
+    a field has changed from one to another. It cannot see that if a migration says `sa.Text()`
+    instead. Nor can it if one of the migrations runs only on PostgreSQL, because it then compares
+    the classes with the migrated database in `DATABASE_URL`.
 
     Args:
         content: `"str"`, `"enum"`, `"object"` for a dataclass, or a collection such as

@@ -40,7 +40,8 @@ class SchemaComparison:
 
     Attributes:
         operations: Alembic's operations that would remove the differences.
-        unused_tables: The column names of each table that the program no longer has.
+        unused_tables: The column names of each table that the program no longer has. No operation
+            drops it, so the table of an aggregate stays if only its entry is deleted.
         parts: How the parts of value objects differ from the migrations' record.
     """
 

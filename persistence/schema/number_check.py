@@ -1,4 +1,9 @@
-"""Checks that no database column would round or rescale the numbers of its mapped class."""
+"""Checks that no database column would round or rescale the numbers of its mapped class.
+
+On PostgreSQL, a process refuses a column that has fewer places than its field, or fewer digits
+before the point. It also refuses a column with places for an `int`. On SQLite, it refuses a column
+whose places differ from those of its field.
+"""
 
 import logging
 from collections.abc import Iterator

@@ -4,6 +4,9 @@ A migration lists the parts of each JSON column that it changes. The record is p
 release that does not know it ignores. `*` stands for each item of a collection:
 
     stored_parts = {"orders.lines": ["*.price", "*.price.amount", "*.product"]}
+
+While the parts of a class differ from the record, a migration is missing: the processes refuse to
+start, and `migrate`, the doctor and the tests that use a database fail.
 """
 
 from collections.abc import Collection, Iterable
@@ -59,7 +62,11 @@ class PartsComparison:
 
     @property
     def unrecorded(self) -> list[str]:
-        """The columns that a migration has made without a record of their parts."""
+        """The columns that a migration has made without a record of their parts.
+
+        Such a migration was written by hand, or with ddd-component 0.5 or earlier. `new migration`
+        writes the record even if nothing else has changed.
+        """
         return sorted(self.existing - self.recorded.keys())
 
     def changes(self, new_tables: Collection[str] = ()) -> list[PartChange]:

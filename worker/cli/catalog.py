@@ -74,7 +74,12 @@ def check_released_contracts(files: tuple[Path, ...], live: bool) -> None:
 
 
 def list_senders() -> None:
-    """Print the senders that were seen for each command type and schema version."""
+    """Print the senders that were seen for each command type and schema version.
+
+    Each process counts up to 200 names, and the rest as `(others)`. The counts are approximate: a
+    repeated command counts twice, and a process that is killed loses the counts of its last five
+    seconds.
+    """
     with open_read_only_database() as (database, component_name):
         rows = read_sender_counts(database, component_name)
     items = [{"id": f"{row.type}/{row.version}/{row.sender}", **row._asdict()} for row in rows]

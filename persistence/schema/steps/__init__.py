@@ -3,6 +3,16 @@
 A step either does all of its work or raises `MigrationStopped`, which rolls the migration back.
 Migration files import this package, so its names and their behaviour do not change.
 
+The steps need a connection to the database, so `alembic upgrade --sql` cannot print them.
+
+On SQLite, a step that changes a column rebuilds the table, and keeps all its constraints, indexes
+and triggers. Alembic's `batch_alter_table`, which a migration uses to add or drop a constraint,
+loses triggers and indexes on expressions.
+
+A migration runs more than once, so it must have no effects outside its own connection.
+`new migration` applies all migrations to an empty SQLite database in memory. A process on SQLite
+does the same at its start, to learn the units of `BIGINT` columns.
+
 Example:
     ```python
     from persistence import steps

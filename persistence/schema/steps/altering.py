@@ -24,7 +24,12 @@ _TABLE_NAME_DURING_REBUILD = "_table_before_rebuild"
 
 
 class SqlDefault(Enum):
-    """A default that the database computes, for rows that workers of an older release insert."""
+    """A default that the database computes, for rows that workers of an older release insert.
+
+    `new migration` chooses `RANDOM_UUID` for the factory `uuid4`, which gives each such row a new
+    UUID. It chooses `NOW` for a factory that returns the present `datetime`, which gives each such
+    row the time of its insert.
+    """
 
     NOW = "strftime('%Y-%m-%d %H:%M:%f000', 'now')", "now()"
     RANDOM_UUID = "lower(hex(randomblob(16)))", "gen_random_uuid()"

@@ -47,7 +47,8 @@ def fill_with_class_default(
 ) -> None:
     """Fill a new column in a migration by calling its field's `default_factory` for each row.
 
-    This is for factories whose results differ, such as `uuid4`. The class is looked up when the
+    This is for factories whose results differ, such as `uuid4` or `date.today`. A factory that
+    reads the clock gives the rows the time of the migration. The class is looked up when the
     migration runs, and only if the table has rows.
 
     Args:
@@ -55,7 +56,8 @@ def fill_with_class_default(
         column: The name of the column, which has been added as nullable.
         column_type: The type of the column.
         nullable: Whether the column allows NULL afterwards.
-        sql_default: The default for rows that workers of an older release insert.
+        sql_default: The default for rows that workers of an older release insert. Without one,
+            such a row gets NULL if the column is nullable. Otherwise the command fails.
 
     Raises:
         MigrationStopped: The table has rows, and the class no longer has this field and default.
@@ -80,6 +82,11 @@ def fill_with_class_default(
 
 def set_nullable(table: str, column: str, nullable: bool) -> None:
     """Allow or forbid NULL in a column.
+
+    Before you forbid NULL, give the rows a value by `fill_column`, or by an `UPDATE` in
+    `op.execute`. An older release cannot create aggregates if a new column is required and has no
+    default. So for a rolling update, add the field with a default, and remove the default from the
+    class one release later.
 
     Args:
         table: The name of the table.

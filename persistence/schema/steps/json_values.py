@@ -19,15 +19,19 @@ from persistence.schema.steps.rows import (
 
 
 def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
-    """Rewrite the value objects in a column, for example to rename or remove a part.
+    """Rewrite the value objects in a column, for example to change the type of a part.
 
     Rows are read in pages. NULL stays NULL, and the versions of the aggregates do not change.
+    Writers of the table wait while the step runs.
+
+    `new migration` never writes this step for a part that has another type, because `stored_parts`
+    records only the names of the parts.
 
     Args:
         table: The name of the table.
         column: The name of a column that stores a value object or a collection.
-        change: Takes the parsed JSON of one row, and returns the JSON value to store. Decimals,
-            dates, UUIDs and enum members are strings in it.
+        change: Takes the parsed JSON of one row, and returns the JSON value to store. A tuple is a
+            list in it. Decimals, dates, UUIDs and enum members are strings.
 
     Raises:
         MigrationStopped: `change` has raised, or has returned None or something that is not JSON.
@@ -58,6 +62,12 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
 
 def rename_part(table: str, column: str, old: str, new: str) -> None:
     """Rename a part in each stored value that has it, or move it into or out of a nested object.
+
+    The part may itself be a nested object. To move a part to another collection or column, use
+    `rewrite_json` or SQL.
+
+    Stop the older release first. It would load a default instead of the renamed part, and go on
+    storing the old name.
 
     Args:
         table: The name of the table.
@@ -112,6 +122,11 @@ def remove_part(table: str, column: str, part: str) -> None:
 def stop_until_chosen(table: str, column: str, part: str) -> None:
     """Stop the migration, until a person replaces this step by a part's rename or removal.
 
+    `new migration` writes this step for each part that vanishes while another part or a column
+    appears in the same table, because it cannot tell a rename from a removal. `rename_part` keeps
+    the values, and `remove_part` deletes them. A removal in one migration and a new part in the
+    next do not get this step.
+
     Args:
         table: The name of the table.
         column: The name of the column.
@@ -129,6 +144,10 @@ def stop_until_chosen(table: str, column: str, part: str) -> None:
 
 def stop_if_part(table: str, column: str, part: str) -> None:
     """Stop the migration if a stored value has a part that may have been renamed.
+
+    `new migration` writes this step instead of `stop_until_chosen` if the column or its table may
+    have been renamed too. Keep it when you replace the steps for the old and the new column by a
+    rename. If it stops, replace it by `rename_part` or `remove_part`, after that rename.
 
     Args:
         table: The name of the table.

@@ -33,16 +33,29 @@ def change_number(table: str, column: str, *, old: ColumnType, new: ColumnType) 
     """Change the type of an integer or decimal column, and keep every value.
 
     The column's default is converted too, or dropped if it does not fit the new type.
+    The table is locked while the step runs. `digits` includes the places, so more places with the
+    same `digits` leave less room before the decimal point.
+
+    On PostgreSQL, an older release can work with a wider decimal column. Stop it before you narrow
+    a column, or change between `int` and `Decimal`: a process checks its columns only at the
+    start, and PostgreSQL rounds the values that it writes.
+
+    SQLite stores a decimal as an integer count of its smallest unit, such as cents. If the places
+    change while an older release runs, that release stops reading and writing, and its commands
+    wait. The step does not convert a `CHECK` constraint that compares the column with a number
+    other than 0.
 
     Args:
         table: The name of the table.
         column: The name of the column.
         old: The present type: an integer type or `ExactDecimal`. It gives the stored places on
-            SQLite if the column is a `BIGINT`, which does not record them.
+            SQLite if the column is a `BIGINT`, which does not record them. `new migration` takes
+            them from the earlier migrations. Correct `old` if the stored integers have another
+            unit, for example because you have multiplied them in SQL.
         new: The new type: an integer type or `ExactDecimal`.
 
     Raises:
-        MigrationStopped: A stored value does not fit the new type.
+        MigrationStopped: A stored value would be rounded, or is too large for the new type.
     """
     old_format = number_format(old)
     new_format = exact_number_format_of_type(new)

@@ -64,6 +64,9 @@ def rename_aggregate(old: str, new: str) -> None:
     Without them, an aggregate that is created again would repeat version numbers. The aggregate's
     own table is renamed by `op.rename_table`.
 
+    Let the older release finish its waiting commands first. With integer or text ids, new commands
+    would overtake any that still wait under the old name.
+
     Args:
         old: The former `name` of the entry, or the table name that followed from it.
         new: The new `name` of the entry.

@@ -40,10 +40,12 @@ def convert_column(
         old: The present type, by which the values are read.
         new: The new type, by which the results are written.
         convert: Returns the new value for an old one. Enums and value objects are text here: the
-            member's value, or JSON. With None, the step stops and asks for a function.
+            member's value, or JSON. If the text stays the same, pass `str`. With None, the step
+            stops and asks for a function, even if the table is empty.
 
     Raises:
         MigrationStopped: There is no function, it has raised, or a result cannot be stored exactly.
+            In the last two cases, the message names the row.
 
     Example:
         ```python

@@ -73,6 +73,7 @@ def compare_asyncapi_documents(old: JsonObject, new: JsonObject) -> Iterator[Con
     for side in ("command", "event"):
         old_messages = _messages_by_type_and_version(old, side)
         new_messages = _messages_by_type_and_version(new, side)
+        # A public command that becomes internal breaks its senders, so it counts as removed.
         now_internal = old_messages.keys() & _internal_commands_by_type_and_version(new).keys()
         for key in sorted(now_internal):
             where = _describe_message_field_location(old_messages.pop(key))
@@ -113,7 +114,7 @@ def _compare_internal_commands(
 ) -> Iterator[ContractChangeFinding]:
     """Yield the changes after which one release cannot fully read the other's internal commands.
 
-    Such a command has no senders, so no other change matters. It may have become public.
+    Such a command has no senders, so no other change matters. Making it public is compatible.
     """
     old_commands = _internal_commands_by_type_and_version(old)
     new_commands = _messages_by_type_and_version(new, "command")
