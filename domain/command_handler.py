@@ -318,6 +318,9 @@ class CommandHandler(Generic[A]):
 
         The aggregate must be registered with `removable=True`.
 
+        The removal cancels no follow-up. Their handlers must expect that the aggregate is gone, or
+        that a new one has its id.
+
         Args:
             aggregate: The aggregate to delete.
             *domain_events: The final events of the aggregate, in order.

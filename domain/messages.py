@@ -49,6 +49,10 @@ class Command:
     A subclass is a frozen dataclass with a field for the id of the aggregate. Its JSON schema is
     derived from its fields, and its docstring describes it in the catalogue.
 
+    A `DomainError` in its `__post_init__` rejects the command. A sender that uses the class gets
+    that error as an exception, before anything is sent. A command that waits is read again later,
+    so a check against the clock could then give another answer.
+
     Attributes:
         command_id: Identifies the command. A command that is sent again with the same id is
             applied only once. Defaults to a random UUID.
@@ -97,6 +101,9 @@ class Task(InternalCommand):
     `TaskHandler` then runs it, in the process `worker tasks`. Its type is `task.<ClassName>`.
 
     Every attempt sees the same `command_id`: use it as the idempotency key for the other system.
+    That system may refuse a known key with other content, so build the request from the task's
+    fields. Each attempt repeats all calls of the method, so several calls need a key each. One task
+    for each call is simpler: the first returns the second.
 
     The start reports a task without a handler only if it is defined or imported in the modules of
     your commands, handlers, reactions, schedules or subscriptions. For any other task without a

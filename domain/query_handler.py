@@ -39,6 +39,9 @@ class Views(ABC, Generic[V]):
     ) -> Sequence[V]:
         """Read one page of views, ordered by id. Text ids are ordered by code point.
 
+        `after` continues after that id, even if earlier aggregates no longer match. The pages do
+        not show one moment: they miss a new aggregate whose id they have already passed.
+
         Args:
             after: Return only views with a greater id. Pass the last id of the previous page.
             limit: The maximum number of views.

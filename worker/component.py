@@ -225,6 +225,9 @@ class Component:
     def read_database(self) -> Database:
         """Create a read-only connection pool for `READ_DATABASE_URL`.
 
+        That may be a replica, whose state can be a little old. To see a command's change right
+        after its outcome, use `settings.open_database(read_only=True)` instead.
+
         Returns:
             A new pool on each call. Keep it, or use it in a `with` block, which closes it.
         """

@@ -43,6 +43,10 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
+    A program can create the client while the broker is down, or in a module that other processes
+    import too. In a task, give a call a shorter `timeout` than that of the task handler. Otherwise
+    the thread becomes overdue, and the error does not say what the client was waiting for.
+
     The commands of one thread reach the queue in order, as long as no call times out. Two threads
     that call with the same object both get its outcome.
 

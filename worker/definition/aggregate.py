@@ -109,7 +109,10 @@ class Aggregate:
             of their ids. By default, one key is derived from the commands. Each key has the type
             of the DTO's `id`.
         others: The command fields that hold ids of other kinds of aggregates, each with the name of
-            that kind, such as `{"customer_id": "customer"}`. Those aggregates are locked too.
+            that kind, such as `{"customer_id": "customer"}`. Those aggregates are locked too. One
+            that is not named here is locked when the handler loads it, which is slower if many
+            commands change it at the same time. A command with an invalid id in one of these fields
+            fails with the code `invalid`.
         removable: Whether the handler may remove aggregates. The last version of a removed
             aggregate is kept, so that version numbers continue if its id is used again.
         listeners: Functions that take a unit of work and return a listener. The listener is called

@@ -92,8 +92,8 @@ class TaskHandler(Generic[SettingsT]):
 
     Write one method under `@handles` for each class of task, and list the handler class in
     `TASK_HANDLERS`. The process `worker tasks` calls the method, which may do any input and output.
-    It returns `None`, a command or a list of commands: these are its follow-ups. It may be
-    `async`.
+    It returns `None`, a command or a list of commands: these are its follow-ups, which are stored
+    in one transaction. It may be `async`.
 
     A task runs at least once, always with the same `command_id`, until it succeeds or becomes a
     dead letter. Its result takes effect once. Attempts of one task may overlap, so pass the

@@ -75,7 +75,8 @@ class _HealthRequestHandler(BaseHTTPRequestHandler):
             if path == "/readyz":
                 self._send_check_result(strip_error_details_after_colon(health.why_not_ready()))
             elif path == "/metrics":
-                # A project's own metrics are in Prometheus's default registry.
+                # A project's own metrics are in Prometheus's default registry. They do not get the
+                # label `component`, so their names should begin with the name of the project.
                 body = generate_latest(health.metrics.registry) + generate_latest(REGISTRY)
                 self._send_http_response(200, body, CONTENT_TYPE_LATEST)
             else:

@@ -315,9 +315,41 @@ class World:
     ) -> int:
         """Try every order of steps that production allows from here, and check the end of each.
 
-        In a step, a given message arrives, a due follow-up is applied, a due task ends, a started
-        schedule runs, or the clock moves to the next due time. Afterwards, the scenario is as it
-        was before.
+        Afterwards, the scenario is as it was before. A sequence consists of these steps, and ends
+        when none is left:
+
+        - One of `commands` or `events` arrives. It waits behind a due follow-up of its aggregate,
+            unless that was caused since the clock last moved. While it waits, it stays ahead of
+            follow-ups that become due.
+        - A due follow-up is applied. Those of one aggregate keep the order of their due times.
+        - A due task ends with one of its `results`, at any point. Its method is not called, but
+            `GIVE_UP` calls the one under `@on_give_up`.
+        - The clock moves to the next due time, as by `move_clock`. It also does so while tasks and
+            follow-ups are due, as in an outage.
+        - After `start_schedule`, a schedule runs at any point from its planned time on.
+
+        **Time moves only from one due time to the next.** If it matters that a command comes after
+        20 of 30 minutes, call `advance` before `explore`. A schedule misses a run only if something
+        else moves the clock past it. If a message can come only after some step, take that step
+        before `explore` too.
+
+        **No command is delayed by a lock or a failed attempt.** In production, these can hold a
+        command while a deadline becomes due. It still comes before the deadline, but its follow-ups
+        come after it, and its handler sees the later time. A command that waits behind a follow-up
+        is tried at the later time only if that changes the order.
+
+        **A task is a single step.** Its attempts, and the moment at which it acts on the other
+        system, are not tried. Nor is what operators do, such as a replay.
+
+        **A search is one transaction, which is rolled back.** Only the database and `world` are
+        reset between sequences. `check` sees the steps through `world`, and through an SQLAlchemy
+        engine for `world.database.url`, and should only read. Other connections, such as Django's,
+        see the tables as they were before. On PostgreSQL, `now()`, `SET LOCAL` and temporary tables
+        last through all steps of a sequence, and serial ids keep counting.
+
+        **The steps of a failure** are for debugging. Do not keep them as a test, because a
+        correction can change what waits. Every sequence runs to its end, so some of its steps may
+        not matter.
 
         Args:
             check: Called at the end of each sequence. It reads `world`, and asserts.
@@ -327,8 +359,10 @@ class World:
             results: For each class of task, a function that takes the task and lists its possible
                 results. Each is a value that its method could return, or `GIVE_UP`. None in place
                 of the function stands for a task without a result.
-            limit: The test fails if there are more sequences than this.
-            within: The clock moves at most this far. What is due later keeps waiting.
+            limit: The test fails if there are more sequences than this. Each further message, task
+                and deadline multiplies them. While you write a test, pass 100 for a quick answer.
+            within: The clock moves at most this far. What is due later keeps waiting. For a process
+                that never ends, choose one or two of its periods.
 
         Returns:
             The number of sequences.
