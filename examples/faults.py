@@ -1,6 +1,15 @@
 """Passes events on until Ctrl-C: some twice, some too early, some very late.
 
-python -m examples.faults
+    python faults.py
+
+AMQP_URL and COMPONENT_NAME say whose events to read. They are published again to the exchange
+`<component>.faulty`. Bind your subscriber's queue to that instead of `<component>.events`.
+
+- A rejection and version 2 arrive twice. The subscriber should ignore the repeat, which has the
+  same `message_id`.
+- Version 4 arrives before version 3. It should keep version 4 until version 3 has arrived.
+- Version 5 arrives only after version 8. It should report the gap, and keep the versions 6, 7 and
+  8 until it is filled.
 """
 
 import os

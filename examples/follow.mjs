@@ -6,6 +6,7 @@
 // AMQP_URL and COMPONENT_NAME say where the component is. The table is in a file in this folder: if
 // your program has a database, keep it there. It becomes complete again whatever stops this
 // program, the broker or the component.
+// The ids of aggregates may be UUIDs, integers or texts.
 
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";

@@ -5,6 +5,7 @@
 
 AMQP_URL and COMPONENT_NAME say where the component is. The table `aggregates` is in an SQLite file
 in this folder. It becomes complete again whatever stops this program, the broker or the component.
+The ids of aggregates may be UUIDs, integers or texts.
 """
 
 import json

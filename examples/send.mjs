@@ -7,6 +7,7 @@
 // AMQP_URL and COMPONENT_NAME say where the component is. The commands wait in an outbox. It is in
 // the same file as the program's own data, so that a change and its commands are stored together.
 // If your program has a database, make the outbox a table of it.
+// The ids of aggregates may be UUIDs, integers or texts.
 
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";

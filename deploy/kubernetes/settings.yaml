@@ -13,6 +13,8 @@ data:
   # SINGLE_ACTIVE_CONSUMER: "false" # all consumers work in parallel, and commands have no order; for scaling.yaml
   HTTP_HOST: 0.0.0.0 # for probes and Prometheus; network.yaml lets nobody else in
   HTTP_PORT: "8080"
+  # If a URL names a certificate authority, as in cacertfile=/run/secrets/component/ca.pem, add that
+  # file to the secret component-urls. tasks.yaml mounts only the files that it lists.
   AMQP_URL_FILE: /run/secrets/component/amqp-url
   DATABASE_URL_FILE: /run/secrets/component/database-url
   READ_DATABASE_URL_FILE: /run/secrets/component/read-database-url

@@ -88,6 +88,7 @@ def _find_long_transactions(database: Database) -> FindingIterator:
 
 def check_postgres_failover_setup(database: Database) -> FindingIterator:
     """Check that a PostgreSQL failover would lose no commits. May raise `PersistenceError`."""
+    # With such a URL, a process reports an outage for as long as the standby answers first.
     if may_connect_to_standby(database.url):
         yield DATABASE_CHECK_SUBJECT.warning(
             "may-connect-to-standby",
@@ -101,7 +102,11 @@ def check_postgres_failover_setup(database: Database) -> FindingIterator:
 
 
 def check_replication_is_synchronous(replication: ReplicationStatus) -> CheckFinding:
-    """Check that PostgreSQL's replication, if any, is synchronous and has enough standbys."""
+    """Check that PostgreSQL's replication, if any, is synchronous and has enough standbys.
+
+    A physical replication slot that is not in use counts as a standby. Logical subscribers and
+    backup programs do not. The check cannot know which standby would be promoted.
+    """
     setting = replication.synchronous
     confirming = setting.among(replication.standbys + replication.other_receivers)
     if len(confirming) < setting.required:
