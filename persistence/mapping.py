@@ -83,7 +83,8 @@ class Mapping:
         table: The table. The missing columns are added to it, unless it is foreign.
         properties: Additional mapped attributes, such as relationships, as SQLAlchemy's
             `map_imperatively` takes them.
-        parts: The mappings of the DTOs that the relationships refer to.
+        parts: The mappings of the DTOs that the relationships refer to. Such an aggregate is
+            loaded and saved by SQLAlchemy's ORM, which is slower.
 
     Raises:
         MappingError: No column type can store a field exactly, or a foreign table lacks its column.

@@ -112,6 +112,8 @@ inbox = _table_with_component_primary_key(
     sa.Index(
         "ix_inbox_ended", "component", "recorded_at", **_partial_index_options(ENDED_COMMAND_SQL)
     ),
+    # On PostgreSQL, the sample's command takes about 1,050 bytes with indexes. With UUIDs as ids,
+    # the history accounts for 75 of these in the row, and 100 in this index.
     sa.Index(
         "ix_inbox_subject",
         "subject_id",

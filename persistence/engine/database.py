@@ -40,7 +40,8 @@ _DATABASE_KIND_CHANGED_MESSAGE = "the URL now names another kind of database: re
 class Database(AbstractContextManager["Database"]):
     """The connection pool for a PostgreSQL or SQLite database. Connections open on first use.
 
-    A forked process opens connections of its own, and leaves those of its parent alone.
+    A forked process opens connections of its own, and leaves those of its parent alone. On SQLite,
+    a process must not fork while another thread is in a query.
 
     Args:
         url: The database URL. The file of a `ReloadableUrl` is read again for each connection to

@@ -143,6 +143,7 @@ def _check_encoding_and_set_up_session(
         ) from error
     if session.deadline is None:
         # No timeout would end the statement of a stopped process, and it would keep its locks.
+        # This setting ends it within about a second.
         try:
             session.configure(_END_STATEMENTS_WITH_CLIENT_SQL)
         except errors.InvalidParameterValue:  # A server on Windows cannot check its clients.
@@ -285,6 +286,7 @@ def open_postgresql(
     url_options = hosts.libpq_options_from_url(url)
     options = {
         **_CLIENT_KEEPALIVE_OPTIONS,
+        # The seconds for each host. For a consumer, this is a quarter of the broker's heartbeat.
         "connect_timeout": max(2, int((deadline or 0) / 2)),
         **url_options,
     }

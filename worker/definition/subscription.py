@@ -34,7 +34,8 @@ class Subscription:
     """A function that the consumer calls once for each event of a name, from another's exchange.
 
     List it in `SUBSCRIPTIONS`. The component binds its queue `<component>.subscriptions` to the
-    exchange, which it never declares. An event that arrives twice takes effect once.
+    exchange, which it never declares. An event that arrives twice takes effect once. The inbox has
+    only a hash of its id, so store the id yourself if you need to know whether it has arrived.
 
     **Bindings.** The consumer renews them every few seconds, and never removes one. A subscription
     with neither a name nor a key binds `#` and the empty key. If you remove the last subscription,
