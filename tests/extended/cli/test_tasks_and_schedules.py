@@ -50,7 +50,8 @@ class Hotel:
     def __init__(self, database: Database, url: str) -> None:
         self.database = database
         self.component = compose(
-            settings(url, max_attempts=1),
+            # No retry becomes due while a slow test looks at it.
+            settings(url, max_attempts=1, retry_delays=(3600,)),
             with_tasks.AGGREGATES,
             task_handlers=with_tasks.TASK_HANDLERS,
             schedules=with_yearly_schedule.SCHEDULES,
