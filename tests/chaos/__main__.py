@@ -21,7 +21,7 @@ from tests.support.system import ROOT
 from tests.upgrades.release import Release
 from tools import compat
 from tools.rabbitmq import rabbitmq_version
-from worker.tooling.dev.processes import ServerFailed
+from worker.tooling.dev.processes import ServerFailed, interrupt_on_termination_signals
 
 
 @click.command()
@@ -70,7 +70,7 @@ def main(
         if rabbitmq and not compat.is_installed(rabbitmq):
             # That process finds the version installed.
             sys.exit(compat.run_on(rabbitmq, [sys.executable, "-m", "tests.chaos", *sys.argv[1:]]))
-        with TemporaryDirectory() as folder:
+        with interrupt_on_termination_signals(), TemporaryDirectory() as folder:
             root = Release(beside).check_out(Path(folder)) if beside else ROOT
             if (runs_all_parts or has_named_part) and not (root / "tests/chaos/tasks").exists():
                 raise click.UsageError(
