@@ -95,12 +95,30 @@ def _compare_tables_with_database(connection: sa.Connection) -> SchemaComparison
     with warnings.catch_warnings():
         warnings.filterwarnings("ignore", ".*expression-based index")  # They are compared below.
         draft = produce_migrations(MigrationContext.configure(connection, opts=options), metadata)
+    ignore_changed_server_defaults(draft.upgrade_ops_list[0])
     _sort_alembic_operations(draft.upgrade_ops_list[0])
     unused = set(sa.inspect(connection).get_table_names()) - set(metadata.tables)
     if project.migrations_folder():
         unused.discard(SAMPLE_TABLE_NAME)  # Earlier releases have made it in every project.
     columns = {table: set(read_column_types(connection, table)) for table in sorted(unused)}
     return SchemaComparison(draft.upgrade_ops_list[0], columns, PartsComparison(connection))
+
+
+def ignore_changed_server_defaults(operations: ops.OpContainer) -> None:
+    """Remove the changes of server defaults, and the operations that have no other change.
+
+    We do not ask Alembic to compare them. Older versions, such as 1.16, still compare an
+    `Identity`, and always find it missing on SQLite, which has none.
+    """
+    for operation in list(operations.ops):
+        if isinstance(operation, ops.OpContainer):
+            ignore_changed_server_defaults(operation)
+            if operation.is_empty():
+                operations.ops.remove(operation)
+        elif isinstance(operation, ops.AlterColumnOp):
+            operation.modify_server_default = False  # Alembic's value for "unchanged"
+            if not operation.has_changes():
+                operations.ops.remove(operation)
 
 
 def _sort_alembic_operations(operations: ops.UpgradeOps) -> None:

@@ -133,6 +133,15 @@ def test_no_second_migration_is_written_for_what_a_changed_one_makes(alembic, ch
     assert list(tmp_path.glob("*.py")) == []
 
 
+def test_alembic_leaves_an_unchanged_identity_alone(alembic, tmp_path):
+    command.upgrade(alembic, "heads")
+    alembic.set_main_option("path_separator", "newline")
+    alembic.set_main_option("version_locations", f"{FOLDER}/versions\n{tmp_path}")
+    command.revision(alembic, "nothing", autogenerate=True, version_path=str(tmp_path))
+    (script,) = tmp_path.glob("*.py")
+    assert "incoming_commands" not in script.read_text()
+
+
 def test_what_alembic_writes_passes_the_linter(alembic, tmp_path):
     command.upgrade(alembic, "heads")
     alembic.set_main_option("path_separator", "newline")
