@@ -9,6 +9,7 @@ from uuid import uuid4
 
 import httpx
 import pytest
+from sqlalchemy.exc import DBAPIError
 
 from examples.shards import routing_key
 from persistence.tables import metadata
@@ -218,6 +219,8 @@ def test_a_shard_that_is_renamed_as_on_the_page_keeps_its_commands(shards):
     shard = shards.low
     applied, dated = fill(OWN), fill(OWN, item="dated")
     dated.properties["headers"] = {"x-delay": 10**9}
+    shard.call("declare")
+    assert shard.count("audit") > 0
     shard.sender().send([dated, applied])
     shard.start("consume")
     wait_for(lambda: items_by_box(shard), "the first command")
@@ -229,6 +232,9 @@ def test_a_shard_that_is_renamed_as_on_the_page_keeps_its_commands(shards):
     script = script.replace("'shop-1'", f"'{name}'").replace("'shop'", f"'{shard.name}'")
     address = shard.database_url.replace("+psycopg", "")
     run(script, shell=True, env={**os.environ, "DATABASE": address}, check=True)
+    assert shard.query("SELECT DISTINCT component FROM audit") == [(name,)]
+    with pytest.raises(DBAPIError, match="append-only"):
+        shard.execute("UPDATE audit SET component = 'other'")
 
     shard.sender().send([applied, fill(OWN, item="new")])
     renamed = {"COMPONENT_NAME": name, "EVENT_EXCHANGE": shard.exchange}
@@ -250,6 +256,10 @@ def test_the_page_moves_a_command_that_was_routed_wrongly(shards, tmp_path):
     wait_for(lambda: items_by_box(shards.high) == {BOX_OF_KEY_9: "sent;"}, "the moved command")
     assert letters(shards.high) == []
     assert items_by_box(shards.low) == {}
+
+    shards.low.call(*shlex.split(pages.example("how-to/shards.md", "purge-wrong-shard"))[1:])
+    ((_, reason),) = letters(shards.low)
+    assert "routing key 9" not in reason
 
 
 def test_the_command_or_task_of_an_event_is_kept_by_one_shard(shards):
