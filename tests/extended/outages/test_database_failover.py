@@ -77,6 +77,7 @@ def test_the_doctor_reports_a_synchronous_standby_that_is_missing(pair):
     finding = only_finding(findings(pair.url("postgres"), "standby-missing"))
     assert finding.state == "wrong"
     assert "standby_2" in finding.sentence
+    assert "need no restart" in finding.remedy
 
 
 def test_a_standby_that_is_not_connected_is_known_by_its_slot(pair):

@@ -115,7 +115,8 @@ def check_replication_is_synchronous(replication: ReplicationStatus) -> CheckFin
             "Commits are blocked by a missing standby."
             f" synchronous_standby_names requires {setting.required} of"
             f" {', '.join(setting.names)}. Connected: {', '.join(confirming) or 'none'}.",
-            "Start the standby, or correct synchronous_standby_names."
+            "Start the standby, or correct synchronous_standby_names. Until then, processes may"
+            " seem frozen or missing, but they need no restart."
             " See docs/how-to/database-failover.md.",
         )
     synchronous = setting.among(replication.standbys)
