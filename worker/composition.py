@@ -1,6 +1,6 @@
 """The composition root: builds the `Component` from the project's aggregate definitions."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from itertools import chain
 from uuid import UUID
 
@@ -8,6 +8,7 @@ import schemas.builtin
 from domain.messages import Command
 from persistence.aggregates.field_types import warn_of_unfit_columns
 from persistence.aggregates.mapping_checks import check_dto_table_mapping
+from persistence.engine import errors
 from schemas.catalogue import SchemaCatalogue
 from schemas.codec import IdTypesByField, MessageCodec
 from schemas.errors import CatalogueError
@@ -23,6 +24,7 @@ from worker.definition.component import (
     ComponentDefinition,
     as_definition,
     check_task_definitions,
+    checked_trigger_names,
     read_definition,
 )
 from worker.definition.give_up import give_up_type
@@ -39,6 +41,7 @@ from worker.definition.task_handler import (
     derive_task_schemas,
     tasks_with_give_up_method,
 )
+from worker.runtime.logger import log
 from worker.settings import Settings, import_aggregates_module
 
 
@@ -50,6 +53,7 @@ def compose(
     schedules: Iterable[Schedule] = (),
     subscriptions: Iterable[Subscription] = (),
     reactions: Iterable[Callable[..., object]] = (),
+    harmless_triggers: Collection[str] = (),
 ) -> Component:
     """Build the component, and check that its parts fit together. No server is contacted.
 
@@ -61,6 +65,7 @@ def compose(
         schedules: The schedules that create commands and tasks at planned times.
         subscriptions: The subscriptions that turn foreign events into commands.
         reactions: The functions with which these aggregates answer each other's events.
+        harmless_triggers: The names of the triggers that need not make commands run alone.
 
     Returns:
         The component. Its database connects when it is first used.
@@ -85,6 +90,7 @@ def compose(
         tuple(schedules),
         tuple(subscriptions),
         tuple(map(Reaction, reactions)),
+        harmless_triggers=checked_trigger_names(harmless_triggers),
     )
     return compose_definition(settings, definition)
 
@@ -98,18 +104,33 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
     if definition.subscriptions:
         check_subscription_queue_name(settings)
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
-    unit_of_work = component.unit_of_work()
     for entry in entries:
         warn_of_hidden_methods(entry)
-        dependencies = entry.dependencies(unit_of_work, settings) if entry.dependencies else {}
-        check_handler_dependencies(entry, dependencies)
+    _try_factories(component)
     # Creating the repositories and the views checks their mappings.
-    component.handlers(unit_of_work)
     for entry in entries:
+        entry.repository(component.unit_of_work())
         entry.views(component.database)
         entry.mapping.check_column_names(is_postgresql=component.database.is_postgresql)
         warn_of_unfit_columns(entry.mapping.dto)
     return component
+
+
+def _try_factories(component: Component) -> None:
+    """Create the handlers and listeners, unless one needs a database that is busy or away."""
+    try:
+        with component.unit_of_work() as unit, errors.translate_errors_of_our_database():
+            for entry in component.aggregates:
+                factory = entry.dependencies
+                check_handler_dependencies(
+                    entry, factory(unit, component.settings) if factory else {}
+                )
+        with component.unit_of_work() as unit:
+            component.handlers(unit)
+    except (errors.AmbiguousDatabaseError, errors.SchemaUnavailable):
+        raise  # Waiting does not bring a missing table or privilege.
+    except (errors.TransactionConflict, errors.DatabaseUnavailable) as error:
+        log.warning("a factory cannot use the database now", error=str(error))
 
 
 def check_aggregate_classes(settings: Settings) -> None:

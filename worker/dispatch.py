@@ -1,8 +1,8 @@
 """Locks the aggregates of a batch, and passes each command to its command handler."""
 
 import os
-from collections.abc import Callable, Collection, Iterable, Mapping
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any, NoReturn
 
 from domain import CommandHandler, Listener
@@ -10,7 +10,8 @@ from domain.ids import AggregateId
 from domain.introspection import DefinitionError
 from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
-from persistence.engine.errors import LockTimeout
+from persistence.columns.copies import unshared
+from persistence.engine.errors import LockTimeout, SegmentRefused, translate_errors_of_our_database
 from persistence.unit_of_work import UnitOfWork
 from worker.definition.aggregate import Aggregate, AggregateKindAndId
 from worker.runtime.exceptions import Quit, as_failure
@@ -18,6 +19,7 @@ from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
 Heartbeat = Callable[[], None]
+ListenerFactory = Callable[[UnitOfWork], Listener]
 
 MAX_LISTENER_ROUNDS = 10  # of events that listeners save in answer to each other
 
@@ -27,7 +29,12 @@ def noop_heartbeat() -> None:
 
 
 class Dispatcher:
-    """The command handlers and repositories of all aggregates, bound to one unit of work."""
+    """The command handlers and repositories of all aggregates, for one transaction.
+
+    Each segment has its own. The first creates all of them. A later one creates each at its first
+    use, because a factory may be slow. But a factory that has used the session is called for every
+    segment, since it may add hooks.
+    """
 
     def __init__(
         self,
@@ -41,26 +48,60 @@ class Dispatcher:
         """Create the handlers. A test's `replacements` override dependencies, by aggregate name."""
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
+        self._aggregates = {aggregate.name: aggregate for aggregate in aggregates}
+        self._settings = settings
+        self._replacements = replacements or {}
+        self._has_listeners = any(aggregate.listeners for aggregate in aggregates)
+        self._handlers_with_session: list[Aggregate] = []
+        self._listeners_with_session: list[ListenerFactory] = []
+        self._use(unit_of_work)
+        with translate_errors_of_our_database():
+            self._call_all_factories()
+
+    def _use(self, unit_of_work: UnitOfWork) -> None:
+        self._unit = unit_of_work
         self._repositories: dict[str, ORMRepository[Any]] = {}
-        self._handler_by_name: dict[str, CommandHandler[Any]] = {}
-        self._handlers: dict[type[Command], CommandHandler[Any]] = {}
-        for aggregate in aggregates:
-            repository = aggregate.repository(unit_of_work)
-            self._repositories[aggregate.name] = repository
-            dependencies = {}
-            if aggregate.dependencies:
-                dependencies = aggregate.dependencies(unit_of_work, settings)
-            if replacements:
-                dependencies = {**dependencies, **replacements.get(aggregate.name, {})}
-            handler = aggregate.handler(repository, **dependencies)
-            self._handler_by_name[aggregate.name] = handler
-            self._handlers |= dict.fromkeys(aggregate.handler.commands(), handler)
-        self._listeners: _Listeners | None = None
-        if any(aggregate.listeners for aggregate in aggregates):
-            self._listeners = _Listeners(aggregates, unit_of_work)
-            for handler in self._handlers.values():
-                # Through the class, because a method under `@handles` may be named `register`.
-                CommandHandler.register(handler, self._listeners.notify)
+        self._handlers: dict[str, CommandHandler[Any]] = {}
+        self._listeners = _Listeners(self._aggregates, unit_of_work)
+
+    def _call_all_factories(self) -> None:
+        batch = self._unit.batch
+        for aggregate in self._aggregates.values():
+            request_count = batch.session_request_count
+            self.handler_of(aggregate)
+            if batch.session_request_count > request_count:
+                self._handlers_with_session.append(aggregate)
+        for aggregate in self._aggregates.values():
+            for factory in aggregate.listeners:
+                request_count = batch.session_request_count
+                self._listeners.created_by(factory)
+                if batch.session_request_count > request_count:
+                    self._listeners_with_session.append(factory)
+
+    def begin_segment(self, unit_of_work: UnitOfWork) -> None:
+        """Go on with the unit of work of a later segment. May raise `SegmentRefused`."""
+        self._use(unit_of_work)
+        with _calling_factories_again():
+            for aggregate in self._handlers_with_session:
+                self.handler_of(aggregate)
+            for factory in self._listeners_with_session:
+                self._listeners.created_by(factory)
+
+    def prepare(self, command: Command | None) -> None:
+        """Create what a command needs, before it begins. May raise `SegmentRefused`."""
+        aggregate = self._aggregate_by_command.get(type(command)) if command else None
+        if aggregate is None:
+            return
+        if aggregate.name not in self._handlers:
+            with _calling_factories_again():
+                self.handler_of(aggregate)
+        if aggregate.listeners:
+            self._listeners.of_aggregate(aggregate.name)
+
+    def aggregates_of(self, command: Command | None) -> Iterable[AggregateKindAndId]:
+        """Yield the kind and id of each aggregate that a command names."""
+        if command and type(command) in self._aggregate_by_command:
+            yield from self._aggregate_by_command[type(command)].referenced_aggregates(command)
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()
@@ -78,21 +119,19 @@ class Dispatcher:
         Raises:
             LockTimeout: The wait for a lock timed out. The error names the kind of aggregate.
         """
-        ids_by_kind: dict[str, set[AggregateId]] = {kind: set() for kind in self._repositories}
+        ids_by_kind: dict[str, set[AggregateId]] = {kind: set() for kind in self._aggregates}
         for command in commands:
-            aggregate = self._aggregate_by_command.get(type(command))
-            if aggregate:
-                for kind, aggregate_id in aggregate.referenced_aggregates(command):
-                    ids_by_kind[kind].add(aggregate_id)
+            for kind, aggregate_id in self.aggregates_of(command):
+                ids_by_kind[kind].add(aggregate_id)
 
         skipped: set[AggregateKindAndId] = set()
         for kind, ids in ids_by_kind.items():
-            if kind in skipped_kinds:
+            if kind in skipped_kinds or not ids:
                 skipped.update((kind, aggregate_id) for aggregate_id in ids)
                 continue
             self._heartbeat()
             try:
-                locked_by_others = self._repositories[kind].lock(ids, wait=wait)
+                locked_by_others = self._repository(kind).lock(ids, wait=wait)
             except LockTimeout as error:
                 error.aggregate_type = kind
                 raise
@@ -101,7 +140,26 @@ class Dispatcher:
 
     def handler_of(self, aggregate: Aggregate) -> CommandHandler[Any]:
         """Return the command handler of an entry."""
-        return self._handler_by_name[aggregate.name]
+        if aggregate.name not in self._handlers:
+            self._handlers[aggregate.name] = self._create_handler(aggregate)
+        return self._handlers[aggregate.name]
+
+    def _create_handler(self, aggregate: Aggregate) -> CommandHandler[Any]:
+        repository = self._repository(aggregate.name)
+        dependencies = {}
+        if aggregate.dependencies:
+            dependencies = aggregate.dependencies(self._unit, self._settings)
+        dependencies = {**dependencies, **self._replacements.get(aggregate.name, {})}
+        handler = aggregate.handler(repository, **dependencies)
+        if self._has_listeners and aggregate.handler.commands():
+            # Through the class, because a method under `@handles` may be named `register`.
+            CommandHandler.register(handler, self._listeners.notify)
+        return handler
+
+    def _repository(self, kind: str) -> ORMRepository[Any]:
+        if kind not in self._repositories:
+            self._repositories[kind] = self._aggregates[kind].repository(self._unit)
+        return self._repositories[kind]
 
     def version(self, command: Command | None) -> int | None:
         """Return the current version of the command's aggregate, or None if it has no aggregate."""
@@ -110,7 +168,7 @@ class Dispatcher:
         aggregate = self._aggregate_by_command.get(type(command))
         if aggregate is None:
             return None
-        return self._repositories[aggregate.name].version(aggregate.key(command))
+        return self._repository(aggregate.name).version(aggregate.key(command))
 
     def handle(self, command: Command) -> list[Event]:
         """Run a command's handler and the listeners. Return its events, with its outcome first.
@@ -118,10 +176,12 @@ class Dispatcher:
         Raises:
             DomainError: The domain rejected the command.
         """
-        handler = self._handlers[type(command)]
-        if self._listeners is None:
+        aggregate = self._aggregate_by_command[type(command)]
+        handler = self.handler_of(aggregate)
+        command = unshared(command)  # A repeated batch needs the command as it has arrived.
+        if not self._has_listeners:
             return handler.handle(command)
-        self._listeners.begin_command(self._aggregate_by_command[type(command)].name)
+        self._listeners.begin_command(aggregate.name)
         events = handler.handle(command)
         self._listeners.notify()  # An overriding `handle` may have saved further events.
         return events
@@ -130,11 +190,31 @@ class Dispatcher:
 class _Listeners:
     """Passes each saved event once to the listeners of its handler and of its aggregate."""
 
-    def __init__(self, aggregates: Iterable[Aggregate], unit_of_work: UnitOfWork) -> None:
-        self._by_aggregate = _create_listeners(aggregates, unit_of_work)
+    def __init__(self, aggregates: Mapping[str, Aggregate], unit_of_work: UnitOfWork) -> None:
+        self._aggregates = aggregates
+        self._unit = unit_of_work
+        # A list: a factory need not be hashable, and each `object.method` has another identity.
+        self._created: list[tuple[ListenerFactory, Listener]] = []
+        self._by_aggregate: dict[str, list[Listener]] = {}
         self._saved_events = unit_of_work.saved_events()  # the list that the repositories extend
         self._heard_count = 0
         self._handled_aggregate = ""
+
+    def created_by(self, factory: ListenerFactory) -> Listener:
+        """Return the listener of a factory, which all entries share."""
+        for known_factory, listener in self._created:
+            if known_factory == factory:
+                return listener
+        listener = _create_listener(factory, self._unit)
+        self._created.append((factory, listener))
+        return listener
+
+    def of_aggregate(self, name: str) -> list[Listener]:
+        if name not in self._by_aggregate:
+            factories = self._aggregates[name].listeners if name in self._aggregates else ()
+            with _calling_factories_again():
+                self._by_aggregate[name] = list(map(self.created_by, factories))
+        return self._by_aggregate[name]
 
     def begin_command(self, aggregate_name: str) -> None:
         self._handled_aggregate = aggregate_name
@@ -160,32 +240,22 @@ class _Listeners:
     def _listeners_of(self, *aggregate_names: str) -> list[Listener]:
         listeners: list[Listener] = []
         for name in aggregate_names:
-            for listener in self._by_aggregate.get(name, ()):
+            for listener in self.of_aggregate(name):
                 if listener not in listeners:
                     listeners.append(listener)
         return listeners
 
 
-def _create_listeners(
-    aggregates: Iterable[Aggregate], unit_of_work: UnitOfWork
-) -> dict[str, list[Listener]]:
-    """Create the listeners of each entry, by its name. Those of one factory are shared."""
-    # Lists, because a factory need not be hashable, and each `object.method` has another identity.
-    factories = []
-    listeners = []
-    by_aggregate: dict[str, list[Listener]] = {}
-    for aggregate in aggregates:
-        for factory in aggregate.listeners:
-            if factory not in factories:
-                factories.append(factory)
-                listeners.append(_create_listener(factory, unit_of_work))
-            by_aggregate.setdefault(aggregate.name, []).append(listeners[factories.index(factory)])
-    return by_aggregate
+@contextmanager
+def _calling_factories_again() -> Iterator[None]:
+    """Blame an error on the second call in one transaction, since the first one has worked."""
+    try:
+        yield
+    except Exception as error:
+        raise SegmentRefused(f"A factory has raised {type(error).__name__}.") from None
 
 
-def _create_listener(
-    factory: Callable[[UnitOfWork], Listener], unit_of_work: UnitOfWork
-) -> Listener:
+def _create_listener(factory: ListenerFactory, unit_of_work: UnitOfWork) -> Listener:
     listener = factory(unit_of_work)
     if not callable(listener):
         name = getattr(factory, "__qualname__", repr(factory))

@@ -8,7 +8,7 @@ from functools import cache
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.orm import Mapper
+from sqlalchemy.orm import InstanceState, Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
@@ -19,6 +19,8 @@ from persistence.aggregates.identity_map import (
     TrackedAggregate,
     aggregate_id_column,
 )
+from persistence.aggregates.row_changes import RowChange, attribute_names
+from persistence.aggregates.stored_forms import stored_forms
 from persistence.aggregates.text_fields import as_declared, convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
@@ -26,10 +28,12 @@ from persistence.aggregates.unknown_parts import (
     original_json_by_field,
 )
 from persistence.columns import ExactDecimal, ValueObject
-from persistence.columns.copies import IMMUTABLE_TYPES, copy_value_object
+from persistence.columns.copies import IMMUTABLE_TYPES, copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
+from persistence.engine.errors import SavepointsRequired
 from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.statements import Operation
 from persistence.engine.value_checks import check_rows_before_storing
 
 # Each set of columns needs its own statement, and a bulk one takes long to build.
@@ -44,25 +48,68 @@ class ColumnsMap(IdentityMap[D]):
 
     def __post_init__(self) -> None:
         super().__post_init__()
-        mapper: Mapper[D] = sa.inspect(self._dto_class)
+        mapper: Mapper[D] = sa.inspect(self.dto_class)
         self._table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
-        self._column_keys = _column_keys_by_field(self._dto_class)
-        self._copy_functions = _copy_functions_of_fields(self._dto_class)
+        self._column_keys = _column_keys_by_field(self.dto_class)
+        self._copy_functions = _copy_functions_of_fields(self.dto_class)
         # The DTOs belong to no ORM session, so nothing flushes them implicitly.
         self._new_instance = mapper.class_manager.new_instance
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
-        self._decimal_types = _decimal_column_types(self._dto_class)
+        self._decimal_types = _decimal_column_types(self.dto_class)
         self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
         self._text_fields = text_fields(mapper)
         # These are written only if they have changed. A converted text may not come back the same.
         fields = self._column_keys if self._is_foreign else self._text_fields
         self._compared_fields = fields.keys() - {"id", "version"}
-        self._loaded_values: dict[AggregateId, tuple[Any, ...]] = {}
+        self._loaded_values: dict[AggregateId, dict[str, Any]] = {}
+        self._field_names = attribute_names(mapper)[self._table]
+        self._stored_forms = stored_forms(self.dto_class, self._transaction.database.engine.name)
+        self._opaque_fields = self._column_keys.keys() - self._stored_forms.keys()
+
+    def keep_command(self) -> None:
+        for entry in self.touched:
+            if entry.dto is None:
+                continue
+            if entry.is_saved:
+                self._unshare_values(entry.dto)
+                entry.is_kept = True
+            else:
+                self._set_values(entry.dto, entry.old_values)
+
+    def changes(self, entry: TrackedAggregate[D]) -> list[RowChange]:
+        old = entry.old_values
+        new = vars(entry.latest_dto)
+        if entry.removed is None:
+            operation = Operation.UPDATE if old else Operation.INSERT
+            return [RowChange(self._table, operation, self._field_names, old, new)]
+        operations = [Operation.DELETE]
+        if entry.dto is not None or not old:  # The command has also created it.
+            operations += [Operation.INSERT, Operation.UPDATE]
+        return [RowChange(self._table, each, self._field_names, old, new) for each in operations]
+
+    def needs_load(self, entry: TrackedAggregate[D]) -> bool:
+        if entry.dto is None or entry.removed is not None:
+            return entry.is_saved
+        old = entry.old_values
+        new = vars(entry.dto)
+        for name in self._opaque_fields:
+            if not old or not _is_identical(old[name], new.get(name)):
+                return True
+        if not entry.is_saved:
+            return False
+        is_written_early = not entry.is_changed
+        has_no_event = new["version"] == old.get("version", 0)
+        return is_written_early or has_no_event or self._has_data_of_other_release(entry.key)
+
+    def _has_data_of_other_release(self, aggregate_id: AggregateId) -> bool:
+        if not (self._originals or self._oversized_by_id):
+            return False
+        return bool(self._originals.get(aggregate_id) or self._oversized_by_id.get(aggregate_id))
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
-        query = build_aggregate_locking_select(self._dto_class, wait=wait)
+        query = build_aggregate_locking_select(self.dto_class, wait=wait)
         dtos: dict[AggregateId, D] = {}
         with recording_original_json_on_load() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
@@ -75,7 +122,7 @@ class ColumnsMap(IdentityMap[D]):
             if self._decimal_types:
                 self._oversized_by_id[dto.id] = self._decimals_exceeding_column_type(dto)
             if self._compared_fields:
-                self._loaded_values[dto.id] = self._copy_dto_state_for_undo(dto)
+                self._loaded_values[dto.id] = self._copy_values(dto)
         return dtos
 
     def _decimals_exceeding_column_type(self, dto: D) -> dict[str, Decimal]:
@@ -97,20 +144,61 @@ class ColumnsMap(IdentityMap[D]):
         attributes = vars(dto)  # faster than the ORM's descriptors
         return tuple([attributes.get(name) for name in self._column_keys])
 
-    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
+    def _copy_values(self, dto: Any) -> dict[str, Any]:
         attributes = vars(dto)
-        copies = []
+        copies = {}
         for name, copy in self._copy_functions:
             value = attributes.get(name)
-            copies.append(value if isinstance(value, IMMUTABLE_TYPES) else copy(value))
-        return tuple(copies)
+            copies[name] = value if isinstance(value, IMMUTABLE_TYPES) else copy(value)
+        return copies
 
-    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
-        return not is_same_value(state, self._field_values(dto))
+    def _unshare_values(self, dto: D) -> None:
+        attributes = vars(dto)
+        for name in self._column_keys:
+            value = attributes.setdefault(name, None)
+            if not isinstance(value, IMMUTABLE_TYPES):
+                attributes[name] = unshared(value)
+        self._drop_unmapped(attributes)
 
-    def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
-        for name, value in zip(self._column_keys, state, strict=True):
-            setattr(dto, name, value)
+    def _hand_out(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
+        if not entry.is_kept:
+            return self._copy_values(entry.dto)
+        attributes = vars(entry.dto)
+        kept = attributes.copy()
+        attributes.update(self._as_loaded(kept))
+        return kept
+
+    def _as_loaded(self, values: dict[str, Any]) -> dict[str, Any]:
+        """Return new values, as a write and a load of these would give them."""
+        loaded = {}
+        try:
+            for name, conversions in self._stored_forms.items():
+                value = values[name]
+                for convert in () if value is None else conversions:
+                    value = convert(value)
+                loaded[name] = value
+        except (Exception, SystemExit) as error:  # A value object's class can raise anything.
+            raise SavepointsRequired("An earlier command's value may be refused.") from error
+        for name in self._opaque_fields:
+            loaded[name] = unshared(values[name])
+        return loaded
+
+    def _set_values(self, dto: D, values: dict[str, Any]) -> None:
+        attributes = vars(dto)
+        attributes.update(values)
+        self._drop_unmapped(attributes)
+
+    def _drop_unmapped(self, attributes: dict[str, Any]) -> None:
+        """Remove what a loaded DTO would lack, such as the result of a `cached_property`."""
+        if len(attributes) > len(self._column_keys) + 1:  # One is the ORM's state.
+            for name in attributes.keys() - self._column_keys.keys():
+                if not isinstance(attributes[name], InstanceState):
+                    del attributes[name]
+
+    def _with_values(self, dto: D, values: dict[str, Any]) -> D:
+        copy = self._new_instance()
+        vars(copy).update({name: values[name] for name in self._column_keys})
+        return copy
 
     def _convert_texts(self, dto: D) -> None:
         if self._text_fields:
@@ -160,7 +248,7 @@ class ColumnsMap(IdentityMap[D]):
             update(self._transaction, self._table, [self._column_keys["id"]], entries)
         if removed := [entry.key for entry in changed if entry.dto is None]:
             result = self._transaction.execute(
-                _build_delete_by_ids_statement(self._dto_class), {"ids": removed}
+                _build_delete_by_ids_statement(self.dto_class), {"ids": removed}
             )
             bulk.check_affected_row_count(self._table, len(removed), result.rowcount)
 
@@ -189,11 +277,11 @@ class ColumnsMap(IdentityMap[D]):
         loaded = self._loaded_values.get(entry.key)
         if loaded is None:
             return []
-        columns = zip(self._column_keys.items(), loaded, self._field_values(entry.dto), strict=True)
+        attributes = vars(entry.dto)
         return [
-            key
-            for (name, key), old, new in columns
-            if name in self._compared_fields and is_same_value(old, new)
+            self._column_keys[name]
+            for name in self._compared_fields
+            if is_same_value(loaded[name], attributes.get(name))
         ]
 
     def _mark_written(self, entries: Iterable[TrackedAggregate[D]]) -> None:
@@ -217,6 +305,12 @@ class ColumnsMap(IdentityMap[D]):
         return values
 
 
+def _is_identical(old: Any, new: Any) -> bool:
+    """Compare two values, also by the places of their decimals and the zones of their times."""
+    return old is new or (is_same_value(old, new) and repr(old) == repr(new))
+
+
+@cache
 def is_mapped_to_plain_columns_only(dto_class: type[Any]) -> bool:
     """Tell whether the class is mapped to plain columns of one table, and to nothing else."""
     mapper: Mapper[Any] = sa.inspect(dto_class)

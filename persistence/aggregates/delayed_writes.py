@@ -1,21 +1,19 @@
-"""Delays a project's writes to save statements, but lets no SQL miss them.
+"""Delays a project's writes to save statements.
 
-Two kinds wait for the end of the batch, and are written after the aggregates:
+Two kinds wait for the end of their segment, and are written after the aggregates:
 
 - The rows of `UnitOfWork.insert`. They are written earlier if a statement may see them.
-- The changes of the project's own ORM objects. The session has no autoflush, so a command does not
-  see its own. But it must see those of earlier commands. If it may have missed one, the batch is
-  repeated with savepoints, where each command's objects are flushed at its end.
+- The changes of the project's own ORM objects. The session has no autoflush.
 """
 
 from collections.abc import Collection, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from typing import Any, NamedTuple
+from weakref import WeakSet
 
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import InstanceState, Session
 
 from persistence.aggregates.identity_map import IdentityMap, SavepointMark
-from persistence.aggregates.project_objects import ProjectObjects
 from persistence.engine.database import Transaction
 from persistence.engine.row_buffer import RowBuffer
 
@@ -26,14 +24,12 @@ class _Savepoint(NamedTuple):
 
 
 class DelayedWrites:
-    """The rows and objects of a project that a unit of work has not written yet.
+    """The rows and objects of a project that a segment has not written yet.
 
     Attributes:
         rows: The rows of `UnitOfWork.insert`.
-        objects: The project's ORM objects.
         is_writing: Whether the running statement is one of the unit of work's own writes.
-        needs_repetition: The running command may not have seen what it would see alone. It does if
-            it has a savepoint.
+        failure: The error of such a write, until a rollback has undone it.
     """
 
     def __init__(
@@ -45,12 +41,13 @@ class DelayedWrites:
         self._session = session
         self._identity_maps = identity_maps
         self.rows = RowBuffer(transaction)
-        self.objects = ProjectObjects(session)
+        self._new_objects = WeakSet[InstanceState[Any]]()
+        self._stored_objects = WeakSet[InstanceState[Any]]()
+        self._has_had_objects = False
         self.is_writing = False
-        self.needs_repetition = False
-        self._failure: BaseException | None = None
+        self._is_writing_aggregates = False
+        self.failure: BaseException | None = None
         self._rollback_count = 0
-        self._flush_count = 0
         self._savepoints: list[_Savepoint] = []  # of the running command, the newest last
         self._writes_rows_singly = False
         self._is_command_written = False  # in part
@@ -59,25 +56,59 @@ class DelayedWrites:
     def is_undoable(self) -> bool:
         """Whether dropping the running command's rows undoes all that it has done here."""
         # No event reports later changes of an object, so assume them for every command.
-        return not (self._is_command_written or self.objects.is_used or self.needs_repetition)
+        return not (self._is_command_written or self._has_had_objects or self.failure)
 
     @property
     def is_empty(self) -> bool:
         """Whether there is nothing to write."""
-        return not (self.rows or self.objects.has_new_or_deleted or self.objects.has_updated)
+        return not (self.rows or self._has_new_or_deleted or self._has_updated)
+
+    @property
+    def has_changed_stored_object(self) -> bool:
+        """Whether a flush may update or delete the row of one of the project's objects."""
+        return self._has_had_objects and (self._has_updated or bool(self._session.deleted))
+
+    @property
+    def _has_new_or_deleted(self) -> bool:
+        if not self._has_had_objects:
+            return False
+        return any(each.pending for each in self._new_objects) or bool(self._session.deleted)
+
+    @property
+    def _has_updated(self) -> bool:
+        if not self._has_had_objects:
+            return False
+        return any(each.modified and each.persistent for each in self._stored_objects)
+
+    def track(self, state: InstanceState[Any]) -> None:
+        """Note that one of the project's objects was added, inserted or loaded."""
+        objects = self._stored_objects if state.has_identity else self._new_objects
+        objects.add(state)
+        self._has_had_objects = True
 
     def begin_command(self, *, writes_rows_singly: bool) -> None:
         self.rows.begin_command()
         self._writes_rows_singly = writes_rows_singly
         self._is_command_written = False
         self._savepoints.clear()
-        self.needs_repetition = self.objects.is_misleading
+
+    def before_read(self, sql: str) -> None:
+        """Write the rows that a query may see."""
+        if self.rows.command_has_table_of(sql):
+            self.write_rows()
+        elif self.rows.has_table_of(sql):
+            self._write_earlier_commands()
+
+    def before_write(self) -> None:
+        """Write the rows and the new aggregates that a statement may see or refer to."""
+        self.write_rows()
+        if any(each.uses_unwritten for each in self._identity_maps):
+            self._write_earlier_commands()
 
     def before_savepoint(self) -> None:
         """Write the rows, which a rollback must keep, and the aggregates of earlier commands."""
         self.write_rows()
-        with self._writing():
-            self._write_new_aggregates(of_command=False)
+        self._write_earlier_commands()
 
     def note_savepoint(self, name: str) -> None:
         marks = {each: each.mark() for each in self._identity_maps}
@@ -100,58 +131,67 @@ class DelayedWrites:
     def clear(self) -> None:
         """Drop the rows, and the error of their write."""
         self.rows.clear()
-        self._failure = None
+        self.failure = None
 
     def write_rows(self) -> None:
         """Write the rows, after all that they may refer to."""
-        if self.is_writing or not (self.rows or self._failure):
+        if self.is_writing or not (self.rows or self.failure):
             return
-        flush_count = self._flush_count
         with self._writing():
             self._is_command_written |= self.rows.has_rows_of_command
             self._write_new_aggregates(of_command=self.rows.has_rows_of_command)
             # Adding an object writes the rows. So the objects that are still new are older.
-            if self.objects.has_new_or_deleted:
+            if self._has_new_or_deleted:
                 self._session.flush()
             if self._writes_rows_singly:
                 self.rows.write_singly()
             else:
                 self.rows.write()
-        # A flush takes along the unfinished changes of all aggregates that the ORM has loaded.
-        self.needs_repetition |= self._flush_count > flush_count
 
-    def before_flush(self) -> None:
-        self._flush_count += 1
-        if not self.is_writing:
-            self.write_rows()
-            self.needs_repetition |= self.objects.has_overwritten_change
-            self.objects.note_flush()
+    def _write_earlier_commands(self) -> None:
+        with self._writing():
+            self._write_new_aggregates(of_command=False)
+            self.rows.write_earlier()
+
+    @contextmanager
+    def flushing(self) -> Iterator[None]:
+        """Enclose a flush, which takes along the changes of all aggregates that the ORM has."""
+        self.write_rows()
+        self._is_command_written |= self.is_writing
+        with ExitStack() as stack:
+            for identity_map in () if self._is_writing_aggregates else self._identity_maps:
+                stack.enter_context(identity_map.flushing())
+            yield
 
     @contextmanager
     def writing_aggregates(self) -> Iterator[None]:
         """Enclose the write of the aggregates, and write the rows and the objects after it."""
-        if self.objects.has_updated:
-            self.write_rows()  # An object may refer to them, and is flushed with the aggregates.
-        with self._writing():
-            yield
-        self.write_rows()
-        with self._writing():
-            self._session.flush()
+        self._is_writing_aggregates = True
+        try:
+            if self._has_updated:
+                # An object may refer to them, and is flushed with the aggregates.
+                self.write_rows()
+            with self._writing():
+                yield
+            self.write_rows()
+            with self._writing():
+                self._session.flush()
+        finally:
+            self._is_writing_aggregates = False
 
     @contextmanager
     def _writing(self) -> Iterator[None]:
         """Enclose a write. A handler can catch its error, so each further write raises it again."""
-        if self._failure:
-            raise self._failure
+        if self.failure:
+            raise self.failure
         rollback_count = self._rollback_count
         was_writing = self.is_writing
         self.is_writing = True
         try:
             yield
         except BaseException as error:
-            self.needs_repetition = True  # The cause may be an earlier command.
             if self._rollback_count == rollback_count:  # A failed flush rolls back at once.
-                self._failure = error
+                self.failure = error
             raise
         finally:
             self.is_writing = was_writing

@@ -1,10 +1,11 @@
-"""The identity map: the aggregates of one type that a transaction has loaded or changed."""
+"""The identity map: the aggregates of one type that a segment has loaded or changed."""
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from functools import cache, partial
-from typing import Any, Generic, NamedTuple
+from typing import Any, ClassVar, Generic, NamedTuple
 from uuid import UUID
 
 from sqlalchemy import Connection, bindparam, delete, inspect, select
@@ -29,11 +30,13 @@ from persistence.aggregates.load_errors import (
     AggregateLoadError,
     AggregateLoadFailure,
 )
+from persistence.aggregates.row_changes import RowChange
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import (
     ConcurrentWrite,
+    SegmentRefused,
     translate_driver_errors,
 )
 from persistence.engine.lookups import ByKey
@@ -123,9 +126,21 @@ class SavepointMark(NamedTuple):
     written_count: int = 0
 
 
+@dataclass(slots=True)
+class UndoState(Generic[D]):
+    """A `TrackedAggregate` as it was before the current command, with the values of its DTO."""
+
+    dto: D | None
+    stored: D | None
+    version_at_removal: int
+    removed: D | None
+    is_changed: bool
+    values: dict[str, Any]
+
+
 @dataclass(slots=True, eq=False)
 class TrackedAggregate(Generic[D]):
-    """An entry of the identity map: one aggregate's current, stored and undo state in a batch.
+    """An entry of the identity map: one aggregate's current, stored and undo state.
 
     Attributes:
         key: The id of the aggregate.
@@ -134,6 +149,9 @@ class TrackedAggregate(Generic[D]):
         version_at_removal: The last version of an earlier, deleted aggregate with this id, or 0.
         removed: The DTO that was removed in this transaction, until its row is deleted.
         is_changed: Whether there are changes to write.
+        is_saved: Whether the current command has saved or removed it.
+        is_fetched: Whether the current command has asked the repository for it.
+        is_kept: Whether its values come from an earlier command, and not from a load.
         undo_state: The values from before the current command, if that has used the aggregate.
     """
 
@@ -143,7 +161,10 @@ class TrackedAggregate(Generic[D]):
     version_at_removal: int = 0
     removed: D | None = None
     is_changed: bool = False
-    undo_state: tuple[D | None, D | None, D | None, int, bool, tuple[Any, ...]] | None = None
+    is_saved: bool = False
+    is_fetched: bool = False
+    is_kept: bool = False
+    undo_state: UndoState[D] | None = None
 
     @property
     def latest_dto(self) -> D | None:
@@ -158,7 +179,12 @@ class TrackedAggregate(Generic[D]):
     @property
     def is_new_in_command(self) -> bool:
         """Whether the current command has used the id, and no aggregate had it before."""
-        return self.undo_state is not None and self.undo_state[0] is None
+        return self.undo_state is not None and self.undo_state.dto is None
+
+    @property
+    def old_values(self) -> dict[str, Any]:
+        """The values of a DTO of plain columns before the current command, if it had any."""
+        return self.undo_state.values if self.undo_state else {}
 
     @property
     def last_version(self) -> int:
@@ -168,24 +194,31 @@ class TrackedAggregate(Generic[D]):
 
 @dataclass(eq=False)
 class IdentityMap(ABC, Generic[D]):
-    """An identity map: caches the DTOs of one type that a transaction has loaded and locked."""
+    """An identity map: caches the DTOs of one type that a segment has loaded and locked.
+
+    Attributes:
+        touched: The aggregates that the current command has used.
+    """
+
+    uses_orm: ClassVar[bool] = False
 
     _transaction: Transaction
-    _dto_class: type[D]
-    _aggregate_type: str
+    dto_class: type[D]
+    aggregate_type: str
     _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
     _saved_events: list[SavedEvent]  # of the current command, also those of other types
 
     def __post_init__(self) -> None:
-        self._id_type = _id_type_of_mapped_dto(self._dto_class)
-        self._is_foreign = has_foreign_table(self._dto_class)
+        self._id_type = _id_type_of_mapped_dto(self.dto_class)
+        self._is_foreign = has_foreign_table(self.dto_class)
         self._tracked: dict[AggregateId, TrackedAggregate[D]] = {}
         self._unchecked_versions: dict[AggregateId, int] = {}  # only of foreign rows
-        self._touched: list[TrackedAggregate[D]] = []
+        self.touched: list[TrackedAggregate[D]] = []
         self._created: list[TrackedAggregate[D]] = []  # since the last `write_new`
         # Those that `write_new` has written during this command, with their `version_at_removal`.
         self._written_early: dict[TrackedAggregate[D], int] = {}
         self._has_lost_rows = False
+        self._is_retired = False
         self._locked_by_command: dict[AggregateId, int | None] = {}  # with the loaded version
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
@@ -203,9 +236,11 @@ class IdentityMap(ABC, Generic[D]):
         ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._tracked}
         if not ids:
             return set()
+        if self._is_retired:
+            raise SegmentRefused("A repository was kept beyond its segment.")
         with translate_driver_errors():
             load_all = partial(self._lock_and_load_aggregates, wait=wait)
-            loader = AggregateLoader(self._transaction.connection, self._dto_class, load_all)
+            loader = AggregateLoader(self._transaction.connection, self.dto_class, load_all)
             dtos, failures = loader.load(list(ids))
             self._unloadable |= failures
             ids -= failures.keys()
@@ -230,13 +265,15 @@ class IdentityMap(ABC, Generic[D]):
         """Return an aggregate's DTO, loading it if necessary, or None if it does not exist."""
         if self._id_type is not UUID and not is_possible_id(aggregate_id, self._id_type):
             return None  # The database might refuse the value, and so fail the whole batch.
-        return self._get_entry_and_save_undo_state(aggregate_id).dto
+        entry = self._touch(aggregate_id)
+        entry.is_fetched = True
+        return entry.dto
 
     def version(self, aggregate_id: AggregateId) -> int:
         """Return the aggregate's version, which is its number of events, even after removal."""
         if self._id_type is not UUID and why_id_is_invalid(aggregate_id, self._id_type):
             return 0
-        entry = self._get_entry_and_save_undo_state(aggregate_id)
+        entry = self._tracked.get(aggregate_id) or self._load(aggregate_id)
         return entry.last_version if entry.dto is None else entry.dto.version
 
     def put(self, dto: D, events: Sequence[Event]) -> None:
@@ -251,7 +288,7 @@ class IdentityMap(ABC, Generic[D]):
         """Mark an aggregate to be deleted, and record its final events."""
         if self._removed_versions is None:
             raise TypeError(
-                f"Aggregates of type {self._aggregate_type!r} cannot be removed: give their"
+                f"Aggregates of type {self.aggregate_type!r} cannot be removed: give their"
                 " repository removable=True, so that a new aggregate with the same id continues"
                 " its versions."
             )
@@ -261,14 +298,36 @@ class IdentityMap(ABC, Generic[D]):
 
     def begin_command(self) -> None:
         """Drop the undo state of the previous command, whose changes are kept."""
-        for entry in self._touched:
+        for entry in self.touched:
             entry.undo_state = None
-        self._touched.clear()
+            entry.is_saved = False
+            entry.is_fetched = False
+        self.touched.clear()
         self._written_early.clear()
         self._locked_by_command.clear()
 
     def end_command(self) -> None:
         """Prepare for a flush of the session between two commands."""
+
+    @abstractmethod
+    def keep_command(self) -> None:
+        """Keep what the current command has saved for later ones, and drop its other changes."""
+
+    @abstractmethod
+    def changes(self, entry: TrackedAggregate[D]) -> Iterable[RowChange]:
+        """Describe what the current command has done to the rows of an aggregate that it saved."""
+
+    @abstractmethod
+    def needs_load(self, entry: TrackedAggregate[D]) -> bool:
+        """Tell whether memory cannot give an aggregate as a load would, after this command."""
+
+    def preloaded_ids(self) -> set[AggregateId]:
+        """Return the aggregates that the current command has found in memory."""
+        return {entry.key for entry in self.touched} - self._locked_by_command.keys()
+
+    def flushing(self) -> AbstractContextManager[None]:
+        """Enclose a flush of the session in the middle of a command."""
+        return nullcontext()
 
     @property
     def is_undoable(self) -> bool:
@@ -281,28 +340,26 @@ class IdentityMap(ABC, Generic[D]):
         Args:
             to_savepoint: Whether the database has rolled back to the command's savepoint.
         """
-        for entry in self._touched:
-            assert entry.undo_state is not None
-            (
-                entry.dto,
-                entry.removed,
-                entry.stored,
-                entry.version_at_removal,
-                entry.is_changed,
-                state,
-            ) = entry.undo_state
+        for entry in self.touched:
+            before = entry.undo_state
+            assert before is not None
+            entry.dto = before.dto
+            entry.stored = before.stored
+            entry.version_at_removal = before.version_at_removal
+            entry.removed = before.removed
+            entry.is_changed = before.is_changed
             if entry.dto is not None:
-                self._restore_dto_from_undo_state(entry.dto, state)
+                self._set_values(entry.dto, before.values)
         if to_savepoint:  # The rollback has released the command's locks.
             self._unchecked_versions.clear()
             for aggregate_id in self._locked_by_command:
                 self._tracked.pop(aggregate_id, None)
-            self._evict_unsaved_aggregates(self._touched)  # They are loaded again when needed.
+            self._evict_unsaved_aggregates(self.touched)  # They are loaded again when needed.
         self.begin_command()
 
     @property
     def is_used(self) -> bool:
-        """Whether the transaction has looked up any aggregate of this type."""
+        """Whether the segment has looked up any aggregate of this type."""
         return bool(self._tracked)
 
     def take_small_write(self) -> TableRows | None:
@@ -326,17 +383,22 @@ class IdentityMap(ABC, Generic[D]):
 
         The next command loads them again, and so sees the changes made by triggers.
         """
-        self._write_tracked_aggregates(self._touched)
-        self._evict_unsaved_aggregates(self._touched)
-        for entry in self._touched:
+        self._write_tracked_aggregates(self.touched)
+        self._evict_unsaved_aggregates(self.touched)
+        for entry in self.touched:
             self._tracked.pop(entry.key, None)
 
     def write_command_lightly(self) -> None:
         """Write those changes of the current command that cannot wait beyond its savepoint."""
         self.write_command()
 
+    @property
+    def uses_unwritten(self) -> bool:
+        """Whether the current command uses an aggregate that an earlier one has left to insert."""
+        return any(each.stored is None and not each.is_new_in_command for each in self.touched)
+
     def write_new(self, *, of_command: bool) -> bool:
-        """Insert the new aggregates ahead of the batch's end, because other rows may refer to them.
+        """Insert the new aggregates before the segment ends, because other rows may refer to them.
 
         Args:
             of_command: Whether to include those that the current command has created.
@@ -348,16 +410,24 @@ class IdentityMap(ABC, Generic[D]):
         new = dict.fromkeys(each for each in unwritten if of_command or not each.is_new_in_command)
         if not new:
             return False
-        touched = [entry for entry in new if entry.undo_state]
-        has_command_changes = any(map(self._is_changed_by_command, touched))
         versions_at_removal = {entry: entry.version_at_removal for entry in new}
-        self._write_tracked_aggregates(new)
+        self._write_tracked_aggregates([self._split_off_insert(entry) for entry in new])
         self._written_early |= versions_at_removal
         self._created = [entry for entry in unwritten if entry not in new]
-        if not has_command_changes:
-            for entry in touched:  # An undo must now keep in mind that the row exists.
-                self._save_undo_state(entry)
-        return has_command_changes
+        return any(entry.is_new_in_command for entry in new)
+
+    def _split_off_insert(self, entry: TrackedAggregate[D]) -> TrackedAggregate[D]:
+        """Return the entry to insert. If an earlier command has created it, this one updates it."""
+        before = entry.undo_state
+        if before is None or before.dto is None:
+            return entry
+        insert = replace(entry, dto=self._with_values(before.dto, before.values))
+        for state in (entry, before):
+            state.stored = before.dto
+            state.version_at_removal = 0
+        before.is_changed = False
+        entry.is_changed = entry.is_saved
+        return insert
 
     def mark(self) -> SavepointMark:
         """Return the counts that `note_rollback` needs for a savepoint that begins now."""
@@ -379,7 +449,7 @@ class IdentityMap(ABC, Generic[D]):
             self._has_lost_rows = True
         released = list(self._locked_by_command.items())[mark.locked_count :]
         versions = {key: version for key, version in released if version is not None}
-        if versions and lock_versions(self._transaction, self._dto_class, versions) != versions:
+        if versions and lock_versions(self._transaction, self.dto_class, versions) != versions:
             raise ConcurrentWrite("An aggregate has changed after a rollback had unlocked it.")
 
     def explain_changed_version(self) -> str | None:
@@ -388,7 +458,7 @@ class IdentityMap(ABC, Generic[D]):
         if not written:
             return None
         self._unchecked_versions = {}
-        return explain_changed_version(self._transaction, self._dto_class, written)
+        return explain_changed_version(self._transaction, self.dto_class, written)
 
     def _write_tracked_aggregates(self, entries: Iterable[TrackedAggregate[D]]) -> None:
         changed = [entry for entry in entries if entry.is_changed]
@@ -429,12 +499,16 @@ class IdentityMap(ABC, Generic[D]):
             if self._is_foreign and entry.dto is not None:
                 self._unchecked_versions[entry.key] = entry.dto.version
 
+    def retire(self) -> None:
+        """Refuse any further use, because another segment has begun and nobody would write it."""
+        self._is_retired = True
+
     def clear(self) -> None:
-        """Release all loaded aggregates, after the transaction has ended."""
+        """Release all loaded aggregates, after the segment has ended."""
         self._tracked.clear()
         self._absent_ids.clear()
         self._unloadable.clear()
-        self._touched.clear()
+        self.touched.clear()
         self._created.clear()
         self._written_early.clear()
 
@@ -449,48 +523,38 @@ class IdentityMap(ABC, Generic[D]):
             ValueError: No aggregate can have the DTO's id.
         """
         if self._id_type is not UUID and (broken_rule := why_id_is_invalid(dto.id, self._id_type)):
-            raise ValueError(f"The {self._aggregate_type} cannot be stored. {broken_rule}")
-        entry = self._get_entry_and_save_undo_state(dto.id)
+            raise ValueError(f"The {self.aggregate_type} cannot be stored. {broken_rule}")
+        entry = self._touch(dto.id)
         version = entry.last_version if entry.dto is None and entry.last_version else dto.version
         for event in events:
             version += 1
-            self._saved_events.append(SavedEvent(event, self._aggregate_type, entry.key, version))
+            self._saved_events.append(SavedEvent(event, self.aggregate_type, entry.key, version))
         self._set_version(dto, version)
         entry.is_changed = True
+        entry.is_saved = True
         return entry
 
-    def _get_entry_and_save_undo_state(self, aggregate_id: AggregateId) -> TrackedAggregate[D]:
-        """Return an aggregate's identity map entry, saving its undo state once per command."""
-        entry = self._tracked.get(aggregate_id)
-        if entry is None:
-            if aggregate_id not in self._unloadable:
-                self.lock([aggregate_id])
-            if aggregate_id in self._unloadable:
-                raise AggregateLoadError(self._unloadable[aggregate_id])
-            entry = self._tracked[aggregate_id]
+    def _load(self, aggregate_id: AggregateId) -> TrackedAggregate[D]:
+        if aggregate_id not in self._unloadable:
+            self.lock([aggregate_id])
+        if aggregate_id in self._unloadable:
+            raise AggregateLoadError(self._unloadable[aggregate_id])
+        return self._tracked[aggregate_id]
+
+    def _touch(self, aggregate_id: AggregateId) -> TrackedAggregate[D]:
+        """Return an aggregate's entry, saving its undo state once per command."""
+        entry = self._tracked.get(aggregate_id) or self._load(aggregate_id)
         if entry.undo_state is None:
-            self._save_undo_state(entry)
-            self._touched.append(entry)
+            entry.undo_state = UndoState(
+                entry.dto,
+                entry.stored,
+                entry.version_at_removal,
+                entry.removed,
+                entry.is_changed,
+                {} if entry.dto is None else self._hand_out(entry),
+            )
+            self.touched.append(entry)
         return entry
-
-    def _save_undo_state(self, entry: TrackedAggregate[D]) -> None:
-        state = () if entry.dto is None else self._copy_dto_state_for_undo(entry.dto)
-        entry.undo_state = (
-            entry.dto,
-            entry.removed,
-            entry.stored,
-            entry.version_at_removal,
-            entry.is_changed,
-            state,
-        )
-
-    def _is_changed_by_command(self, entry: TrackedAggregate[D]) -> bool:
-        """Tell whether the current command may have changed an aggregate that it has used."""
-        assert entry.undo_state is not None
-        dto, *_, state = entry.undo_state
-        if dto is None or dto is not entry.dto:
-            return dto is not entry.dto
-        return self._may_differ_from_undo_state(dto, state)
 
     @abstractmethod
     def _lock_and_load_aggregates(
@@ -500,22 +564,22 @@ class IdentityMap(ABC, Generic[D]):
 
     def _existing_ids(self, ids: Iterable[AggregateId]) -> set[AggregateId]:
         """Return those of the given aggregate ids that exist in the table, locked or not."""
-        key = aggregate_id_column(self._dto_class)
+        key = aggregate_id_column(self.dto_class)
         query = (
             select(key).where(ColumnInListCondition(key)).execution_options(of_unit_of_work=True)
         )
         return set(self._transaction.execute(query, {"ids": list(ids)}).scalars())
 
-    @abstractmethod
-    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        """Return a copy of a DTO's field values, from before the current command."""
+    def _hand_out(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
+        """Prepare a DTO for the current command, and return the values that undo its changes."""
+        return {}
 
-    @abstractmethod
-    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
-        """Tell whether a DTO may have changed since that copy was made."""
+    def _set_values(self, dto: D, values: dict[str, Any]) -> None:
+        """Give a DTO these values and no others, unless it is loaded again anyway."""
 
-    def _restore_dto_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> None:
-        """Reset a DTO's fields to their values from before the command, unless it is reloaded."""
+    def _with_values(self, dto: D, values: dict[str, Any]) -> D:
+        """Return a DTO with the values that `_hand_out` has returned."""
+        return dto
 
     def _convert_texts(self, dto: D) -> None:
         """Give the next command the declared type where a handler has assigned its text."""
@@ -537,7 +601,7 @@ class IdentityMap(ABC, Generic[D]):
 
 @cache
 def _id_type_of_mapped_dto(dto_class: type[Any]) -> AggregateIdType:
-    return id_type_of_dto(dto_class)  # Cached, because each batch has new identity maps.
+    return id_type_of_dto(dto_class)  # Cached, because each segment has new identity maps.
 
 
 def aggregate_id_column(dto_class: type[Any]) -> Any:

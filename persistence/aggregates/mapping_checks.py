@@ -23,6 +23,7 @@ from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.columns import FiniteFloat, metadata
 from persistence.engine.errors import MappingError
 from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.statements import is_expression
 from persistence.engine.value_checks import (
     enable_column_value_check,
     get_value_check_of_column,
@@ -218,15 +219,10 @@ def _check_orm_values_before_write(
         if name not in values or name not in assigned:
             continue
         check = get_value_check_of_column(column, connection.dialect.name)
-        if check and not _is_sql_expression(values[name]):
+        if check and not is_expression(values[name]):
             values[name] = check.apply(values[name])
 
 
 @cache
 def _columns_by_field(mapper: Mapper[Any]) -> dict[str, sa.Column[Any]]:
     return dict(mapped_columns(mapper))
-
-
-def _is_sql_expression(value: object) -> bool:
-    """Tell whether the value is an expression that the database computes, such as `func.now()`."""
-    return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")

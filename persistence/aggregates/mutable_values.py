@@ -10,7 +10,7 @@ from sqlalchemy.orm import InstanceState, Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from persistence.aggregates.foreign_rows import is_same_value
-from persistence.columns.copies import IMMUTABLE_TYPES
+from persistence.columns.copies import IMMUTABLE_TYPES, unshared
 
 _TYPES_WITHOUT_HIDDEN_CHANGES = (InstanceState, *IMMUTABLE_TYPES)
 
@@ -23,7 +23,7 @@ class _Stored(NamedTuple):
 
 
 class StoredValues:
-    """Keeps copies of the mutable values that foreign rows have, to write only changed ones.
+    """Keeps copies of the mutable values of foreign or flushed rows, to write only changed ones.
 
     A value without a copy is always written. The copies follow each flush of the session, also one
     that a handler or another identity map causes.
@@ -34,7 +34,7 @@ class StoredValues:
         self._stored: dict[InstanceState[Any], dict[str, _Stored]] = {}
 
     def remember(self, state: InstanceState[Any]) -> None:
-        """Copy the values of a row that was just loaded."""
+        """Copy the values of a row that was just loaded or flushed."""
         if not self._stored:
             event.listen(self._session, "before_flush", self._note_flush)
         self._stored[state] = _copy_values(state)
@@ -42,7 +42,7 @@ class StoredValues:
     def flag_changes(self, state: InstanceState[Any]) -> None:
         """Have the next flush write the values that may have changed."""
         stored = self._stored.get(state, {})
-        for name in _mutable_columns(state):
+        for name in mutable_columns(state):
             if name not in stored or _may_differ(state, name, stored[name]):
                 flag_modified(state.obj(), name)
 
@@ -55,7 +55,7 @@ class StoredValues:
 
 def _copy_values(state: InstanceState[Any]) -> dict[str, _Stored]:
     stored = {}
-    for name in _mutable_columns(state):
+    for name in mutable_columns(state):
         with suppress(TypeError):  # Python cannot copy every object.
             stored[name] = _Stored(state.dict[name], deepcopy(state.dict[name]))
     return stored
@@ -68,6 +68,13 @@ def _may_differ(state: InstanceState[Any], name: str, stored: _Stored) -> bool:
     return was_loaded_again or not is_same_value(stored.copy, value)
 
 
+def unshare_values(state: InstanceState[Any]) -> None:
+    """Replace the mutable values that the ORM is to write by copies."""
+    for name in mutable_columns(state):
+        if name in state.committed_state or not state.has_identity:
+            state.dict[name] = unshared(state.dict[name])
+
+
 def untracked_attributes(state: InstanceState[Any]) -> Iterator[str]:
     """Yield the attributes whose values can change without the ORM noticing."""
     relationships = state.mapper.relationships
@@ -76,5 +83,5 @@ def untracked_attributes(state: InstanceState[Any]) -> Iterator[str]:
             yield name
 
 
-def _mutable_columns(state: InstanceState[Any]) -> list[str]:
+def mutable_columns(state: InstanceState[Any]) -> list[str]:
     return [name for name in untracked_attributes(state) if name in state.mapper.column_attrs]

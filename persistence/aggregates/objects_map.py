@@ -3,10 +3,9 @@
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache
-from operator import is_
 from typing import Any
 
-from sqlalchemy import Select, inspect, select
+from sqlalchemy import Boolean, Date, DateTime, Integer, Select, String, Uuid, inspect, select
 from sqlalchemy.orm import (
     InstanceState,
     Mapper,
@@ -24,19 +23,32 @@ from persistence.aggregates.columns_map import build_aggregate_locking_select
 from persistence.aggregates.foreign_rows import has_foreign_table
 from persistence.aggregates.identity_map import IdentityMap, TrackedAggregate
 from persistence.aggregates.mapping_checks import walk_mappers
-from persistence.aggregates.mutable_values import StoredValues, untracked_attributes
+from persistence.aggregates.mutable_values import (
+    StoredValues,
+    mutable_columns,
+    unshare_values,
+    untracked_attributes,
+)
 from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.aggregates.row_changes import (
+    RowChange,
+    any_changes,
+    changes_of_object,
+    changes_of_relationships,
+)
 from persistence.aggregates.text_fields import convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
     original_json_by_field,
 )
+from persistence.columns import ExactDecimal, Timestamp
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.errors import StatementRefused
 from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.statements import Operation
 
-_END_OF_COLLECTION = object()
+_SCALAR_TYPES = (Boolean, Date, DateTime, ExactDecimal, Integer, String, Timestamp, Uuid)
 
 
 class ObjectsMap(IdentityMap[D]):
@@ -44,50 +56,87 @@ class ObjectsMap(IdentityMap[D]):
 
     New aggregates join the session only when they are written. If a failed command has changed an
     object that is in the session, only a savepoint can undo that.
+
+    A flush and a load fill keys and defaults, and sort child objects. So a saved aggregate is not
+    used again in its segment.
     """
+
+    uses_orm = True
 
     def __init__(self, session: UnitOfWorkSession, *arguments: Any) -> None:
         super().__init__(session.shared_transaction, *arguments)
         self._session = session
-        classes = _dto_class_and_child_classes(self._dto_class)
-        session.aggregate_classes |= classes
+        classes = dto_class_and_child_classes(self.dto_class)
         self._foreign_classes = {each for each in classes if has_foreign_table(each)}
         self._has_text_fields = any(text_fields(inspect(each)) for each in classes)
+        self._has_mutable_columns = any(map(_has_mutable_column, classes))
         self._stored_values = StoredValues(session)
         self._originals: dict[InstanceState[Any], OriginalJsonByField] = {}
         self._saved_versions: dict[InstanceState[Any], int] = {}
 
     @property
     def is_undoable(self) -> bool:
-        states = (entry.undo_state for entry in self._touched if entry.undo_state)
-        return not any(
-            dto is not None and self._may_differ_from_undo_state(dto, state)
-            for dto, *_, state in states
-        )
+        dtos = (entry.undo_state.dto for entry in self.touched if entry.undo_state)
+        return not any(dto is not None and _dto_may_differ_from_stored_row(dto) for dto in dtos)
 
     def end_command(self) -> None:
-        for entry in self._touched:
+        for entry in self.touched:
             if not entry.is_changed and entry.dto is not None and _is_modified(entry.dto):
                 self._evict_unsaved_aggregates([entry])
 
-    def _copy_dto_state_for_undo(self, dto: D) -> tuple[Any, ...]:
-        # Saving sets the version. Until then no copy is needed: the ORM tells of any change.
-        return _attribute_values(dto) if instance_state(dto).modified else ()
+    def keep_command(self) -> None:
+        for entry in self.touched:
+            if not entry.is_saved:
+                self._evict_unsaved_aggregates([entry])
+            elif entry.dto is not None and self._has_mutable_columns:
+                for state in orm_states_of_dto_and_children(entry.dto):
+                    self._stored_values.flag_changes(state)
+                    unshare_values(state)
 
-    def _may_differ_from_undo_state(self, dto: D, state: tuple[Any, ...]) -> bool:
-        if not state:
-            return _dto_may_differ_from_stored_row(dto)
-        values = _attribute_values(dto)
-        is_same = len(values) == len(state) and all(map(is_, values, state))
-        return not is_same or _has_untracked_attributes(dto)
+    def changes(self, entry: TrackedAggregate[D]) -> Iterator[RowChange]:
+        root = inspect(self.dto_class)
+        if entry.dto is None:
+            yield from any_changes(root, Operation.DELETE)
+        elif entry.stored is not None and entry.dto is not entry.stored:  # It will be merged.
+            yield from any_changes(root, Operation.UPDATE, Operation.DELETE)
+        for state in orm_states_of_dto_and_children(entry.latest_dto):
+            if not state.has_identity:
+                yield from changes_of_object(state, Operation.INSERT)
+            elif state.modified or (self._has_mutable_columns and mutable_columns(state)):
+                yield from changes_of_object(state, Operation.UPDATE)
+            if state.modified:
+                yield from changes_of_relationships(state)
+
+    def needs_load(self, entry: TrackedAggregate[D]) -> bool:
+        return entry.is_saved or (entry.dto is not None and _is_modified(entry.dto))
+
+    def preloaded_ids(self) -> set[AggregateId]:
+        return self._tracked.keys() - self._locked_by_command.keys()  # The session has them all.
+
+    @contextmanager
+    def flushing(self) -> Iterator[None]:
+        """Let the flush write whole rows, since the project may have them loaded again after it."""
+        stored = [each for each in self.touched if each.dto is not None and each.dto is each.stored]
+        states = [
+            state
+            for entry in stored
+            for state in orm_states_of_dto_and_children(entry.dto)
+            if entry.is_changed or state.modified
+        ]
+        for state in states:
+            self._stored_values.flag_changes(state)
+        with self._preserving_unknown_json_keys(stored):
+            yield
+        for state in states:
+            self._stored_values.remember(state)
 
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
-        query = build_aggregate_locking_select(self._dto_class, wait=wait, keys_only=True)
+        query = build_aggregate_locking_select(self.dto_class, wait=wait, keys_only=True)
         locked = self._session.scalars(query, {"ids": list(ids)}).all()
         with recording_original_json_on_load() as recorded:
-            dtos = load_dtos_with_child_objects(self._session, self._dto_class, locked)
+            dtos = load_dtos_with_child_objects(self._session, self.dto_class, locked)
         if recorded or self._originals:
             for dto in dtos.values():
                 for state in orm_states_of_dto_and_children(dto):
@@ -139,7 +188,7 @@ class ObjectsMap(IdentityMap[D]):
             self._session.add(dto)
         if dto.version < self._saved_versions.get(state, 0):
             raise StatementRefused(
-                f"The session has discarded the saved changes of a {self._aggregate_type}. Call"
+                f"The session has discarded the saved changes of a {self.aggregate_type}. Call"
                 " `session.flush()` before `expire_all`, `expire` or `refresh`."
             )
 
@@ -221,18 +270,9 @@ def _has_untracked_attributes(dto: Any) -> bool:
     return any(any(untracked_attributes(state)) for state in orm_states_of_dto_and_children(dto))
 
 
-def _attribute_values(dto: Any) -> tuple[Any, ...]:
-    """Return all values of a DTO and its child objects. Each has its ORM state among them."""
-    values: list[Any] = []
-    for state in orm_states_of_dto_and_children(dto):
-        attributes = state.dict
-        values += attributes.values()
-        for name, is_collection, _ in _relationships(state.mapper):
-            if is_collection and name in attributes:
-                collection = attributes[name]
-                keys = collection if isinstance(collection, dict) else ()
-                values += (*keys, *collection_adapter(collection), _END_OF_COLLECTION)
-    return tuple(values)
+@cache
+def _has_mutable_column(cls: type[Any]) -> bool:
+    return not all(isinstance(each.type, _SCALAR_TYPES) for each in inspect(cls).columns)
 
 
 def orm_states_of_dto_and_children(dto: Any) -> list[InstanceState[Any]]:
@@ -261,7 +301,7 @@ def _relationships(mapper: Mapper[Any]) -> list[tuple[str, bool, bool]]:
 
 
 @cache
-def _dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type]:
+def dto_class_and_child_classes(dto_class: type[Any]) -> frozenset[type]:
     return frozenset(mapper.class_ for mapper in walk_mappers(inspect(dto_class), set()))
 
 

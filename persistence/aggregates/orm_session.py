@@ -1,23 +1,23 @@
-"""The SQLAlchemy session that runs inside the transaction of a unit of work."""
+"""The SQLAlchemy session of a segment, which notes what each command does with it."""
 
 import re
-from collections.abc import Callable, Collection
-from functools import cache
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass, field
+from functools import wraps
 from typing import Any
 
-from sqlalchemy import Connection, event, inspect
+from sqlalchemy import Connection, event
 from sqlalchemy.engine.interfaces import ExecuteStyle
-from sqlalchemy.orm import Mapper, Session, SessionTransaction, object_mapper, object_session
+from sqlalchemy.orm import InstanceState, Session, SessionTransaction
 from sqlalchemy.orm.attributes import instance_state
 
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
-from persistence.aggregates.project_objects import is_expression
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
-from persistence.engine.plain_statements import selects_only_columns, split_plain_insert
-from persistence.engine.reads import Read, as_read, names_table
+from persistence.engine.row_buffer import NewRow
+from persistence.engine.statements import Statement, describe
 
 # Matches a SET statement that would outlast the transaction, and affect later commands.
 _SESSION_WIDE_SET_PATTERN = re.compile(
@@ -30,40 +30,87 @@ _SAVEPOINT_PATTERN = re.compile(
 )
 
 
+@dataclass(slots=True)
+class SessionUse:
+    """What one command has done with the session.
+
+    Attributes:
+        statements: Its statements, as far as they are understood.
+        rows: Its rows of `UnitOfWork.insert`, written or not.
+        added: The new ORM objects that it has added.
+        has_unknown_sql: It has run text or an unknown function.
+        has_failed: One of its statements has raised.
+        uses_objects: It has loaded, flushed or discarded ORM objects.
+    """
+
+    statements: set[Statement] = field(default_factory=set)
+    rows: list[NewRow] = field(default_factory=list)
+    added: list[InstanceState[Any]] = field(default_factory=list)
+    has_unknown_sql: bool = False
+    has_failed: bool = False
+    uses_objects: bool = False
+
+
+def _discarding(method: Callable[..., None]) -> Any:
+    """Override a method that can drop the unwritten changes of earlier commands."""
+
+    @wraps(method)
+    def call(session: "UnitOfWorkSession", *arguments: Any, **options: Any) -> None:
+        session.use.uses_objects = True
+        method(session, *arguments, **options)
+
+    return call
+
+
 class UnitOfWorkSession(Session):
     """An ORM session that joins the transaction of a unit of work, and cannot end it.
 
     Args:
         transaction: The transaction of the unit of work.
         identity_maps: A live view of its identity maps.
+        aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
 
     Attributes:
         shared_transaction: The transaction of the unit of work.
-        aggregate_classes: The DTO classes and their parts, whose changes an identity map tracks.
         delayed: The project's rows and objects that are not written yet.
+        use: What the running command has done with the session.
+        has_lent_connection: The project has got the connection, and may use its driver unseen.
     """
 
     def __init__(
-        self, transaction: Transaction, identity_maps: Collection[IdentityMap[Any]]
+        self,
+        transaction: Transaction,
+        identity_maps: Collection[IdentityMap[Any]],
+        aggregate_classes: Collection[type],
     ) -> None:
         super().__init__(
             autoflush=False, expire_on_commit=False, join_transaction_mode="rollback_only"
         )
         self.shared_transaction = transaction
-        self.aggregate_classes: frozenset[type[Any]] = frozenset()
+        self.aggregate_classes = aggregate_classes
         self.delayed = DelayedWrites(self, transaction, identity_maps)
         self._connection_in_use: Connection | None = None
         self._has_run_write = False
-        self._tables_of_lookup: Collection[Any] = ()
+        self.use = SessionUse()
+        self.has_lent_connection = False
+
+    expire = _discarding(Session.expire)
+    expire_all = _discarding(Session.expire_all)
+    expunge_all = _discarding(Session.expunge_all)
 
     @property
     def may_have_changed(self) -> bool:
         """Whether the running command may have changed something that only a savepoint undoes."""
-        return self._has_run_write or not self.delayed.is_undoable
+        # A statement that fails aborts the transaction on PostgreSQL.
+        if self._has_run_write or self.use.has_failed or not self.delayed.is_undoable:
+            return True
+        # No identity map knows what happens to a DTO that a query has returned.
+        return self.use.uses_objects and bool(self.dirty or self.new or self.deleted)
 
     def begin_command(self, *, writes_rows_singly: bool = False) -> None:
         """Begin to track the next command's use of the session."""
         self._has_run_write = False
+        self.use = SessionUse()
         self.delayed.begin_command(writes_rows_singly=writes_rows_singly)
 
     def require_active(self) -> None:
@@ -86,75 +133,41 @@ class UnitOfWorkSession(Session):
             self.shared_transaction.intercept_statements(self._run_statement)
         return self._connection_in_use
 
-    def execute(self, statement: Any, params: Any = None, **options: Any) -> Any:
-        plain_insert = None if params else split_plain_insert(statement)
-        if plain_insert and self._may_skip_orm(options):
-            return self.get_bind().execute(*plain_insert)
-        return super().execute(statement, params, **options)
-
-    def scalar(self, statement: Any, params: Any = None, **options: Any) -> Any:
-        if selects_only_columns(statement) and self._may_skip_orm(options):
-            return self.get_bind().scalar(statement, params)
-        return super().scalar(statement, params, **options)
-
-    def get(self, entity: Any, ident: Any, **options: Any) -> Any:
-        mapper = inspect(entity, raiseerr=False) if self.delayed.objects.changed_tables else None
-        if mapper is None or any(options.values()) or isinstance(ident, dict):
-            return super().get(entity, ident, **options)
-        # The session knows its changed objects by their keys, so it can miss only a new one.
-        key = ident if isinstance(ident, tuple | list) else [ident]
-        self.delayed.needs_repetition |= self.delayed.objects.may_have_added(mapper.mapper, key)
-        self._tables_of_lookup = () if mapper.mapper.relationships else mapper.mapper.tables
-        try:
-            instance = super().get(entity, ident, **options)
-        finally:
-            self._tables_of_lookup = ()
-        if instance is not None:
-            _track_object_of_project(self, instance)
+    def get(self, *arguments: Any, **options: Any) -> Any:
+        instance = super().get(*arguments, **options)  # perhaps without a statement
+        self.use.uses_objects |= instance is not None
         return instance
 
     def connection(self, *arguments: Any, **options: Any) -> Connection:
         self._has_run_write = True  # The caller can do anything with the connection.
+        self.has_lent_connection = True
         self.delayed.write_rows()
         return super().connection(*arguments, **options)
 
-    def add(self, *arguments: Any, **options: Any) -> None:
+    def add(self, instance: object, *arguments: Any, **options: Any) -> None:
+        self.use.uses_objects |= type(instance) in self.aggregate_classes
         self.delayed.write_rows()  # The object may refer to one of them.
-        super().add(*arguments, **options)
+        super().add(instance, *arguments, **options)
 
-    def add_all(self, *arguments: Any, **options: Any) -> None:
+    def add_all(self, instances: Iterable[object]) -> None:
         self.delayed.write_rows()
-        super().add_all(*arguments, **options)
+        super().add_all(instances)
 
     def merge(self, *arguments: Any, **options: Any) -> Any:
+        self.use.uses_objects = True
         self.delayed.write_rows()
         return super().merge(*arguments, **options)
 
     def flush(self, *arguments: Any, **options: Any) -> None:
-        self.delayed.before_flush()
-        super().flush(*arguments, **options)
-
-    def expire(self, *arguments: Any, **options: Any) -> None:
-        self._before_discarding()
-        super().expire(*arguments, **options)
-
-    def expire_all(self) -> None:
-        self._before_discarding()
-        super().expire_all()
+        self.use.uses_objects = True
+        with self.delayed.flushing():
+            super().flush(*arguments, **options)
 
     def expunge(self, instance: object) -> None:
         # The ORM calls this when an aggregate removes a child that it has just added.
         if type(instance) not in self.aggregate_classes or not instance_state(instance).pending:
-            self._before_discarding()
+            self.use.uses_objects = True
         super().expunge(instance)
-
-    def expunge_all(self) -> None:
-        self._before_discarding()
-        super().expunge_all()
-
-    def refresh(self, *arguments: Any, **options: Any) -> None:
-        self._before_discarding()
-        super().refresh(*arguments, **options)
 
     def begin(self, nested: bool = False) -> SessionTransaction:
         if not nested:
@@ -177,17 +190,10 @@ class UnitOfWorkSession(Session):
         """Do nothing, so that a project's `with session:` leaves it to the unit of work."""
 
     def end(self) -> None:
-        """Close the session at the end of its unit of work."""
+        """Close the session at the end of its segment."""
+        self.delayed.clear()
+        self.use = SessionUse()
         super().close()
-
-    def _before_discarding(self) -> None:
-        """Ask for savepoints if there are unflushed changes: they may be of earlier commands."""
-        self.delayed.needs_repetition |= not self._is_clean()
-
-    def _may_skip_orm(self, options: dict[str, Any]) -> bool:
-        """Tell whether the ORM would only pass on a statement without objects, which takes time."""
-        is_configured = self.autoflush or self.dispatch.do_orm_execute or self.dispatch.after_begin
-        return self.is_active and not (options or is_configured)
 
     def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
         """Run a statement of the transaction, also one that does not pass the session."""
@@ -214,26 +220,23 @@ class UnitOfWorkSession(Session):
             _check_flushed_row_count(context)
 
     def _run_statement_of_project(self, context: Any, execute: Callable[[], None]) -> None:
-        read = as_read(context.compiled)
-        if read is None:
+        statement = describe(context.compiled)
+        if statement is None or context.compiled.schema_translate_map:
+            self.use.has_unknown_sql = True
+        else:
+            self.use.statements.add(statement)
+        if statement is None or statement.target:
             self.require_active()
-        if read is None or self.delayed.rows.has_table_of(context.compiled.string):
-            self.delayed.write_rows()
-        if self.delayed.objects.changed_tables and self._may_miss_objects(context, read):
-            self.delayed.needs_repetition = True
-        had_run_write = self._has_run_write
-        self._has_run_write = True  # A read that fails aborts the transaction on PostgreSQL.
-        execute()
-        # No identity map would know what happens to a DTO that a query has returned.
-        if read and read.classes.isdisjoint(self.aggregate_classes):
-            self._has_run_write = had_run_write
-
-    def _may_miss_objects(self, context: Any, read: Read | None) -> bool:
-        """Tell whether a statement may concern the unflushed objects of earlier commands."""
-        tables = self.delayed.objects.changed_tables.difference(self._tables_of_lookup)
-        if read or context.is_crud:
-            return any(names_table(context.compiled.string, table) for table in tables)
-        return bool(tables)  # Text and functions can reach any table.
+            self.delayed.before_write()
+            self._has_run_write = True
+        else:
+            self.delayed.before_read(context.compiled.string)
+            self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)
+        try:
+            execute()
+        except BaseException:
+            self.use.has_failed = True
+            raise
 
 
 def _check_flushed_row_count(context: Any) -> None:
@@ -248,24 +251,16 @@ def _check_flushed_row_count(context: Any) -> None:
 
 @event.listens_for(UnitOfWorkSession, "after_attach")
 @event.listens_for(UnitOfWorkSession, "loaded_as_persistent")
+@event.listens_for(UnitOfWorkSession, "pending_to_persistent")
 def _track_object_of_project(session: UnitOfWorkSession, instance: object) -> None:
-    if type(instance) not in session.aggregate_classes:
-        session.delayed.objects.track(instance)
-        _watch_for_expressions(object_mapper(instance))
-
-
-@cache
-def _watch_for_expressions(mapper: Mapper[Any]) -> None:
-    """Track an object anew when it gets an SQL expression. A project may keep it for a batch."""
-
-    def on_set(instance: object, value: object, *_: object) -> None:
-        session = object_session(instance) if is_expression(value) else None
-        if isinstance(session, UnitOfWorkSession):
-            session.delayed.objects.track(instance)
-
-    for name, attribute in mapper.class_manager.items():
-        if name in mapper.column_attrs:
-            event.listen(attribute, "set", on_set)
+    if type(instance) in session.aggregate_classes:
+        return
+    state = instance_state(instance)
+    session.delayed.track(state)
+    if state.has_identity:
+        session.use.uses_objects = True
+    else:
+        session.use.added.append(state)
 
 
 @event.listens_for(UnitOfWorkSession, "before_commit")

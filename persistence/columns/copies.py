@@ -1,4 +1,4 @@
-"""Copies value objects, so that a failed command's changes to them can be undone."""
+"""Copies value objects, so that one command's changes to them reach no other command."""
 
 from copy import deepcopy
 from dataclasses import fields, is_dataclass
@@ -37,6 +37,45 @@ def copy_value_object(value: Any) -> Any:
         return _copy_tree(value)
     except (_NotPlain, AttributeError, RecursionError):
         return deepcopy(value)
+
+
+def unshared(value: Any) -> Any:
+    """Return an equal copy of a value, or the value itself if it is immutable or has none."""
+    try:
+        return _copy_mutable_parts(value)
+    except (AttributeError, RecursionError):
+        return _copy_object(value)
+
+
+def _copy_object(value: Any) -> Any:
+    try:
+        copy = deepcopy(value)
+        is_equal = bool(copy == value)
+    except Exception:  # Python can neither copy nor compare every object of a project.
+        return value
+    return copy if is_equal else value
+
+
+def _copy_mutable_parts(value: Any) -> Any:
+    kind: Any = type(value)
+    if kind in _EXACT_IMMUTABLE_TYPES:
+        return value
+    if kind is list or kind is tuple or kind is set:
+        return kind(map(_copy_mutable_parts, value))
+    if kind is dict:
+        return {key: _copy_mutable_parts(item) for key, item in value.items()}
+    names = _fields_of_plain_dataclass(kind)
+    if not names or len(getattr(value, "__dict__", names)) != len(names):
+        return value if isinstance(value, IMMUTABLE_TYPES) else _copy_object(value)
+    parts = [getattr(value, name) for name in names]
+    if not _EXACT_IMMUTABLE_TYPES.issuperset(map(type, parts)):
+        parts = list(map(_copy_mutable_parts, parts))
+    elif kind.__dataclass_params__.frozen:
+        return value
+    copy = object.__new__(kind)
+    for name, part in zip(names, parts, strict=True):
+        _set_attribute(copy, name, part)
+    return copy
 
 
 def _copy_tree(value: Any) -> Any:

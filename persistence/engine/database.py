@@ -404,6 +404,9 @@ class Transaction(AbstractContextManager["Transaction"]):
         """
         self.connection.execution_options(interceptor=run)
 
+    def stop_intercepting(self) -> None:
+        self.connection.execution_options(interceptor=None)
+
     def execute(self, statement: sa.Executable, values: Any = None) -> Any:
         return self.connection.execute(statement, values)
 

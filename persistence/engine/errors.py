@@ -11,7 +11,7 @@ from contextlib import contextmanager
 import psycopg
 from sqlalchemy import exc
 
-from domain.plain_errors import plain_error
+from domain.plain_errors import cause_of_error, plain_error
 
 
 class NoAnswer(psycopg.OperationalError):
@@ -98,12 +98,28 @@ class StatementRefused(PersistenceError):
     """The database rejects a value or a statement of this batch. A retry cannot help."""
 
 
-class SavepointsRequired(PersistenceError):
-    """Only writing each command in a savepoint gives the right result. Repeat the batch so."""
+class ShortcutFailed(PersistenceError):
+    """The way in which a batch runs may change its result. `repetition.py` chooses another."""
+
+
+class UnprovenCommand(ShortcutFailed):
+    """A command that is not proven to be harmless has shared memory with others."""
+
+
+class CatalogueChanged(ShortcutFailed):
+    """The facts about tables on which a batch has relied are no longer true."""
+
+
+class SavepointsRequired(ShortcutFailed):
+    """Only writing each command in a savepoint gives the right result."""
 
 
 class LightSavepointsRequired(SavepointsRequired):
     """A failed command cannot be undone in memory. The aggregates can still be written together."""
+
+
+class SegmentRefused(PersistenceError):
+    """A project's factories do not work in a second segment of a transaction. Split the batch."""
 
 
 class CommandRefused(Exception):
@@ -238,6 +254,25 @@ def translate_driver_errors() -> Iterator[None]:
         raise _to_persistence_error(error) from None
 
 
+@contextmanager
+def translate_write_errors() -> Iterator[None]:
+    """Re-raise every exception of a block that writes to the database as a `PersistenceError`."""
+    with translate_driver_errors():
+        try:
+            yield
+        except (PersistenceError, exc.SQLAlchemyError, OSError):
+            raise  # OSError: no connection could be opened
+        except BaseException as error:  # A project's own column type can raise anything.
+            if is_ctrl_c(error):
+                raise
+            plain = plain_error(error)
+            reason = f"{type(plain).__name__}: {plain}"
+            cause = cause_of_error(error)
+            if cause is not None:  # SQLAlchemy may have failed to describe that one.
+                reason += f" (after {type(plain_error(cause)).__name__})"
+            raise StatementRefused(f"A value cannot be sent: {reason}.") from plain
+
+
 def metric_label_for_error_class(error_class: type[PersistenceError]) -> str:
     """Return the label under which the metrics count this class of error, such as `too-slow`."""
     return _METRIC_LABEL_BY_ERROR_CLASS[error_class]
@@ -253,6 +288,18 @@ def translate_error_if_from_our_database(error: Exception) -> PersistenceError |
     if isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False):
         return _to_persistence_error(error)
     return None
+
+
+@contextmanager
+def translate_errors_of_our_database() -> Iterator[None]:
+    """Enclose a project's code, and let only its other exceptions pass untranslated."""
+    try:
+        yield
+    except exc.DBAPIError as error:
+        translated = translate_error_if_from_our_database(error)
+        if translated is None:
+            raise
+        raise translated from None
 
 
 def is_database_failure(error: BaseException) -> bool:

@@ -18,7 +18,7 @@ from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
 from persistence.engine.database import Transaction
-from persistence.engine.reads import names_table
+from persistence.engine.statements import is_expression, names_table
 
 _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
 _MAX_IDENTIFIER_BYTES = 63  # PostgreSQL cuts a longer one, which then matches no key of the JSON.
@@ -41,6 +41,7 @@ class RowBuffer:
         self._transaction = transaction
         self._rows: list[NewRow] = []
         self._tables: set[sa.Table] = set()
+        self._tables_of_command: set[sa.Table] = set()
         self._earlier_count = 0  # the rows of earlier commands
 
     def __bool__(self) -> bool:
@@ -55,8 +56,12 @@ class RowBuffer:
         """Tell whether a statement names the table of one of the rows."""
         return any(names_table(sql, table) for table in self._tables)
 
-    def add(self, target: sa.Table | type, values: Mapping[str, Any]) -> None:
-        """Add a copy of a row for a table or a mapped class.
+    def command_has_table_of(self, sql: str) -> bool:
+        """Tell whether a statement names the table of one of the running command's rows."""
+        return any(names_table(sql, table) for table in self._tables_of_command)
+
+    def add(self, target: sa.Table | type, values: Mapping[str, Any]) -> NewRow:
+        """Add a copy of a row for a table or a mapped class, and return it.
 
         Raises:
             TypeError: The target is neither, or a value is an SQL expression.
@@ -72,9 +77,12 @@ class RowBuffer:
         }
         self._rows.append(NewRow(table, row))
         self._tables.add(table)
+        self._tables_of_command.add(table)
+        return self._rows[-1]
 
     def begin_command(self) -> None:
         self._earlier_count = len(self._rows)
+        self._tables_of_command.clear()
 
     def undo_command(self) -> None:
         del self._rows[self._earlier_count :]
@@ -82,11 +90,23 @@ class RowBuffer:
     def clear(self) -> None:
         self._rows.clear()
         self._tables.clear()
+        self._tables_of_command.clear()
         self._earlier_count = 0
 
     def write(self) -> None:
         """Insert the rows with few statements, and empty the buffer."""
-        for table, rows, _ in group_rows(self._take()):
+        self._insert(self._take())
+
+    def write_earlier(self) -> None:
+        """Insert only the rows of earlier commands."""
+        earlier = self._rows[: self._earlier_count]
+        del self._rows[: self._earlier_count]
+        self._earlier_count = 0
+        self._tables &= self._tables_of_command
+        self._insert(earlier)
+
+    def _insert(self, new_rows: Iterable[NewRow]) -> None:
+        for table, rows, _ in group_rows(new_rows):
             if len(rows) > 1 and self._transaction.is_postgresql and _suits_json(table, rows):
                 insert = row_encoding.build_bulk_write_from_json(table, tuple(rows[0]))
                 parameter = row_encoding.encode_rows_as_json_parameter(table, rows)
@@ -159,7 +179,7 @@ def _key(values: RowValues, column_keys: tuple[str, ...]) -> str:
 
 def _copy(name: str, value: Any) -> Any:
     """Copy a value, because the project may change it before the row is written."""
-    if isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__"):
+    if is_expression(value):
         raise TypeError(
             f"`insert` takes plain values, but {name!r} is an SQL expression. Make that a default"
             " of the column, or insert the row by `session.execute`."

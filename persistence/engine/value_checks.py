@@ -23,7 +23,7 @@ from persistence.engine.row_encoding import is_float_type, unwrap_type_decorator
 
 _COLUMN_INFO_KEY_FOR_DTO_FIELD = "dto_field"  # key in `Column.info`
 _INTEGER_LIMIT = 2**63
-_SQL_DIALECTS_BY_BACKEND = {
+DIALECTS = {
     url.get_backend_name(): url.get_dialect()()
     for url in map(sa.URL.create, ("postgresql+psycopg", "sqlite"))
 }
@@ -72,7 +72,7 @@ def get_value_check_of_column(column: sa.Column[Any], dialect_name: str) -> Colu
 
 @cache
 def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str, ColumnValueCheck]:
-    dialect = _SQL_DIALECTS_BY_BACKEND[dialect_name]
+    dialect = DIALECTS[dialect_name]
     checks = {}
     for column in table.columns:
         field = column.info.get(_COLUMN_INFO_KEY_FOR_DTO_FIELD)
@@ -83,7 +83,7 @@ def _value_checks_by_column_key(table: sa.Table, dialect_name: str) -> dict[str,
 
 def is_plain_numeric(column_type: sa.types.TypeEngine[Any]) -> bool:
     """Tell whether a type is, or decorates, a `Numeric`, which is exact only on PostgreSQL."""
-    stored = unwrap_type_decorators(column_type.dialect_impl(_SQL_DIALECTS_BY_BACKEND["sqlite"]))
+    stored = unwrap_type_decorators(column_type.dialect_impl(DIALECTS["sqlite"]))
     return isinstance(stored, sa.Numeric) and not isinstance(stored, sa.Float)
 
 

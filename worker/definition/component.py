@@ -38,6 +38,7 @@ class ComponentDefinition:
         subscriptions: The entries of `SUBSCRIPTIONS`.
         reactions: The functions in `REACTIONS`.
         on_start: The functions in `ON_START`.
+        harmless_triggers: The names in `HARMLESS_TRIGGERS`.
     """
 
     aggregates: tuple[Aggregate, ...]
@@ -46,6 +47,7 @@ class ComponentDefinition:
     subscriptions: tuple[Subscription, ...] = ()
     reactions: tuple[Reaction, ...] = ()
     on_start: tuple[Callable[[], object], ...] = ()
+    harmless_triggers: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
@@ -103,6 +105,17 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         subscriptions=_read_entries(module, "SUBSCRIPTIONS"),
         reactions=tuple(map(Reaction, _read_entries(module, "REACTIONS"))),
         on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
+        harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
+    )
+
+
+def checked_trigger_names(names: Any) -> tuple[str, ...]:
+    """Return the entries of `HARMLESS_TRIGGERS`, or raise `SettingsError`."""
+    is_collection = isinstance(names, tuple | list | set | frozenset)
+    if is_collection and all(isinstance(name, str) for name in names):
+        return tuple(names)
+    raise SettingsError(
+        'HARMLESS_TRIGGERS must be a tuple of names, even for one: ("set_updated_at",).'
     )
 
 

@@ -15,7 +15,9 @@ from logging import DEBUG
 from time import monotonic
 from uuid import UUID
 
-from persistence.engine.errors import LightSavepointsRequired, PersistenceError, SavepointsRequired
+from persistence.batches.catalogue import Catalogue
+from persistence.batches.segment import Savepoints
+from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork
@@ -39,6 +41,8 @@ from worker.processing.log_lines import command_log_line
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.recovery import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.repeated_events import replaces_failed_event
+from worker.processing.repetition import Plan, Planner
+from worker.processing.segmenter import Segmenter
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import SkippedCommands, WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
@@ -46,8 +50,6 @@ from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import log
 
 BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
-# A consumer that has needed savepoints keeps them until so many commands have needed none.
-COMMANDS_WITH_SAVEPOINTS = 300
 _NO_SPAN = nullcontext()
 
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
@@ -129,7 +131,9 @@ class Processor:
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
-        self._commands_left_with_savepoints = 0
+        self._planner = Planner()
+        dto_classes = {mapping.dto for mapping in component.definition.mappings}
+        self._catalogue = Catalogue(dto_classes, component.definition.harmless_triggers)
         self._skipped_commands = SkippedCommands()
         self.unreported_errors = deque[FailedAttempt]()
 
@@ -143,7 +147,7 @@ class Processor:
         """
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
             try:
-                return self._run_with_savepoint_fallback(decoded, lock_policy)
+                return self._run_with_handlers(decoded, lock_policy)
             except IncomingFirst as reason:
                 if reason.error:
                     raise
@@ -152,7 +156,7 @@ class Processor:
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            return self._run_with_savepoint_fallback(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
+            return self._run_with_handlers(decoded, WAIT_FOR_LOCKS, is_dry_run=True)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
@@ -221,41 +225,20 @@ class Processor:
 
     # The transaction
 
-    def _run_with_savepoint_fallback(
+    def _run_with_handlers(
         self, batch: MessageBatch, lock_policy: LockPolicy, *, is_dry_run: bool = False
     ) -> BatchResult:
-        """Run the transaction with the handlers, and again if it needs savepoints.
+        """Run the transaction with the handlers, as often as `repetition.py` decides."""
 
-        A failed command is undone in memory. Where that is not enough, the batch starts again with
-        light savepoints, which the next batches keep for a while. If the database refuses a
-        statement, it starts again and writes each command by itself.
-        """
-
-        def run(unit: UnitOfWork) -> BatchResult:
-            decide = decisions.decide_command
-            return self._run_transaction(unit, batch, decide, lock_policy, is_dry_run)
-
-        try:
-            if self._commands_left_with_savepoints <= 0:
-                try:
-                    with self._unit_of_work(batch) as unit:
-                        return run(unit)
-                except LightSavepointsRequired as error:
-                    _log_repetition(batch, error)
-                    self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
+        def run(plan: Plan) -> BatchResult:
             with self._unit_of_work(batch) as unit:
-                unit.use_light_savepoints()
-                result = run(unit)
-        except SavepointsRequired as error:
-            _log_repetition(batch, error)
-        else:
-            self._commands_left_with_savepoints -= len(result.settled)
-            if unit.needed_savepoints:
-                self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
-            return result
-        with self._unit_of_work(batch) as unit:
-            unit.use_savepoints()
-            return run(unit)
+                unit.savepoints = plan.savepoints
+                decide = decisions.decide_command
+                return self._run_transaction(
+                    unit, batch, decide, lock_policy, is_dry_run, plan=plan
+                )
+
+        return self._planner.run(batch, run)
 
     def _run_transaction(
         self,
@@ -265,13 +248,15 @@ class Processor:
         lock_policy: LockPolicy | None = None,
         is_dry_run: bool = False,
         observer: Observer | None = None,
+        plan: Plan | None = None,
     ) -> BatchResult:
         """Settle a batch in a unit of work.
 
         Ordinarily, `decide` is `decisions.decide_command`. The other operations run no handler,
-        so they pass no `lock_policy`, and lock no aggregate.
+        so they pass no `lock_policy` and no `plan`, and lock no aggregate.
         """
         dispatcher = self._component.handlers(unit, self._heartbeat)  # new for each transaction
+        has_several = len(batch) > 1
 
         # 1. Lock and load the aggregates, then lock the rows of waiting and incoming commands.
         locked_by_others: Set[AggregateKindAndId] = frozenset()
@@ -280,7 +265,7 @@ class Processor:
                 self._require_no_incoming(unit, lock_policy.timeout)
             elif lock_policy.timeout:
                 unit.set_lock_timeout(lock_policy.timeout)
-            locked_by_others = self._lock_aggregates(unit, dispatcher, batch, lock_policy)
+            locked_by_others = self._lock_aggregates(dispatcher, batch, lock_policy)
         started_at = monotonic()
         batch, skipped_rows = self._lock_waiting_rows(unit, batch)
         batch = self._lock_incoming_rows(unit, batch)
@@ -294,12 +279,17 @@ class Processor:
         settlement = Settlement(
             unit, self._component, dispatcher, wait_lists, now, self._activity, observer
         )
+        segmenter = None
+        if plan and lock_policy and has_several:
+            segmenter = self._divide(unit, dispatcher, batch, plan, lock_policy)
         context = self._context(now)
         codec = self._component.codec
         is_logged = observer is None and log.is_enabled_for(DEBUG)
         settled: list[tuple[DecodedMessage, CommandResult]] = []
         with self._activity.running_commands(partial(self._describe_running_command, batch)):
-            for item in self._until_deadline(batch):
+            for position, item in enumerate(self._until_deadline(batch)):
+                if segmenter:
+                    segmenter.begin_command(position)  # may write what earlier commands have done
                 with self._command_span(item):
                     entry = unit.inbox.get(item.command_id)
                     if entry and replaces_failed_event(item, entry, unit.inbox, codec):
@@ -307,6 +297,8 @@ class Processor:
                         entry = None
                     decision = decide(item, entry, wait_lists.state_of(item), context)
                     result = settlement.carry_out(item, entry, decision)  # may call the handler
+                if segmenter:
+                    segmenter.end_command(position)
                 settled.append((item, result))
                 if is_logged:
                     self._log_settled(item, result)
@@ -345,12 +337,22 @@ class Processor:
         if has_rows:
             raise IncomingFirst
 
-    def _lock_aggregates(
+    def _divide(
         self,
         unit: UnitOfWork,
         dispatcher: Dispatcher,
         batch: MessageBatch,
-        policy: LockPolicy,
+        plan: Plan,
+        lock_policy: LockPolicy,
+    ) -> Segmenter:
+        """Prepare a batch of several commands to run in segments."""
+        if plan.savepoints is not Savepoints.FULL:
+            unit.batch.require_proofs(self._catalogue)
+        load = partial(self._lock_aggregates, dispatcher, policy=lock_policy)
+        return Segmenter(unit, dispatcher, batch, plan, self._planner, load)
+
+    def _lock_aggregates(
+        self, dispatcher: Dispatcher, batch: MessageBatch, policy: LockPolicy
     ) -> set[AggregateKindAndId]:
         """Lock and load the aggregates in the order of their ids; return the skipped ones."""
         max_attempts = self._settings.max_attempts
@@ -488,9 +490,11 @@ class Processor:
         settlement: Settlement,
         settled: Sequence[tuple[DecodedMessage, CommandResult]],
     ) -> None:
-        """Forget the crash counts of the deleted rows, and write the batch's log lines."""
+        """Forget the crash counts of the deleted rows, tell the planner, and write log lines."""
         row_ids = {item.row.id for item, _ in settled if item.row}
         self._activity.crash_counts.forget(row_ids - settlement.kept_row_ids)
+        needed_light = unit.needed_savepoints and unit.savepoints is Savepoints.LIGHT
+        self._planner.note_commit(len(settled), needed_savepoints=needed_light)
         settlement.failures.write()
         self.unreported_errors += settlement.failures.errors
         settlement.failures.errors.clear()  # Their tracebacks would keep the batch in a cycle.
@@ -544,7 +548,3 @@ class Processor:
             self._bytes_since_collection = 0
             gc.collect()
         return self._component.unit_of_work(self._heartbeat)
-
-
-def _log_repetition(batch: MessageBatch, error: SavepointsRequired) -> None:
-    log.debug("again, with savepoints", commands=len(batch), because=str(error))

@@ -4,8 +4,8 @@ A batch is one transaction, and none of the messages of a failed one is acknowle
 is safe even if only the answer to its commit was lost: the inbox then knows its commands.
 
 Only errors of the database come here. An exception in a handler fails one command, not the batch;
-`UnitOfWork.command` undoes it, or else `processor.py` runs the batch again with savepoints. In that
-mode, a value that the database refuses also fails its command directly.
+`UnitOfWork.command` undoes it, or else `repetition.py` runs the batch again with savepoints. In
+that mode, a value that the database refuses also fails its command directly.
 
 | Error                                           | First time | Then, several | Then, alone |
 |-------------------------------------------------|------------|---------------|-------------|
@@ -18,6 +18,7 @@ mode, a value that the database refuses also fails its command directly.
 | AmbiguousDatabaseError: no privilege or table   | as "then"  | Split         | Defer       |
 | StatementRefused: a value, or a constraint      | as "then"  | Split         | FailCommand |
 | StatementTimeout                                | as "then"  | Split         | FailCommand |
+| SegmentRefused: a factory's second call         | as "then"  | Split         | FailCommand |
 | DatabaseTimeout: no answer within the deadline  | as "then"  | Split         | Outage      |
 | any other: the database is unavailable          | Outage     | Outage        | Outage      |
 
@@ -172,6 +173,7 @@ _ERRORS_THAT_FAIL_COMMAND = (
     errors.ConcurrentWrite,
     errors.StatementRefused,
     errors.StatementTimeout,
+    errors.SegmentRefused,  # A batch of one command calls no factory twice.
 )
 _DATABASE_TIMEOUT_ERRORS = (errors.StatementTimeout, errors.DatabaseTimeout)
 

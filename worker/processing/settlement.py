@@ -15,6 +15,7 @@ from domain.messages import Command, CommandAccepted, Event, RunSchedule
 from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
+from persistence.batches.segment import Savepoints
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, SavepointsRequired
 from persistence.inbox import results
@@ -22,7 +23,7 @@ from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import Savepoints, UnitOfWork
+from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,

@@ -7,7 +7,7 @@ from sqlalchemy import case, event, exc, exists, func, insert, literal_column, s
 from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, registry, with_loader_criteria
 
-from persistence.engine.reads import as_read, names_table
+from persistence.engine.statements import describe, names_table
 from tests.support.own_sql import (
     Bug,
     DrawerDTO,
@@ -28,7 +28,7 @@ from tests.support.own_sql import (
     steps,
     tills,
 )
-from worker.processing.processor import COMMANDS_WITH_SAVEPOINTS
+from worker.processing.repetition import COMMANDS_WITH_SAVEPOINTS
 
 
 @pytest.fixture
@@ -55,7 +55,7 @@ def adds(receipt_id):
 )
 def test_a_select_with_common_functions_is_a_read_of_the_tables_that_it_names(statement):
     compiled = statement.compile(dialect=postgresql.dialect())
-    assert as_read(compiled)
+    assert describe(compiled).target is None
     assert [names_table(compiled.string, table) for table in (receipts, tills)] == [True, False]
 
 
@@ -74,7 +74,7 @@ def test_a_select_with_common_functions_is_a_read_of_the_tables_that_it_names(st
     ],
 )
 def test_anything_else_may_write(statement):
-    assert as_read(statement.compile(dialect=postgresql.dialect())) is None
+    assert describe(statement.compile(dialect=postgresql.dialect())) is None
 
 
 @pytest.mark.parametrize("kind", ["till", "safe"])

@@ -1,0 +1,1 @@
+"""A batch, its segments, and the proof that commands may share a segment."""

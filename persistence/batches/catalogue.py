@@ -1,0 +1,247 @@
+"""A consumer's copy of what the database's catalogue says about the tables that it has used."""
+
+import json
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import NamedTuple
+
+from persistence.batches import catalogue_queries
+from persistence.batches.layouts import AggregateTable, layout_of
+from persistence.engine import errors
+from persistence.engine.database import Transaction
+from persistence.engine.statements import Name, name_of
+
+_MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
+
+
+class Kind(StrEnum):
+    """What a fact says about a table."""
+
+    TABLE = "table"  # Its full name is `other`. A partition has that of the partitioned table.
+    NOT_ORDINARY = "not ordinary"  # It is a view, a foreign table or the like.
+    # Code with the name `label` runs at the `operations`.
+    TRIGGER = "trigger"
+    RULE = "rule"
+    POLICY = "policy"
+    FUNCTION = "function"
+    # The `columns` …
+    UNIQUE = "unique"
+    EXCLUDED = "excluded"  # … are in an exclusion, or in a unique index with an expression.
+    REFERS = "refers"  # … are a foreign key to the `other_columns` of `other`.
+    REFERRED = "referred"  # … are the target of such a key of `other`.
+    CHECKED = "checked"  # … have a CHECK or a project's type, or choose the partition.
+    POSITIVE = "positive"  # … have a CHECK with only the lower bound 0.
+    REQUIRED = "required"  # … are NOT NULL.
+    FILLED = "filled"  # … may have a default.
+    GENERATED = "generated"
+
+
+class Fact(NamedTuple):
+    """One fact about a table. `Kind` tells what its fields mean. Columns are in lower case."""
+
+    kind: Kind
+    label: str
+    operations: int
+    columns: tuple[str, ...]
+    other: Name
+    other_columns: tuple[str, ...]
+
+
+@dataclass(slots=True)
+class TableFacts:
+    """The facts about a name that matter between commands. A name of nothing has none.
+
+    Attributes:
+        name: The table's full name, which is the same however a statement calls it.
+        label: What the statement calls it.
+        aggregates: How aggregates are stored in it.
+        code: Its triggers, rules, policies and functions.
+        version_triggers: Its triggers that run only if an update does not raise the version.
+        harmless_operations: The bits of the operations that run one of `HARMLESS_TRIGGERS`.
+        references: Its foreign keys, except for a child's key to its parent.
+        referrers: The foreign keys to it, with the same exception.
+        unique: The columns in which rows of different aggregates can collide.
+        keys: Those, the columns that are referred to, and those that tell whose a row is.
+        checked: The columns whose values the database may refuse for a reason of the project.
+    """
+
+    name: Name
+    label: str
+    aggregates: list[AggregateTable]
+    is_ordinary: bool = True
+    code: list[Fact] = field(default_factory=list)
+    version_triggers: list[Fact] = field(default_factory=list)
+    harmless_operations: int = 0
+    references: list[Fact] = field(default_factory=list)
+    referrers: list[Fact] = field(default_factory=list)
+    unique: set[str] = field(default_factory=set)
+    keys: set[str] = field(default_factory=set)
+    checked: set[str] = field(default_factory=set)
+    required: set[str] = field(default_factory=set)
+    filled: set[str] = field(default_factory=set)
+    generated: set[str] = field(default_factory=set)
+
+
+class CatalogueUnreadable(Exception):
+    """The database has refused our query of its catalogue."""
+
+
+class Catalogue:
+    """Keeps the facts that proofs have used, from batch to batch.
+
+    Args:
+        dto_classes: The classes of all aggregates.
+        harmless_triggers: The names in the project's `HARMLESS_TRIGGERS`.
+    """
+
+    def __init__(self, dto_classes: Collection[type], harmless_triggers: Collection[str]) -> None:
+        self._dto_classes = dto_classes
+        self._harmless_triggers = harmless_triggers
+        self._is_readable = True
+        self._answer = ""  # the last result of the query
+        self._facts: dict[Name, set[Fact]] = {}
+        self._tables: dict[Name, TableFacts] = {}
+        self._aggregate_tables: dict[Name, list[AggregateTable]] = {}  # by their full names
+
+    def look_up(self, transaction: Transaction, names: Collection[Name]) -> list[TableFacts]:
+        """Return the facts about some names, and read them if they are new.
+
+        Raises:
+            CatalogueChanged: That has shown that other facts have changed.
+            CatalogueUnreadable: There are no facts.
+        """
+        if not self._is_readable:
+            raise CatalogueUnreadable
+        if not all(map(self._tables.__contains__, names)):
+            self._read(transaction, names)
+        return [self._tables[name] for name in names]
+
+    def confirm(self, transaction: Transaction) -> None:
+        """Read all facts again after the last write, whose locks keep them true until the commit.
+
+        Raises:
+            CatalogueChanged: They differ from the copy, which now has the new ones.
+        """
+        if self._facts and self._is_readable:
+            self._read(transaction, ())
+        if len(self._facts) > _MAX_NAMES:
+            self._facts = {}
+            self._tables = {}
+
+    def _read(self, transaction: Transaction, new_names: Collection[Name]) -> None:
+        dialect = transaction.database.engine.dialect
+        parts = [part for each in self._dto_classes for part in layout_of(each).tables]
+        part_names = [name_of(part.table, dialect) for part in parts]
+        names = list(dict.fromkeys([*self._facts, *part_names, *new_names]))
+        answer = self._query(transaction, names)
+        if answer == self._answer and not new_names:
+            return
+        old_facts = self._facts
+        self._answer = answer
+        self._facts = _parse(answer, names)
+        self._aggregate_tables = {}
+        for name, part in zip(part_names, parts, strict=True):
+            self._aggregate_tables.setdefault(self._full_name(name), []).append(part)
+        self._tables = {name: self._summarize(name) for name in names}
+        if any(self._facts[name] != facts for name, facts in old_facts.items()):
+            raise errors.CatalogueChanged("A table has got or lost a trigger, a key or the like.")
+
+    def _query(self, transaction: Transaction, names: list[Name]) -> str:
+        sql = (
+            catalogue_queries.POSTGRESQL if transaction.is_postgresql else catalogue_queries.SQLITE
+        )
+        values = {"names": json.dumps(names)}
+        try:
+            with errors.translate_driver_errors():
+                rows = transaction.connection.exec_driver_sql(
+                    sql, values, {"of_unit_of_work": True}
+                )
+                return str(rows.scalar_one())
+        except errors.AmbiguousDatabaseError as error:  # such as a missing privilege
+            self._is_readable = False
+            raise errors.CatalogueChanged(f"The catalogue cannot be read: {error}") from None
+
+    def _full_name(self, name: Name) -> Name:
+        full_names = [fact.other for fact in self._facts[name] if fact.kind is Kind.TABLE]
+        return min(full_names, default=name)
+
+    def _summarize(self, name: Name) -> TableFacts:
+        full_name = self._full_name(name)
+        table = TableFacts(full_name, name[1], self._aggregate_tables.get(full_name, []))
+        for fact in self._facts[name]:
+            if not self._stays_inside_aggregate(table, fact):
+                self._add(table, fact)
+        for part in table.aggregates if table.generated else ():
+            # A generated column may be computed from any other.
+            all_columns = {column.name.lower() for column in part.table.columns}
+            table.checked |= all_columns
+            if table.generated & table.unique:
+                table.unique |= all_columns
+        table.keys.update(table.unique)
+        table.keys.update(*(key.columns for key in table.referrers))
+        table.keys.update(*(part.owner for part in table.aggregates))
+        return table
+
+    def _stays_inside_aggregate(self, table: TableFacts, fact: Fact) -> bool:
+        """Tell whether a constraint only describes an aggregate's own structure."""
+        if not table.aggregates:
+            return False
+        own = table.aggregates[0]
+        others = self._aggregate_tables.get(fact.other, [])
+        match fact.kind:
+            case Kind.UNIQUE:
+                return own.owner.issubset(fact.columns)
+            case Kind.POSITIVE:
+                return own.version == set(fact.columns)
+            case Kind.REFERS:
+                return any(_is_key_to_parent(own, fact.columns, other) for other in others)
+            case Kind.REFERRED:
+                return any(_is_key_to_parent(other, fact.other_columns, own) for other in others)
+        return False
+
+    def _add(self, table: TableFacts, fact: Fact) -> None:
+        versions = [part.version for part in table.aggregates if part.version]
+        match fact.kind:
+            case Kind.NOT_ORDINARY:
+                table.is_ordinary = False
+            case Kind.TRIGGER if fact.label in self._harmless_triggers:
+                table.harmless_operations |= fact.operations
+            case Kind.TRIGGER if frozenset(fact.columns) in versions:
+                table.version_triggers.append(fact)
+            case Kind.TRIGGER | Kind.RULE | Kind.POLICY | Kind.FUNCTION:
+                table.code.append(fact)
+            case Kind.REFERS:
+                table.references.append(fact)
+                table.checked.update(fact.columns)
+            case Kind.REFERRED:
+                table.referrers.append(fact)
+            case Kind.UNIQUE | Kind.EXCLUDED:
+                table.unique.update(fact.columns)
+            case Kind.CHECKED | Kind.POSITIVE:
+                table.checked.update(fact.columns)
+            case Kind.REQUIRED:
+                table.required.update(fact.columns)
+            case Kind.FILLED:
+                table.filled.update(fact.columns)
+            case Kind.GENERATED:
+                table.generated.update(fact.columns)
+
+
+def _is_key_to_parent(child: AggregateTable, key: Iterable[str], parent: AggregateTable) -> bool:
+    return child.dto_class is parent.dto_class and not child.version and child.owner == set(key)
+
+
+def _parse(answer: str, names: list[Name]) -> dict[Name, set[Fact]]:
+    facts: dict[Name, set[Fact]] = {name: set() for name in names}
+    for position, kind, label, operations, columns, other, other_columns in json.loads(answer):
+        fact = Fact(
+            Kind(kind),
+            label,
+            operations,
+            tuple(map(str.lower, columns)),
+            tuple(other or (None, "")),
+            tuple(map(str.lower, other_columns)),
+        )
+        facts[names[position]].add(fact)
+    return facts

@@ -1,0 +1,373 @@
+"""A segment: neighbouring commands of a batch that share a session and the loaded aggregates."""
+
+from bisect import insort
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from contextvars import Context, copy_context
+from enum import Enum, auto
+from typing import Any
+
+from sqlalchemy.orm import SessionTransaction
+
+from domain.aggregate_root import D
+from domain.context import CommandContext
+from domain.follow_ups import FollowUp
+from domain.ids import AggregateId
+from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
+from persistence.aggregates.identity_map import IdentityMap, RemovedVersions, SavedEvent
+from persistence.aggregates.mapping_checks import (
+    check_dto_table_mapping,
+    enable_value_checks_before_write,
+)
+from persistence.aggregates.mutable_values import unshare_values
+from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_classes
+from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.aggregates.text_fields import enable_text_conversions
+from persistence.aggregates.unknown_parts import DroppedJsonKeys
+from persistence.batches.catalogue import Catalogue
+from persistence.batches.doubts import Doubt
+from persistence.batches.proof import Proof
+from persistence.engine import errors
+from persistence.engine.bulk import TableRows
+from persistence.engine.database import Transaction
+from persistence.engine.errors import translate_error_if_from_our_database, translate_write_errors
+
+
+class Savepoints(Enum):
+    """How the commands of a batch are kept apart."""
+
+    NONE = auto()  # A failed one is undone in memory.
+    LIGHT = auto()  # Each runs in a savepoint, but plain aggregates are still updated together.
+    FULL = auto()  # Each is also written whole inside its savepoint.
+
+
+class Segment:
+    """Runs commands on aggregates in memory, undoes those that fail, and writes the rest together.
+
+    Args:
+        transaction: The transaction of the batch.
+        component: The name of the component.
+        alive: Called before each write.
+        previous: The segment before it in the batch, if any.
+
+    Attributes:
+        command_count: How many commands have begun in it.
+        doubt: Why its latest command is not proven to be harmless. No other may follow that one.
+        needed_savepoints: Whether a command's savepoint has done what memory could not have.
+        saved_events: The events of the current command.
+        follow_ups: Its follow-ups.
+        build_context: Builds its `CommandContext`.
+    """
+
+    def __init__(
+        self,
+        transaction: Transaction,
+        component: str,
+        alive: Callable[[], None],
+        previous: "Segment | None" = None,
+    ) -> None:
+        self._transaction = transaction
+        self._component_name = component
+        self._alive = alive
+        self.savepoints: Savepoints = previous.savepoints if previous else Savepoints.NONE
+        # The first segment meets all classes. Later ones write in the same order.
+        self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
+        self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
+        self._map_by_class: dict[type[Any], IdentityMap[Any]] = {}
+        self._identity_maps: list[IdentityMap[Any]] = []
+        self._session: UnitOfWorkSession | None = None
+        self._proof: Proof | None = None
+        self._has_expired_objects = False
+        self.command_count = 0
+        self.needed_savepoints = False
+        # The rest is about the current command.
+        self.doubt: Doubt | None = None
+        self.saved_events: list[SavedEvent] = []
+        self.follow_ups: list[FollowUp] = []
+        self.build_context: Callable[[], CommandContext] | None = None
+        self._variables = Context()
+        self._preloaded: set[tuple[str, AggregateId]] = set()
+        self._is_discarded = False
+
+    def use_savepoints(self, savepoints: Savepoints) -> None:
+        self.savepoints = savepoints
+
+    def require_proofs(self, catalogue: Catalogue) -> None:
+        self._proof = Proof(catalogue, self._transaction)
+
+    # What its commands share
+
+    @property
+    def session(self) -> UnitOfWorkSession:
+        if self._session is None:
+            self._session = UnitOfWorkSession(
+                self._transaction, self._identity_maps, self._orm_classes
+            )
+        return self._session
+
+    def identity_map(self, dto_class: type[D], name: str, *, removable: bool) -> IdentityMap[D]:
+        if dto_class not in self._map_by_class:
+            identity_map = self._create_identity_map(dto_class, name, removable)
+            self._map_by_class[dto_class] = identity_map
+            self._write_order.setdefault(dto_class, len(self._write_order))
+            insort(self._identity_maps, identity_map, key=self._place_in_write_order)
+        return self._map_by_class[dto_class]
+
+    def _place_in_write_order(self, identity_map: IdentityMap[Any]) -> int:
+        return self._write_order[identity_map.dto_class]
+
+    def _create_identity_map(self, dto_class: Any, name: str, removable: bool) -> IdentityMap[Any]:
+        check_dto_table_mapping(dto_class)
+        enable_text_conversions(dto_class)  # first, so that the checks see the text
+        enable_value_checks_before_write(dto_class)
+        removed_versions = None
+        if removable:
+            removed_versions = RemovedVersions(self._transaction, self._component_name, name)
+        arguments = (dto_class, name, removed_versions, self.saved_events)
+        if is_mapped_to_plain_columns_only(dto_class):
+            return ColumnsMap(self._transaction, *arguments)
+        self._orm_classes |= dto_class_and_child_classes(dto_class)
+        return ObjectsMap(self.session, *arguments)
+
+    def is_stale_for(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
+        """Tell whether a command for these kinds and ids would get other values from a load."""
+        if self._has_expired_objects:
+            return True
+        stale = self._proof.stale if self._proof else None
+        return bool(stale and not stale.isdisjoint(aggregates))
+
+    def was_alone(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
+        """Tell whether the command with the `doubt` has found only its own aggregates in memory."""
+        return self.command_count == 1 and self._preloaded.issubset(aggregates)
+
+    # One command
+
+    def command(self, build_context: Callable[[], CommandContext]) -> AbstractContextManager[None]:
+        """Begin a command, as `UnitOfWork.command` describes it."""
+        self.command_count += 1
+        self.build_context = build_context
+        self._variables = copy_context()
+        self._is_discarded = False
+        self.saved_events.clear()
+        self.follow_ups.clear()
+        for identity_map in self._identity_maps:
+            identity_map.begin_command()
+        if self.savepoints is not Savepoints.NONE:
+            return self._run_command_in_savepoint()
+        if self._session:
+            self._session.begin_command()
+        return _Command(self._end_command, self._undo_command_in_memory)
+
+    def discard_command(self) -> None:
+        self._is_discarded = True
+
+    def _examine_command(self) -> None:
+        """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
+        if self._proof is None:
+            return
+        self.doubt = self._proof.examine(self._identity_maps, self._session, self._variables)
+        for each in self._identity_maps if self.doubt else ():
+            self._preloaded.update((each.aggregate_type, key) for key in each.preloaded_ids())
+
+    def _keep_command(self) -> None:
+        """Keep the changes of a command that has succeeded, so that no later one can alter them."""
+        self._examine_command()
+        may_be_followed = self._proof is not None and self.doubt is None
+        for identity_map in self._identity_maps:
+            if may_be_followed:
+                identity_map.keep_command()
+            else:
+                identity_map.end_command()
+        if may_be_followed and self._session:
+            for state in self._session.use.added:
+                unshare_values(state)
+
+    def _end_command(self) -> None:
+        """Keep the changes of a command that has succeeded without a savepoint, or discard them."""
+        if self._is_discarded:
+            self._undo_command_in_memory(_Discarded())
+            return
+        # A failed flush has rolled back the transaction, also if the handler has caught its error.
+        if self._session and (self._session.delayed.failure or not self._session.is_active):
+            raise errors.SavepointsRequired("A write has failed, and the handler has gone on.")
+        self._keep_command()
+
+    def _undo_command_in_memory(self, error: Exception) -> None:
+        """Restore the aggregates after a command has raised or was discarded, without SQL."""
+        if _rejection_from_database_error(error) and self._session:
+            raise errors.SavepointsRequired("The database has refused a statement.") from error
+        if not self._is_undoable_in_memory():
+            raise errors.LightSavepointsRequired(
+                f"The command cannot be undone in memory: {type(error).__name__}."
+            ) from error
+        self._examine_command()
+        self.saved_events.clear()
+        if self._session:
+            self._session.delayed.rows.undo_command()
+        for identity_map in self._identity_maps:
+            identity_map.undo_command()
+
+    def _is_undoable_in_memory(self) -> bool:
+        if self._session and self._session.may_have_changed:
+            return False
+        return all(identity_map.is_undoable for identity_map in self._identity_maps)
+
+    @contextmanager
+    def _run_command_in_savepoint(self) -> Iterator[None]:
+        """Run a command in a savepoint, and write its changes before the savepoint ends."""
+        try:
+            with self.session.begin_nested() as savepoint:
+                self.session.begin_command(writes_rows_singly=self.savepoints is Savepoints.FULL)
+                try:
+                    yield
+                    if self._is_discarded:
+                        raise _Discarded
+                    self._write_command()
+                except Exception as error:
+                    self._prepare_rollback(savepoint, error)
+                    raise
+        except Exception as error:
+            self._follow_rollback(error)
+            if not isinstance(error, _Discarded):
+                raise
+
+    def _write_command(self) -> None:
+        self.session.require_active()
+        self._keep_command()
+        delayed = self.session.delayed
+        # Rows and objects are written after their command's aggregates, which triggers may read.
+        is_whole = self.savepoints is Savepoints.FULL or self.doubt or not delayed.is_empty
+        with translate_write_errors(), delayed.writing_aggregates():
+            for identity_map in self._identity_maps:
+                if is_whole:
+                    identity_map.write_command()
+                else:
+                    identity_map.write_command_lightly()
+        self.check_versions(errors.StatementRefused)
+
+    def _prepare_rollback(self, savepoint: SessionTransaction, error: Exception) -> None:
+        self.needed_savepoints |= not self._is_undoable_in_memory()
+        if not translate_error_if_from_our_database(error):
+            self._examine_command()
+        if not self.session.is_active:
+            self.session.drop_changes_after_failed_flush(savepoint)
+
+    def _follow_rollback(self, error: Exception) -> None:
+        """Undo a command in memory too, and raise if the database was the cause."""
+        refusal = _rejection_from_database_error(error)
+        if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
+            reason = f"A statement has raised {type(error).__name__}."
+            raise refusal or errors.StatementRefused(reason) from None
+        if refusal and self.savepoints is Savepoints.LIGHT:
+            raise errors.SavepointsRequired("The database has refused a statement.") from error
+        self.saved_events.clear()
+        for identity_map in self._identity_maps:
+            identity_map.undo_command(to_savepoint=True)
+            self._has_expired_objects |= identity_map.uses_orm and identity_map.is_used
+        if refusal:
+            raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
+
+    # Its end
+
+    @property
+    def lost_parts(self) -> list[DroppedJsonKeys]:
+        return [lost for identity_map in self._identity_maps for lost in identity_map.lost_parts]
+
+    def take_small_write(self) -> TableRows | None:
+        """Give away a small write of aggregates, to be sent with the inbox in one round trip.
+
+        This delays the write. So it is done only if the segment has used no other type of
+        aggregate and no session, whose writes might depend on it.
+        """
+        used_maps = [identity_map for identity_map in self._identity_maps if identity_map.is_used]
+        if len(used_maps) != 1 or self._session:
+            return None
+        with translate_write_errors():
+            return used_maps[0].take_small_write()
+
+    def write(self) -> None:
+        """Write the aggregates, and then the project's rows and objects."""
+        if self._session is None:
+            self._write_aggregates()
+            return
+        delayed = self._session.delayed
+        has_rows = bool(delayed.rows)
+        try:
+            with translate_write_errors(), delayed.writing_aggregates():
+                self._write_aggregates()
+        except (errors.StatementRefused, errors.ConcurrentWrite) as error:
+            if has_rows and self.savepoints is Savepoints.NONE:
+                raise errors.SavepointsRequired(f"A row may be refused: {error}") from None
+            raise
+
+    def _write_aggregates(self) -> None:
+        for identity_map in self._identity_maps:
+            self._alive()
+            with translate_write_errors():
+                identity_map.write()
+
+    def check_versions(
+        self, error_class: type[errors.PersistenceError] = errors.SavepointsRequired
+    ) -> None:
+        """Raise if a foreign table's trigger has stored another version than the events have.
+
+        A trigger that adds 1 to each update agrees if the commands are written one by one.
+        """
+        with translate_write_errors():
+            for identity_map in self._identity_maps:
+                problem = identity_map.explain_changed_version()
+                if problem:
+                    raise error_class(problem)
+
+    def hand_over(self) -> "Segment":
+        """Close this written segment, and return the next one of its transaction."""
+        self.close()
+        if self._session:
+            self._transaction.stop_intercepting()
+        for identity_map in self._identity_maps:
+            identity_map.retire()
+        return Segment(self._transaction, self._component_name, self._alive, previous=self)
+
+    def close(self) -> None:
+        """Drop all that was loaded, so that a reference cycle cannot keep it in memory."""
+        self.build_context = None
+        self.saved_events.clear()
+        self.follow_ups.clear()
+        for identity_map in self._identity_maps:
+            identity_map.clear()
+        if self._session:
+            self._session.end()
+
+
+class _Discarded(Exception):
+    """Rolls back the savepoint of a discarded command, as an error does."""
+
+
+class _Command(AbstractContextManager[None]):
+    """Calls `end` after its block, or `undo` if that raises. It is faster than `contextmanager`."""
+
+    def __init__(self, end: Callable[[], None], undo: Callable[[Exception], None]) -> None:
+        self._end = end
+        self._undo = undo
+
+    def __exit__(self, kind: object, error: object, traceback: object) -> None:
+        if error is None:
+            self._end()
+        elif isinstance(error, Exception):
+            self._undo(error)
+
+
+def _rejection_from_database_error(error: Exception) -> errors.PersistenceError | None:
+    """Return the database's rejection of a command's writes, or None for a non-database error.
+
+    Raises:
+        PersistenceError: The error affects the whole batch, as an outage or a deadlock does.
+    """
+    database_error = translate_error_if_from_our_database(error)
+    if database_error is None or isinstance(
+        database_error, errors.StatementRefused | errors.ConcurrentWrite
+    ):
+        return database_error
+    if database_error is error:
+        raise database_error
+    raise database_error from None

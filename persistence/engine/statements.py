@@ -1,0 +1,183 @@
+"""Tells what a project's statement may read and write.
+
+It looks at the compiled SQL, which has all that options, column types and the ORM have added. A
+statement that it does not understand may do anything, which is slower and always safe.
+"""
+
+import re
+from collections.abc import Iterator
+from enum import IntEnum
+from functools import lru_cache
+from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
+
+import sqlalchemy as sa
+from sqlalchemy.engine import Compiled
+from sqlalchemy.sql import visitors
+
+from persistence.engine.row_encoding import MAX_CACHED_STATEMENTS
+
+# Built-in functions that change nothing, and see only their arguments.
+_FUNCTIONS = """
+    abs array_agg avg bool_and bool_or cast coalesce count date_trunc extract greatest least length
+    lower max min now nullif rank round row_number sum trim upper
+"""
+# The other words after which a parenthesis may open.
+_KEYWORDS = """
+    ALL AND ANY AS BETWEEN BY CASE CHAR DISTINCT ELSE EXCEPT EXISTS FILTER FROM HAVING IN INTERSECT
+    JOIN LATERAL LIKE ILIKE NOT NUMERIC ON OR OVER SELECT THEN UNION VARCHAR WHEN WHERE
+"""
+_WORDS_OF_READS = frozenset(_FUNCTIONS.upper().split() + _KEYWORDS.split())
+_WORDS_OF_WRITES = _WORDS_OF_READS | {"CONFLICT", "GEN_RANDOM_UUID", "NEXTVAL", "VALUES"}
+# SQLAlchemy itself writes these as text, in `count(*)` and in `EXISTS (SELECT 1 …)`.
+_HARMLESS_TEXTS = ("*", "1")
+
+_IDENTIFIER = r'(?:"(?:[^"]|"")+"|[^\W\d][\w$]*)'
+_PATH = rf"{_IDENTIFIER}(?:\.{_IDENTIFIER})*"  # such as schema.table.column
+_PATH_PATTERN = re.compile(rf"(?i)(\b(?:FROM|JOIN|USING)\s+)?({_PATH})(\()?")
+_INSERT_PATTERN = re.compile(rf"^INSERT INTO {_PATH}")
+_PARAMETER_PATTERN = re.compile(r"%\([^)]*\)s|__\[POSTCOMPILE_\w+")
+_OPERATOR_PATTERN = re.compile(r"[-+*/<>=~!@#%^&|`?]+")
+_WORD_BEFORE_PARENTHESIS_PATTERN = re.compile(r'([\w."]+)\s*\(')
+_FURTHER_WRITE_PATTERN = re.compile(r";|\bINTO\b|\(\s*(?:UPDATE|DELETE)\b")
+_WORD_PATTERN = re.compile(r"\w+")
+
+Name = tuple[str | None, str]  # the schema, if SQL names one, and a table or function in it
+
+
+class Operation(IntEnum):
+    """What is done with a table. These are bits, and the writes have those of `pg_trigger`."""
+
+    READ = 1
+    INSERT = 4
+    DELETE = 8
+    UPDATE = 16
+
+
+class Statement(NamedTuple):
+    """What a statement reaches.
+
+    Attributes:
+        names: All that may be the name of a table, a function or an operator.
+        target: The table that it writes, or None if it only reads.
+        operations: The bits of each `Operation` on that table.
+        classes: The classes whose objects a query returns.
+    """
+
+    names: frozenset[Name]
+    target: Name | None = None
+    operations: int = 0
+    classes: frozenset[type] = frozenset()
+
+
+_statements: WeakKeyDictionary[Compiled, Statement | None] = WeakKeyDictionary()
+
+
+def describe(compiled: Compiled | None) -> Statement | None:
+    """Describe a compiled statement, or return None if it has text or an unknown function."""
+    if compiled is None:
+        return None
+    if compiled not in _statements:
+        _statements[compiled] = _describe(compiled)
+    return _statements[compiled]
+
+
+def name_of(table: sa.TableClause, dialect: sa.Dialect) -> Name:
+    """Return the name that statements give a table."""
+    return dialect.identifier_preparer.schema_for_object(table), table.name
+
+
+def names_table(sql: str, table: sa.Table) -> bool:
+    """Tell whether a statement has the name of a table. It may also reach it through a view."""
+    return _words(table.name) <= _words(sql)
+
+
+def is_expression(value: object) -> bool:
+    """Tell whether a value is SQL that the database evaluates, such as `func.now()`."""
+    return isinstance(value, sa.ClauseElement) or hasattr(value, "__clause_element__")
+
+
+def may_query(expression: sa.ClauseElement) -> bool:
+    """Tell whether an expression has a subquery, text or an unknown function."""
+    for part in visitors.iterate(expression):
+        if isinstance(part, sa.SelectBase) or _is_text(part):
+            return True
+        is_function = isinstance(part, sa.FunctionElement)
+        if is_function and getattr(part, "name", "").upper() not in _WORDS_OF_WRITES:
+            return True
+    return False
+
+
+@lru_cache(MAX_CACHED_STATEMENTS)
+def has_column_that_may_query(table: sa.Table) -> bool:
+    """Tell whether SQLAlchemy may read other rows for a default or a type of a table's columns."""
+    for column in table.columns:
+        defaults = [getattr(each, "arg", None) for each in (column.default, column.onupdate)]
+        # SQLAlchemy wraps a function, unless that takes the context with the connection.
+        if any(callable(each) and not hasattr(each, "__wrapped__") for each in defaults):
+            return True
+        written = column.type.bind_expression(sa.bindparam("value"))
+        read = column.type.column_expression(column)
+        parts = [*defaults, written, read]
+        if any(may_query(each) for each in parts if isinstance(each, sa.ClauseElement)):
+            return True
+    return False
+
+
+def _describe(compiled: Compiled) -> Statement | None:
+    statement: Any = compiled.statement
+    is_read = isinstance(statement, sa.Select | sa.CompoundSelect)
+    is_write = isinstance(statement, sa.UpdateBase) and isinstance(statement.table, sa.TableClause)
+    if not (is_read or is_write):
+        return None
+    sql = _INSERT_PATTERN.sub("", compiled.string)
+    parts = list(visitors.iterate(statement))
+    called = {word.upper() for word in _WORD_BEFORE_PARENTHESIS_PATTERN.findall(sql)}
+    known = _WORDS_OF_READS if is_read else _WORDS_OF_WRITES
+    if any(map(_is_text, parts)) or not called <= known or _FURTHER_WRITE_PATTERN.search(sql):
+        return None
+    columns = {each.name for each in parts if isinstance(each, sa.ColumnClause | sa.Label)}
+    if is_read:
+        results = statement.column_descriptions if isinstance(statement, sa.Select) else []
+        classes = frozenset(each["type"] for each in results if isinstance(each["type"], type))
+        return Statement(frozenset(_find_names(sql, columns)), classes=classes)
+    columns.update(each.name for each in statement.table.columns)
+    target = name_of(statement.table, compiled.dialect)
+    names = frozenset([target, *_find_names(sql, columns)])
+    return Statement(names, target, _operations(statement, sql))
+
+
+def _operations(statement: sa.UpdateBase, sql: str) -> int:
+    if not statement.is_insert:
+        return Operation.UPDATE if statement.is_update else Operation.DELETE
+    return Operation.INSERT | Operation.UPDATE if "DO UPDATE" in sql else Operation.INSERT
+
+
+def _find_names(sql: str, columns: set[str]) -> Iterator[Name]:
+    """Yield the names in SQL, except for those that can only be keywords or columns."""
+    sql = _PARAMETER_PATTERN.sub("", sql).replace("%%", "%")
+    for keyword, path, parenthesis in _PATH_PATTERN.findall(sql):
+        first, *rest = map(_unquote, re.findall(_IDENTIFIER, path))
+        if rest:
+            yield first, rest[0]
+        is_keyword = path.isupper() and '"' not in path
+        if keyword or rest or parenthesis or not (is_keyword or first in columns):
+            yield None, first
+    for operator in _OPERATOR_PATTERN.findall(sql):
+        yield None, operator
+
+
+def _unquote(identifier: str) -> str:
+    is_quoted = identifier.startswith('"')
+    return identifier[1:-1].replace('""', '"') if is_quoted else identifier.lower()
+
+
+def _is_text(element: Any) -> bool:
+    if isinstance(element, sa.ColumnClause):
+        return element.is_literal and element.name not in _HARMLESS_TEXTS
+    return isinstance(element, sa.TextClause)
+
+
+@lru_cache(MAX_CACHED_STATEMENTS)
+def _words(text: str) -> frozenset[str]:
+    return frozenset(_WORD_PATTERN.findall(text.lower()))
