@@ -1,0 +1,168 @@
+"""The tables and aggregates of programs: a plain kiosk, and a cart that is mapped in many ways."""
+
+from contextvars import ContextVar
+from dataclasses import dataclass, field, make_dataclass
+from datetime import datetime
+from decimal import Decimal
+
+import sqlalchemy as sa
+from sqlalchemy import JSON, Column, ForeignKey, Integer, MetaData, Table, Text, func, select
+from sqlalchemy.orm import column_property, registry, relationship
+
+import persistence
+from persistence import ExactDecimal, Mapping, Timestamp
+from tests.support.own_sql import Row
+
+CLERK = ContextVar("clerk", default=0)
+
+
+def _id():
+    return Column("id", Integer, primary_key=True, autoincrement=False)
+
+
+def _current_clerk():
+    return CLERK.get()
+
+
+metadata = MetaData()
+ledger = Table(
+    "ledger", metadata, Column("id", Integer), Column("amount", Integer), Column("tags", JSON)
+)
+trail = Table("trail", metadata, Column("amount", Integer))
+visits = Table("visits", metadata, Column("clerk", Integer, default=_current_clerk))
+receipts = Table(
+    "receipts",
+    metadata,
+    _id(),
+    Column("corrects_id", ForeignKey("receipts.id")),
+    Column("cart_id", Integer),
+    Column("amount", Integer, sa.CheckConstraint("amount >= 0"), default=1),
+    Column("tags", JSON),
+)
+items = Table("items", metadata, _id(), Column("receipt_id", ForeignKey(receipts.c.id)))
+
+
+class Receipt(Row):
+    pass
+
+
+class Item(Row):
+    pass
+
+
+class Invoice(Row):
+    """A receipt with a relationship to its items."""
+
+
+class HookedReceipt(Row):
+    """A receipt whose insertion writes the total of the carts to the trail."""
+
+
+_registry = registry()
+_registry.map_imperatively(Receipt, receipts)
+_registry.map_imperatively(Item, items)
+_registry.map_imperatively(Invoice, receipts, properties={"items": relationship(Item)})
+_registry.map_imperatively(HookedReceipt, receipts)
+
+
+@dataclass
+class State:
+    id: int
+    total: int = 0
+    seat: int | None = None
+    tags: list[str] = field(default_factory=list)
+    at: datetime | None = None
+    price: Decimal | None = None
+    version: int = 0
+
+
+def _table(name, metadata, *more):
+    return Table(
+        name,
+        metadata,
+        _id(),
+        Column("total", Integer, nullable=False),
+        Column("seat", Integer),
+        Column("tags", JSON, nullable=False),
+        Column("at", Timestamp),
+        Column("price", ExactDecimal(10, 2)),
+        Column("version", Integer, nullable=False),
+        *more,
+    )
+
+
+def _own_table(name, *more):
+    """Return a table that counts as the component's own, but is in no test's migrations."""
+    table = _table(name, persistence.metadata, *more)
+    persistence.metadata.remove(table)
+    return table
+
+
+def _dto(*more):
+    return make_dataclass("DTO", more, bases=(State,), namespace={"__module__": __name__})
+
+
+def _with_lines(table, *, is_ordered):
+    lines = Table(
+        "cart_lines",
+        MetaData(),
+        Column("cart_id", ForeignKey(table.c.id), primary_key=True),
+        Column("name", Text, primary_key=True),
+        Column("count", Integer, nullable=False),
+    )
+    line = make_dataclass("Line", [("name", str), ("count", int)])
+    order = lines.c.name if is_ordered else False
+    properties = {"lines": relationship(line, cascade="all, delete-orphan", order_by=order)}
+    dto = _dto(("lines", list[line], field(default_factory=list)))
+    return Mapping(dto, table, properties, parts=(Mapping(line, lines),))
+
+
+def _dto_with_filled():
+    # The constructor must not assign it, or the ORM would insert NULL into a generated column.
+    return _dto(("filled", int | None, field(init=False)))
+
+
+def _with_filled_column(*arguments, **options):
+    column = Column("filled", Integer, *arguments, **options)
+    return Mapping(_dto_with_filled(), _own_table("carts", column))
+
+
+def _with_expression(build):
+    table = _own_table("carts")
+    return Mapping(_dto_with_filled(), table, {"filled": column_property(build(table))})
+
+
+LEDGER_SUM = select(func.coalesce(func.sum(ledger.c.amount), 0))
+_CLERK_COLUMN = Column("clerk", Integer, default=_current_clerk, onupdate=_current_clerk)
+
+KIOSK = Mapping(_dto(), _own_table("kiosks"))
+CARTS = {
+    "plain": Mapping(_dto(), _own_table("carts")),
+    "foreign": Mapping(_dto(), _table("carts", MetaData())),
+    "lines": _with_lines(_own_table("carts"), is_ordered=False),
+    "foreign lines": _with_lines(_table("carts", MetaData()), is_ordered=False),
+    "ordered lines": _with_lines(_own_table("carts"), is_ordered=True),
+    "hook": _with_lines(_own_table("carts"), is_ordered=False),
+    "default": _with_filled_column(default=7),
+    "server default": _with_filled_column(server_default="7"),
+    "onupdate": _with_filled_column(onupdate=7),
+    "generated": _with_filled_column(sa.Computed("total * 7", persisted=True)),
+    "expression": _with_expression(lambda table: table.c.total * 7),
+    "subquery": _with_expression(lambda table: LEDGER_SUM.scalar_subquery()),
+    "clerk": Mapping(_dto(), _table("carts", MetaData(), _CLERK_COLUMN)),
+}
+carts = CARTS["plain"].table
+cart_lines = CARTS["lines"].parts[0].table
+CARTS_SUM = select(func.sum(carts.c.total))
+
+
+def _audit_carts(mapper, connection, instance):
+    connection.execute(trail.insert().values(amount=CARTS_SUM.scalar_subquery()))
+
+
+def _audit_total(mapper, connection, dto):
+    connection.execute(trail.insert().values(amount=dto.total))
+
+
+sa.event.listen(HookedReceipt, "after_insert", _audit_carts)
+sa.event.listen(CARTS["hook"].dto, "after_update", _audit_total)

@@ -1,0 +1,280 @@
+"""The steps of a program's commands, and SQL for its schema. What a step returns is compared."""
+
+from contextlib import suppress
+from datetime import datetime, timedelta, timezone
+from functools import cache
+
+import sqlalchemy as sa
+
+from tests.support.own_sql import Bug, Refused
+from tests.support.program_model import CLERK, Invoice, Receipt, carts, ledger, receipts, trail
+
+BERLIN_NIGHT = datetime(2027, 3, 1, 0, 30, tzinfo=timezone(timedelta(hours=1)))
+SUM_SQL = "SELECT CAST(sum(total) AS integer) FROM carts"
+DOUBLE_SQL = "UPDATE carts SET total = total * 2"
+DOUBLE = carts.update().values(total=carts.c.total * 2)
+RAISE_AMOUNTS = receipts.update().values(amount=receipts.c.amount + 100)
+
+
+def trigger(when, body, name="fires"):
+    head = f"CREATE TRIGGER {name} {when} FOR EACH ROW"
+    return {
+        "sqlite": f"{head} BEGIN {body}; END",
+        "postgresql": f"CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql"
+        f" AS $$ BEGIN {body}; RETURN NEW; END $$; {head} EXECUTE FUNCTION {name}()",
+    }
+
+
+def function(signature, body=f"RETURN ({SUM_SQL})", volatility="STABLE"):
+    head = f"CREATE FUNCTION {signature} RETURNS integer LANGUAGE plpgsql {volatility}"
+    return f"{head} AS $$ BEGIN {body}; END $$"
+
+
+def redefine(name, constraint, type="integer"):
+    """Return SQL that replaces a column such as `carts.seat`: SQLite cannot add a constraint."""
+    table, column = name.split(".")
+    alter = f"ALTER TABLE {table}"
+    return f"{alter} DROP COLUMN {column}; {alter} ADD COLUMN {column} {type} {constraint}"
+
+
+VIEW_OF_CARTS = "CREATE VIEW totals AS SELECT total AS amount FROM carts"
+VIEW_OF_LEDGER = "CREATE VIEW amounts AS SELECT amount FROM ledger"
+UNIQUE_SEAT = "CREATE UNIQUE INDEX unique_seat ON carts (seat)"
+LEDGER_DOUBLES = trigger("AFTER INSERT ON ledger", DOUBLE_SQL, "doubles")
+LEDGER_IS_AUDITED = trigger(
+    "AFTER INSERT ON ledger", "INSERT INTO trail SELECT count(*) FROM ledger", "audits_ledger"
+)
+CARTS_ARE_AUDITED = trigger(
+    "AFTER UPDATE ON carts", "INSERT INTO trail VALUES (NEW.total)", "audits_carts"
+)
+CARTS_ARE_NUMBERED = trigger(
+    "AFTER INSERT ON carts", "UPDATE carts SET seat = 103 WHERE id = 3 AND id = NEW.id", "numbers"
+)
+POLICY = f"""
+    ALTER TABLE receipts ENABLE ROW LEVEL SECURITY;
+    CREATE POLICY reached ON receipts USING (id <= ({SUM_SQL})) WITH CHECK (true)
+"""
+
+
+class Step:
+    """A function of a `Scope`, with its further arguments. It prints as it is written."""
+
+    def __init__(self, function, arguments, values):
+        self._function, self._arguments, self._values = function, arguments, values
+
+    def __call__(self, scope):
+        return self._function(scope, *self._arguments, **self._values)
+
+    def __repr__(self):
+        values = [f"{name}={value!r}" for name, value in self._values.items()]
+        return f"{self._function.__name__}({', '.join([*map(_show, self._arguments), *values])})"
+
+
+def _show(value):
+    if isinstance(value, sa.ClauseElement):
+        return " ".join(str(value).split())
+    return getattr(value, "__name__", repr(value))
+
+
+def step(function):
+    return lambda *arguments, **values: Step(function, arguments, values)
+
+
+# How a command ends
+
+
+@step
+def reject(scope):
+    raise Refused("No.")
+
+
+@step
+def crash(scope):
+    raise Bug("No.")
+
+
+@step
+def unchanged(scope):
+    scope.ending = "unchanged"
+
+
+@step
+def remove(scope):
+    scope.ending = "removed"
+
+
+# Aggregates
+
+
+@step
+def assign(scope, **values):
+    for name, value in values.items():
+        setattr(scope.dto, name, value)
+
+
+@step
+def show(scope, name):
+    return str(getattr(scope.dto, name, None))
+
+
+@step
+def tag(scope, name):
+    scope.dto.tags.append(name)
+
+
+@step
+def take_tags_of_command(scope):
+    scope.dto.tags = scope.command.tags
+
+
+def _find_cart(scope, id):
+    return scope.runner.cart_entry.repository(scope.unit).find(id)
+
+
+@step
+def take_tags_of_cart(scope, id):
+    if cart := _find_cart(scope, id):
+        scope.dto.tags = cart.dto.tags
+
+
+@step
+def change_unsaved_cart(scope, id):
+    if cart := _find_cart(scope, id):
+        cart.dto.total += 50
+        cart.dto.tags.append("unsaved")
+
+
+@step
+def add_line(scope, name):
+    for line in scope.dto.lines:
+        if line.name == name:
+            line.count += 1
+            return
+    (part,) = scope.runner.cart_entry.mapping.parts
+    scope.dto.lines.append(part.dto(name, 1))
+
+
+@step
+def drop_line(scope, name):
+    scope.dto.lines = [line for line in scope.dto.lines if line.name != name]
+
+
+@step
+def drop_first_line(scope):
+    del scope.dto.lines[:1]
+
+
+@step
+def set_clerk(scope, number):
+    CLERK.set(number)
+
+
+# SQL
+
+
+@step
+def insert(scope, table, **values):
+    scope.unit.insert(table, values)
+
+
+@step
+def insert_tags(scope):
+    scope.unit.insert(ledger, {"id": scope.dto.id, "tags": (scope.event or scope.dto).tags})
+
+
+@step
+def insert_by_statement(scope, table, **values):
+    scope.unit.session.execute(sa.insert(table).values(values))
+
+
+@step
+def execute(scope, statement):
+    scope.unit.session.execute(statement)
+
+
+@step
+def ask(scope, query):
+    return scope.unit.session.scalar(query) or 0
+
+
+@step
+def require(scope, condition):
+    if not scope.unit.session.scalar(sa.select(condition)):
+        raise Refused("The rule forbids it.")
+
+
+@cache
+def ask_sum(name, schema=None):
+    """Sum a column such as `totals.amount`, without SQL text."""
+    table_name, column = name.split(".")
+    table = sa.Table(table_name, sa.MetaData(), sa.Column(column, sa.Integer), schema=schema)
+    return ask(sa.select(sa.func.sum(table.c[column])))
+
+
+@step
+def in_savepoint(scope, *steps):
+    seen_count = len(scope.seen)
+    with suppress(sa.exc.IntegrityError, Refused), scope.unit.session.begin_nested():
+        return scope.run(steps)
+    del scope.seen[seen_count:]
+    return "undone"
+
+
+# The worker's sessions refuse a table with a policy, unless a project asks for policies.
+APPLY_POLICIES = execute(sa.text("SET LOCAL row_security = on"))
+
+
+# ORM objects
+
+
+@step
+def add(scope, cls, **values):
+    scope.unit.session.add(cls(**values))
+
+
+@step
+def add_tags(scope, id):
+    scope.unit.session.add(Receipt(id=id, tags=(scope.event or scope.dto).tags))
+
+
+@step
+def raise_receipt(scope, id):
+    if receipt := scope.unit.session.get(Receipt, id):
+        receipt.amount += 1
+        # Without a reference, the session would forget the object after a flush.
+        scope.unit.session.info[f"receipt {id}"] = receipt
+
+
+@step
+def delete(scope, cls, id):
+    if instance := scope.unit.session.get(cls, id):
+        scope.unit.session.delete(instance)
+
+
+@step
+def count_items(scope, id):
+    invoice = scope.unit.session.get(Invoice, id)
+    if invoice:
+        invoice.amount = len(invoice.items)
+    return invoice and invoice.amount
+
+
+@step
+def flush(scope):
+    scope.unit.session.flush()
+
+
+@step
+def flush_and_expire(scope):
+    scope.unit.session.flush()
+    scope.unit.session.expire_all()
+
+
+@step
+def audit_flushes(scope):
+    """Add a hook to this session alone, which audits how many receipts each flush inserts."""
+
+    @sa.event.listens_for(scope.unit.session, "before_flush")
+    def write_trail(session, *_):
+        if count := sum(isinstance(each, Receipt) for each in session.new):
+            session.execute(trail.insert().values(amount=count))

@@ -1,0 +1,415 @@
+"""Describe a project and its commands as a value, and run it in batches or one by one.
+
+Each program begins with the carts 1 and 2, the kiosk 1, and the receipts 1 and 2.
+"""
+
+import json
+from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import closing
+from contextvars import ContextVar, copy_context
+from dataclasses import dataclass, field, make_dataclass
+from datetime import datetime
+from functools import cache
+from types import ModuleType
+from typing import Any
+from uuid import UUID
+
+import pytest
+from sqlalchemy import create_engine, inspect, select
+from sqlalchemy.schema import CreateTable
+
+from domain import AggregateRoot, Command, CommandHandler, handles
+from persistence import UnitOfWork
+from persistence.engine.database import Database
+from persistence.schema.without_migrations import turn_off_fsync
+from persistence.tables import dead_letters, inbox, outbox, removed, retries
+from tests.support.batch_loops import LoopParts
+from tests.support.component import rows, settings
+from tests.support.messages import message
+from tests.support.postgresql import WORKER, as_worker
+from tests.support.program_model import CARTS, KIOSK, metadata
+from tests.support.statement_cache import share_compiled
+from worker import Aggregate
+from worker.amqp.intake import Delivery
+from worker.composition import compose
+from worker.consumer.pending import BatchSizer
+
+OK, REJECTED, FAILED = "applied", "rejected", "failed"
+_TYPE_COUNT = 6
+# Entries are slow to build, so all runners share them.
+_RUNNER = ContextVar("runner", default=None)
+
+
+class Plan:
+    """One command. Its handler finds or creates the aggregate, adds 1 to the total, and saves it.
+
+    Args:
+        steps: Run in the handler, before the save.
+        listener: The steps of the listener.
+        after_handle: Run last, in a method that overrides `handle`.
+        type: The number of the command's type. By default, plans with equal steps share one.
+    """
+
+    def __init__(self, kind, id, *steps, listener=(), after_handle=(), type=None):
+        self.kind, self.id, self.type = kind, id, type
+        self.steps, self.listener, self.after_handle = steps, listener, after_handle
+
+    def __repr__(self):
+        parts = [*map(repr, self.steps), f"id={self.id}", f"type={self.type}"]
+        if self.listener:
+            parts.append(f"listener={self.listener}")
+        return f"{self.kind}({', '.join(parts)})"
+
+
+def cart(*steps, id=1, **options):
+    return Plan("cart", id, *steps, **options)
+
+
+def kiosk(*steps, id=1, **options):
+    return Plan("kiosk", id, *steps, **options)
+
+
+@dataclass(frozen=True)
+class Program:
+    """A project, and the commands that one consumer gets.
+
+    Attributes:
+        batch: The commands.
+        schema: SQL that changes the usual tables. A dict has the SQL of each dialect.
+        mapping: How carts are mapped: a key of `CARTS`.
+        factory: The steps of the factory of the kiosk's listener.
+        earlier: A batch that comes first.
+        migration: SQL that runs between the two batches.
+    """
+
+    batch: Sequence[Plan]
+    schema: Sequence[Any] = ()
+    mapping: str = "plain"
+    factory: Sequence[Any] = ()
+    earlier: Sequence[Plan] = ()
+    migration: Sequence[Any] = ()
+
+    def __str__(self):
+        lines = [f"mapping: {self.mapping}"]
+        for name in ("schema", "factory", "earlier", "migration", "batch"):
+            lines += [f"{name}: {each}" for each in getattr(self, name)]
+        return "\n".join(lines)
+
+
+@dataclass
+class Result:
+    """What a program has left.
+
+    Attributes:
+        outcomes: For each command, the list of the values that its steps have returned, or its
+            status if there are none or it was not applied.
+    """
+
+    outcomes: list[Any]
+    events: list[Any]
+    tables: dict[str, list[dict[str, Any]]]
+    failures: list[str] = field(compare=False)
+
+    def column(self, name):
+        table, column = name.split(".")
+        return [row[column] for row in self.tables[table]]
+
+
+@dataclass
+class Scope:
+    """What the steps of one command can use. Those of a factory have only the first two."""
+
+    runner: "Runner"
+    unit: UnitOfWork
+    command: Any = None
+    dto: Any = None
+    event: Any = None
+    ending: str = "saved"
+    seen: list[Any] = field(default_factory=list)
+
+    def run(self, steps):
+        for step in steps:
+            value = step(self)
+            if value is not None:
+                self.seen.append(value)
+
+
+def _build_commands(kind):
+    """Return a module with several types of commands, which differ only in their names."""
+    module = ModuleType(__name__)
+    fields = [(f"{kind}_id", int), ("number", int), ("tags", list[str])]
+    for number in range(_TYPE_COUNT):
+        cls = make_dataclass(f"Use{number}", fields, bases=(Command,), frozen=True, kw_only=True)
+        cls.__module__ = __name__
+        setattr(module, cls.__name__, cls)
+    return module
+
+
+@cache
+def _build_entry(kind, mapping_name=None):
+    mapping = CARTS[mapping_name] if kind == "cart" else KIOSK
+
+    class Root(AggregateRoot[mapping.dto]):
+        @dataclass(frozen=True, kw_only=True)
+        class Used:
+            number: int
+            total: int
+            tags: list[str]
+            at: datetime | None
+
+    class Base(CommandHandler[Root]):
+        def __init__(self, repository, unit):
+            super().__init__(repository)
+            self.unit = unit
+
+        def use(self, command):
+            runner = _RUNNER.get()
+            plan = runner.plans[command.number]
+            root = self.repository.find(plan.id) or Root(mapping.dto(plan.id))
+            dto = root.dto
+            dto.total += 1
+            scope = runner.scopes[command.number] = Scope(runner, self.unit, command, dto)
+            scope.run(plan.steps)
+            if scope.ending == "unchanged":
+                return self.unchanged()
+            used = Root.Used(number=command.number, total=dto.total, tags=dto.tags, at=dto.at)
+            return getattr(self, scope.ending)(root, used)
+
+        def handle(self, command):
+            events = super().handle(command)
+            runner = _RUNNER.get()
+            runner.scopes[command.number].run(runner.plans[command.number].after_handle)
+            return events
+
+    def create_listener(unit):
+        runner = _RUNNER.get()  # There is none yet when `compose` calls the factories.
+        if runner and kind == "kiosk":
+            Scope(runner, unit).run(runner.factory)
+
+        def listen(event):
+            scope = runner.scopes[event.number]
+            scope.unit, scope.event = unit, event
+            scope.run(runner.plans[event.number].listener)
+
+        return listen
+
+    commands = _build_commands(kind)
+    methods = {
+        name.lower(): handles(cls)(lambda self, command: self.use(command))
+        for name, cls in vars(commands).items()
+        if name.startswith("Use")
+    }
+    return Aggregate(
+        name=kind,
+        handler=type("Handler", (Base,), methods),
+        commands=commands,
+        mapping=mapping,
+        keys=(f"{kind}_id",),
+        removable=True,
+        listeners=(create_listener,),
+        dependencies=lambda unit, _: {"unit": unit},
+    )
+
+
+_FIRST_ROWS = """
+    INSERT INTO receipts (id, amount) VALUES (1, 1), (2, 1);
+    INSERT INTO carts (id, total, tags, version) VALUES (1, 0, '[]', 1), (2, 0, '[]', 1);
+    INSERT INTO kiosks (id, total, tags, version) VALUES (1, 0, '[]', 1)
+"""
+# A role of its own creates all that a program needs, so that one statement drops it again.
+_OWNER = "tests_program"
+_CREATE_OWNER = f"""
+    DO $$ BEGIN CREATE ROLE {_OWNER};
+    EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL; END $$
+"""
+
+
+class ProgramSchema:
+    """Creates, empties and reads a program's tables, on a connection that checks no key."""
+
+    def __init__(self, url):
+        self._engine = create_engine(url, isolation_level="AUTOCOMMIT")
+        share_compiled(self._engine)
+        self._connection = self._engine.connect()
+        self._is_postgresql = self._engine.name == "postgresql"
+        self._migrated = set(inspect(self._connection).get_table_names())
+        if self._is_postgresql:
+            self._execute(_CREATE_OWNER)
+            self._execute("SET session_replication_role = replica; SET synchronous_commit = off")
+        else:
+            self._execute("PRAGMA synchronous = OFF")
+
+    def create(self, program):
+        self._drop()
+        if self._is_postgresql:
+            self._execute(f"""
+                GRANT CREATE ON SCHEMA public TO {_OWNER};
+                GRANT CREATE ON DATABASE {self._engine.url.database} TO {_OWNER};
+                ALTER DEFAULT PRIVILEGES FOR ROLE {_OWNER} GRANT ALL ON TABLES TO {WORKER};
+                ALTER DEFAULT PRIVILEGES FOR ROLE {_OWNER} GRANT USAGE ON SCHEMAS TO {WORKER}
+            """)
+        mappings = KIOSK, CARTS[program.mapping], *CARTS[program.mapping].parts
+        tables = [*metadata.sorted_tables, *(mapping.table for mapping in mappings)]
+        usual = [str(CreateTable(table).compile(self._engine)) for table in tables]
+        self.change([*usual, *program.schema])
+
+    def change(self, statements):
+        name = self._engine.name
+        sql = ";".join(each[name] if isinstance(each, dict) else each for each in statements)
+        self._execute(f"SET ROLE {_OWNER}; {sql}; RESET ROLE" if self._is_postgresql else sql)
+
+    def reset_rows(self):
+        ours = [table.name for table in (inbox, outbox, dead_letters, removed, retries)]
+        deletes = [f"DELETE FROM {name}" for name in (*self._tables(), *ours)]
+        self._execute(";".join([*deletes, _FIRST_ROWS]))
+
+    def read(self):
+        content = {}
+        for name in (*self._tables(), removed.name):
+            found = self._connection.exec_driver_sql(f"SELECT * FROM {name}").mappings()
+            content[name] = sorted(map(dict, found), key=repr)
+            for row in content[name]:
+                if isinstance(row.get("tags"), str):
+                    row["tags"] = json.loads(row["tags"])
+        return content
+
+    def close(self):
+        self._drop()
+        self._connection.close()
+        self._engine.dispose()
+
+    def _tables(self):
+        return sorted(set(inspect(self._connection).get_table_names()) - self._migrated)
+
+    def _drop(self):
+        if self._is_postgresql:
+            self._execute(f"DROP OWNED BY {_OWNER} CASCADE")
+        else:
+            self.change(f"DROP VIEW {name}" for name in inspect(self._connection).get_view_names())
+            self.change(f"DROP TABLE {name}" for name in self._tables())
+
+    def _execute(self, script):
+        driver = self._connection.connection.driver_connection
+        execute = driver.execute if self._is_postgresql else driver.executescript
+        execute(script)
+
+
+class Runner:
+    """Runs programs on a migrated database, with the worker's role and a single attempt.
+
+    Attributes:
+        kept: What steps keep beyond their command, as a project would in a module.
+    """
+
+    def __init__(self, database):
+        self._url = as_worker(database.url.render_as_string(hide_password=False))
+        self._database = Database(self._url)
+        share_compiled(self._database.engine)
+        if not database.is_postgresql:
+            turn_off_fsync(self._database)
+        self._component_for = cache(self._compose)
+        self.schema = ProgramSchema(database.url)
+
+    def in_batches(self, program):
+        """Run a program whose schema was created."""
+        return copy_context().run(self._run, program, self._apply)
+
+    def one_by_one(self, program):
+        """Run a program whose schema was created, with a batch for each command."""
+        return copy_context().run(self._run, program, self._apply_each)
+
+    def close(self):
+        self._database.dispose()
+        self.schema.close()
+
+    def _compose(self, mapping):
+        entries = _build_entry("cart", mapping), _build_entry("kiosk")
+        component = compose(settings(self._url, max_attempts=1), entries)
+        component.database.dispose()
+        component.database = self._database
+        return component, entries[0]
+
+    def _run(self, program, apply):
+        self._component, self.cart_entry = self._component_for(program.mapping)
+        _RUNNER.set(self)
+        self.plans = [*program.earlier, *program.batch]
+        self.factory, self.scopes, self.kept = program.factory, {}, {}
+        self.schema.reset_rows()
+        self._start_consumer()
+        deliveries = list(_deliveries(self.plans))
+        apply(deliveries[: len(program.earlier)])
+        self.schema.change(program.migration)
+        apply(deliveries[len(program.earlier) :])
+        failures = [row["reason"] for row in rows(self._database, dead_letters)]
+        return Result(list(self._outcomes()), list(self._events()), self.schema.read(), failures)
+
+    def _start_consumer(self):
+        sizer = BatchSizer(1000, 10)
+        self._consumer = LoopParts(self._component, takes_waiting=lambda: False, sizer=sizer)
+        self._consumer.scheduler.begin()
+
+    def _apply(self, deliveries):
+        self._consumer.intake.waiting.extend(deliveries)
+        for _ in range(100):
+            if self._consumer.loop.unsettled:
+                self._consumer.loop.step()
+        assert not self._consumer.loop.unsettled
+
+    def _apply_each(self, deliveries):
+        for delivery in deliveries:
+            self._apply([delivery])
+
+    def _outcomes(self):
+        statuses = self._database.read(select(inbox.c.status).order_by(inbox.c.command_id))
+        for number, (status,) in enumerate(statuses):
+            seen = self.scopes[number].seen if status == OK else []
+            yield seen or status
+
+    def _events(self):
+        for row in rows(self._database, outbox):
+            body = json.loads(row["body"])
+            del body["event_id"], body["timestamp"]
+            yield row["type"], row["headers"].get("aggregate-version"), body
+
+
+def _deliveries(plans):
+    type_by_steps = defaultdict(lambda: len(type_by_steps) % _TYPE_COUNT)
+    for number, plan in enumerate(plans):
+        type_ = type_by_steps[repr((plan.steps, plan.listener))] if plan.type is None else plan.type
+        body = {"command_id": str(UUID(int=number + 1)), "number": number, "tags": ["tea"]}
+        body[f"{plan.kind}_id"] = plan.id
+        yield Delivery(number + 1, False, message(f"{plan.kind}.Use{type_}", body))
+
+
+def check(database, program, outcomes=None, stored=None):
+    """Require the same result one by one and in batches.
+
+    Args:
+        outcomes: The expected `Result.outcomes`. By default, each command is applied.
+        stored: The expected values by the names of columns, such as `carts.total`.
+    """
+    outcomes = outcomes or [OK] * (len(program.earlier) + len(program.batch))
+    stored = stored or {}
+    results = []
+    with closing(Runner(database)) as runner:
+        for run in (runner.one_by_one, runner.in_batches):
+            # After an earlier batch, a program may have changed its schema.
+            if program.earlier or not results:
+                runner.schema.create(program)
+            result = run(program)
+            found = result.outcomes, {name: result.column(name) for name in stored}
+            assert found == (outcomes, stored), f"{run.__name__}: {found} {result.failures}"
+            results.append(result)
+    assert results[0] == results[1], f"one by one: {results[0]}\nin batches: {results[1]}"
+
+
+def cases(names, *, both=None, postgresql=None):
+    """Parametrize a test by dicts of named cases: for both databases, and for PostgreSQL alone."""
+    tables = ("sqlite", both), ("postgresql", both), ("postgresql", postgresql)
+    parameters = [
+        pytest.param(database, *values, id=f"{database}-{name}")
+        for database, table in tables
+        for name, values in (table or {}).items()
+    ]
+    return pytest.mark.parametrize(("database", *names), parameters, indirect=["database"])
