@@ -1,208 +1,300 @@
-"""Whatever its handlers do with the unit of work, a batch ends as its commands would one by one."""
+"""Whatever a project does with the unit of work, a batch ends as its commands would one by one.
 
-from contextlib import suppress
-from dataclasses import dataclass
-from functools import partial
+The programs are generated from seeds. `BATCH_SEEDS=0:5000` chooses another range of them.
 
-from hypothesis import given, settings
-from hypothesis import strategies as st
-from sqlalchemy import exc, func, insert, select, text
-
-from tests.support.own_sql import (
-    Bug,
-    Item,
-    OwnSqlHarness,
-    Receipt,
-    Refused,
-    Script,
-    items,
-    notes,
-    receipts,
-)
-
-CREATE_FUNCTION = """
-    CREATE FUNCTION raise_amounts() RETURNS bigint LANGUAGE sql AS $$
-        WITH raised AS (UPDATE own_receipts SET amount = amount + 10 RETURNING 1)
-        SELECT count(*) FROM raised
-    $$
+A batch full of dangers would run one command at a time, and so test nothing. Therefore a program
+has one or two dangers, each with its own type of command, and its other commands are harmless.
 """
-CLASS_BY_TABLE = {receipts: Receipt, items: Item}
 
+import os
+from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cache
+from random import Random
 
-@dataclass(frozen=True)
-class Context:
-    """The unit of work, and the foreign key to the command's own aggregate."""
+import pytest
+from sqlalchemy import exists, func, select, text
 
-    unit: object
-    owner: dict[str, int]
-
-
-def with_owner(context, values):
-    return {"id": values["id"], **context.owner} if values.get("is_owned") else values
-
-
-def by_insert(table, values, context):
-    context.unit.insert(table, with_owner(context, values))
-
-
-def by_statement(table, values, context):
-    context.unit.session.execute(insert(table).values(with_owner(context, values)))
-
-
-def by_object(table, values, context):
-    context.unit.session.add(CLASS_BY_TABLE[table](**with_owner(context, values)))
-
-
-def read(table, context):
-    weight = table.c.id * (table.c.amount if table is receipts else 1)
-    return context.unit.session.scalar(select(func.sum(weight)))
-
-
-def read_by_text(context):
-    return context.unit.session.scalar(text("SELECT count(*) FROM own_items"))
-
-
-def write_by_text(context):
-    return context.unit.session.execute(
-        text("UPDATE own_receipts SET amount = amount + 1")
-    ).rowcount
-
-
-def write_by_function(context):
-    session = context.unit.session
-    if session.get_bind().dialect.name == "sqlite":  # Its functions cannot write.
-        return write_by_text(context)
-    return session.scalar(select(func.raise_amounts()))
-
-
-def change_object(receipt_id, context):
-    receipt = context.unit.session.get(Receipt, receipt_id)
-    if receipt:
-        receipt.amount *= 2
-
-
-def delete_object(item_id, context):
-    item = context.unit.session.get(Item, item_id)
-    if item:
-        context.unit.session.delete(item)
-
-
-def flush(context):
-    context.unit.session.flush()
-
-
-def fail(error_class, context):
-    raise error_class("No.")
-
-
-def run(steps, context):
-    return sum(step(context) or 0 for step in steps)
-
-
-def in_savepoint(steps, context):
-    with suppress(exc.IntegrityError, Refused), context.unit.session.begin_nested():
-        return run(steps, context)
-    return 1000
-
-
-def step(function, *arguments):
-    return st.builds(partial, st.just(function), *arguments)
-
-
-KNOWN_IDS = st.sampled_from([1, 1, 2])  # The first receipt exists from the start.
-NEW_IDS = st.sampled_from([*range(3, 40), *[2] * 8])
-RECEIPTS = st.one_of(
-    st.fixed_dictionaries({"id": NEW_IDS}),
-    st.fixed_dictionaries({"id": NEW_IDS, "amount": st.sampled_from([2, 3, 4, -1])}),
+from tests.support.program_model import (
+    CARTS,
+    CARTS_SUM,
+    LEDGER_SUM,
+    HookedReceipt,
+    Item,
+    Receipt,
+    carts,
+    ledger,
+    receipts,
+    visits,
 )
-OWNED_RECEIPTS = st.fixed_dictionaries({"id": NEW_IDS, "is_owned": st.just(True)})
-CORRECTIONS = st.fixed_dictionaries({"id": NEW_IDS, "corrects_id": KNOWN_IDS})
-ITEMS = st.fixed_dictionaries({"id": NEW_IDS, "receipt_id": KNOWN_IDS})
-KINDS_OF_STEPS = [
-    *(step(by_insert, st.just(receipts), rows) for rows in (RECEIPTS, OWNED_RECEIPTS, CORRECTIONS)),
-    step(by_statement, st.just(receipts), RECEIPTS | OWNED_RECEIPTS),
-    step(by_object, st.just(receipts), RECEIPTS | OWNED_RECEIPTS),
-    *(step(way, st.just(items), ITEMS) for way in (by_insert, by_statement, by_object)),
-    *(step(read, st.just(table)) for table in (receipts, items)),
-    *(step(change, KNOWN_IDS) for change in (change_object, delete_object)),
-    *map(step, (read_by_text, write_by_text, write_by_function, flush)),
-]
-FAILURES = step(fail, st.sampled_from([Refused, Bug]))
+from tests.support.program_steps import (
+    APPLY_POLICIES,
+    BERLIN_NIGHT,
+    CARTS_ARE_AUDITED,
+    CARTS_ARE_NUMBERED,
+    DOUBLE,
+    DOUBLE_SQL,
+    LEDGER_IS_AUDITED,
+    POLICY,
+    RAISE_AMOUNTS,
+    SUM_SQL,
+    UNIQUE_SEAT,
+    VIEW_OF_CARTS,
+    VIEW_OF_LEDGER,
+    Step,
+    add,
+    add_line,
+    add_tags,
+    ask,
+    ask_sum,
+    assign,
+    audit_flushes,
+    change_unsaved_cart,
+    count_items,
+    crash,
+    delete,
+    drop_first_line,
+    drop_line,
+    execute,
+    flush,
+    flush_and_expire,
+    function,
+    in_savepoint,
+    insert,
+    insert_by_statement,
+    insert_tags,
+    raise_receipt,
+    redefine,
+    reject,
+    remove,
+    require,
+    set_clerk,
+    show,
+    tag,
+    take_tags_of_cart,
+    take_tags_of_command,
+    trigger,
+    unchanged,
+)
+from tests.support.programs import (
+    Plan,
+    Program,
+    Runner,
+)
+
+SEEDS = range(*map(int, os.environ.get("BATCH_SEEDS", "0:80").split(":")))
+SEEDS_PER_TEST = 40
+CART_IDS = (1, 1, 1, 2, 3, 3)  # The cart 3 does not exist at first.
+WITH_LINES = ("lines", "foreign lines")
+USUAL_MAPPINGS = ("plain", "plain", "foreign", *WITH_LINES)
 
 
 @dataclass(frozen=True)
-class Plan:
-    kind: str
-    id: int
-    before: list
-    after: list
-    listener: list
-    is_unchanged: bool
+class Danger:
+    """Steps that may need to run alone, and what the project must have for them.
 
-    def script(self):
-        def part(steps):
-            return lambda unit: run(steps, Context(unit, {f"{self.kind}_id": self.id}))
+    Attributes:
+        beside: Steps of the other commands, without which the danger would seldom show.
+    """
 
-        before, after, listener = map(part, (self.before, self.after, self.listener))
-
-        def note_result(unit):  # The handler adds its own results to the aggregate's total.
-            result = listener(unit)
-            if result:
-                unit.insert(notes, {"content": result})
-
-        return Script(before, after, note_result, self.is_unchanged, self.kind, self.id)
+    steps: Sequence[Step]
+    schema: Sequence[object] = ()
+    mappings: Sequence[str] = ()
+    factory: Sequence[Step] = ()
+    beside: Sequence[Step] = ()
 
 
-@st.composite
-def plans(draw, kinds, one_step):
-    steps = draw(st.lists(one_step, min_size=1, max_size=2))
-    ending = draw(st.sampled_from(["applied", "applied", "applied", "raises", "unchanged"]))
-    if ending == "raises":
-        steps.append(draw(FAILURES))
-    first, second = sorted(draw(st.integers(0, len(steps))) for _ in range(2))
-    parts = steps[:first], steps[first:second], steps[second:]
-    return Plan(draw(kinds), draw(st.integers(1, 2)), *parts, ending == "unchanged")
+def adding(cls, **values):
+    """Return the ways to add a row."""
+    return [way(cls, **values) for way in (insert, insert_by_statement, add)]
 
 
-@st.composite
-def batches(draw):
-    """Draw plans from a few kinds of steps. With all kinds, most batches would need savepoints."""
-    some_kinds = st.lists(st.sampled_from(KINDS_OF_STEPS), min_size=3, max_size=5, unique=True)
-    one_step = st.one_of(draw(some_kinds))
-    if draw(st.sampled_from([False, False, True])):
-        one_step |= step(in_savepoint, st.lists(one_step | FAILURES, max_size=3))
-    kinds = st.sampled_from(draw(st.sampled_from([["till"], ["safe"], ["till", "safe"]])))
-    return draw(st.lists(plans(kinds, one_step), min_size=3, max_size=5))
+ENTRY = [way(ledger, amount=1) for way in (insert, insert_by_statement)]
+SEATS = [assign(seat=seat) for seat in (1, 1, 3, None)]
+LINES = [add_line("tea"), add_line("cake"), add_line("bun"), drop_line("tea")]
+READ_RECEIPTS = ask(select(func.sum(receipts.c.id * receipts.c.amount)))
+HARMLESS = [*ENTRY, ask(LEDGER_SUM), READ_RECEIPTS, execute(RAISE_AMOUNTS), tag("a"), show("seat")]
 
 
-FIRST_ROW = Script(lambda unit: unit.insert(receipts, {"id": 1}), id=9)
-NEEDS_SAVEPOINTS = Plan("till", 9, [write_by_text, partial(fail, Refused)], [], [], False).script()
+@cache
+def portable_dangers(new_id, cart_id):
+    """Return the dangers of both databases, for one new row and one cart."""
+    receipt = adding(Receipt, id=new_id)
+    item = adding(Item, id=new_id, receipt_id=cart_id)
+    link = adding(Receipt, id=new_id, cart_id=cart_id)
+    negative = adding(Receipt, id=new_id, amount=-1)
+    third = insert(receipts, id=3)
+    return {
+        "query": Danger([ask(CARTS_SUM), require(exists().where(carts.c.id == cart_id))]),
+        "query of lines": Danger([ask_sum("cart_lines.count")], mappings=WITH_LINES, beside=LINES),
+        "update": Danger([execute(DOUBLE)]),
+        "text": Danger(
+            [ask(text(SUM_SQL)), execute(text("UPDATE ledger SET amount = amount + 1"))]
+        ),
+        "view of carts": Danger([ask_sum("totals.amount")], [VIEW_OF_CARTS]),
+        "view of rows": Danger([ask_sum("amounts.amount")], [VIEW_OF_LEDGER], beside=ENTRY),
+        "trigger that changes carts": Danger(
+            [insert(visits, clerk=1), insert_by_statement(visits, clerk=1)],
+            [trigger("AFTER INSERT ON visits", DOUBLE_SQL)],
+        ),
+        "trigger of rows": Danger(
+            [insert(ledger, amount=1)], [LEDGER_IS_AUDITED], beside=[ask_sum("trail.amount")]
+        ),
+        "trigger of updates": Danger([ask_sum("trail.amount")], [CARTS_ARE_AUDITED]),
+        "trigger of new carts": Danger([show("seat")], [CARTS_ARE_NUMBERED]),
+        "key to carts": Danger(
+            [*link, remove()], [redefine("receipts.cart_id", "REFERENCES carts")]
+        ),
+        "cascade": Danger(
+            [remove()],
+            [redefine("ledger.id", "REFERENCES carts ON DELETE CASCADE")],
+            beside=[insert(ledger, id=1, amount=5), ask(LEDGER_SUM)],
+        ),
+        "key from carts": Danger(
+            [
+                insert_by_statement(receipts, id=3),
+                execute(receipts.delete().where(receipts.c.id == 1)),
+            ],
+            [redefine("carts.seat", "REFERENCES receipts ON DELETE SET NULL")],
+            beside=[*SEATS, show("seat")],
+        ),
+        "key between aggregates": Danger(
+            [*SEATS, remove()], [redefine("kiosks.seat", "REFERENCES carts")]
+        ),
+        "keys between rows": Danger(
+            [*item, *adding(Receipt, id=new_id, corrects_id=cart_id), *adding(Receipt, id=3)]
+        ),
+        "unique": Danger([assign(seat=1)], [UNIQUE_SEAT], beside=[assign(seat=None)]),
+        "check": Danger(
+            SEATS,
+            ["ALTER TABLE carts ADD checked integer CHECK (seat <> 1)"],
+            beside=[assign(seat=None)],
+        ),
+        "refused row": Danger([*receipt, *negative, third]),
+        "filled": Danger(
+            [show("filled")], mappings=["default", "server default", "onupdate", "generated"]
+        ),
+        "expression": Danger([show("filled")], mappings=["expression", "subquery"]),
+        "objects": Danger(
+            [*receipt, raise_receipt(1), raise_receipt(2), delete(Receipt, 2), flush()],
+            beside=[execute(RAISE_AMOUNTS), READ_RECEIPTS],
+        ),
+        "relationship": Danger([*adding(Item, id=new_id, receipt_id=1), *[count_items(1)] * 3]),
+        "expiry": Danger([flush_and_expire()], beside=[tag("b")]),
+        "hook of carts": Danger([ask_sum("trail.amount")], mappings=["hook"]),
+        "hook of objects": Danger([add(HookedReceipt, id=new_id)]),
+        "hook of the session": Danger([add(Receipt, id=new_id)], factory=[audit_flushes()]),
+        "savepoint": Danger(
+            [in_savepoint(each) for each in (*receipt, *negative, *item)]
+            + [in_savepoint(each, end()) for each in receipt for end in (reject, crash, flush)]
+        ),
+        "order": Danger(
+            [show("lines"), drop_first_line()], mappings=["ordered lines"], beside=LINES
+        ),
+        "time": Danger([assign(at=BERLIN_NIGHT)], beside=[show("at")]),
+        "decimal": Danger([assign(price=Decimal(5))], beside=[show("price")]),
+        "shared list": Danger(
+            [take_tags_of_command(), take_tags_of_cart(cart_id)], beside=[tag("b")]
+        ),
+        "stored list": Danger([insert_tags(), add_tags(new_id)], beside=[tag("b")]),
+        "unsaved": Danger([change_unsaved_cart(cart_id)]),
+        "removal": Danger([remove()]),
+        "context": Danger(
+            [set_clerk(new_id), insert(visits)],
+            mappings=["plain", "clerk"],
+            beside=[insert(visits)],
+        ),
+    }
 
 
-def test_a_batch_leaves_the_same_tables_and_outcomes_as_its_commands_alone(database):
-    harness = OwnSqlHarness(database)
-    if database.is_postgresql:
-        database.write(text(CREATE_FUNCTION))
+POSTGRESQL_DANGERS = {
+    "reading function": Danger([ask(select(func.carts_sum()))], [function("carts_sum()")]),
+    "writing function": Danger(
+        [ask(select(func.raise_amounts()))],
+        [
+            function(
+                "raise_amounts()", "UPDATE ledger SET amount = amount + 9; RETURN 1", "VOLATILE"
+            )
+        ],
+    ),
+    "function as default": Danger(
+        [insert(visits, clerk=1)],
+        [function("seen()"), "ALTER TABLE visits ADD seen integer DEFAULT seen()"],
+    ),
+    "rule": Danger(
+        [insert_by_statement(visits, clerk=1)],
+        [f"CREATE RULE doubles AS ON INSERT TO visits DO ALSO {DOUBLE_SQL}"],
+    ),
+    "policy": Danger([READ_RECEIPTS], [POLICY], factory=[APPLY_POLICIES]),
+}
 
-    def begin(*scripts):
-        harness.empty_tables()
-        harness.restart()
-        harness.apply(FIRST_ROW, *scripts)
 
-    @settings(max_examples=250)
-    @given(batches(), st.sampled_from([False, False, False, True]))
-    def check(batch, keeps_savepoints):
-        scripts = [plan.script() for plan in batch]
-        first = NEEDS_SAVEPOINTS if keeps_savepoints else Script(is_unchanged=True, id=9)
-        begin(first)
-        statuses = harness.apply(*scripts)
-        tables = harness.tables()
+class Generator:
+    """Builds the program of one seed."""
 
-        begin(first)
-        statuses_alone = []
-        for script in scripts:
-            harness.restart()
-            statuses_alone += harness.apply(script)
-        assert (statuses, tables) == (statuses_alone, harness.tables())
+    def __init__(self, seed, database):
+        self._random = random = Random(seed)
+        self._further = POSTGRESQL_DANGERS if database.is_postgresql else {}
+        dangers = self._draw_dangers()
+        names = list(dangers)
+        # The first danger takes turns, so that few seeds reach them all.
+        first, second = names[seed % len(names)], random.choice(names)
+        can_combine = first != second and not (dangers[first].mappings and dangers[second].mappings)
+        chosen = {first, second} if can_combine and random.random() < 0.4 else {first}
+        self.dangers = {name: dangers[name] for name in names if name in chosen}
+        self._mapping = random.choice(self._needed("mappings") or USUAL_MAPPINGS)
+        self._harmless = random.sample(HARMLESS, 3)
 
-    check()
+    def program(self):
+        # From an earlier batch, the consumer may remember types of commands and facts of tables.
+        earlier = [self._plan() for _ in range(self._random.choice([0, 0, 0, 3]))]
+        batch = [self._plan() for _ in range(self._random.randint(6, 9))]
+        return Program(
+            batch, self._needed("schema"), self._mapping, self._needed("factory"), earlier
+        )
+
+    def _needed(self, name):
+        return [each for danger in self.dangers.values() for each in getattr(danger, name)]
+
+    def _draw_dangers(self):
+        new_id, cart_id = self._random.randrange(4, 60), self._random.choice(CART_IDS)
+        return portable_dangers(new_id, cart_id) | self._further
+
+    def _plan(self):
+        random = self._random
+        kind, id = ("cart", random.choice(CART_IDS)) if random.random() < 0.8 else ("kiosk", 1)
+        steps = random.sample(self._harmless, random.randint(0, 2))
+        if kind == "cart" and CARTS[self._mapping].parts:
+            steps += random.sample(LINES, random.randint(0, 1))
+        type_ = random.randrange(2)
+        beside = self._needed("beside")
+        if random.random() < 0.45:
+            type_, name = random.choice(list(enumerate(self.dangers, start=2)))
+            for _ in range(random.randint(1, 2)):
+                steps.append(random.choice(self._draw_dangers()[name].steps))
+            if name == "order":  # A kiosk has no lines.
+                kind = "cart"
+        elif beside and kind == "cart":
+            steps.append(random.choice(beside))
+        random.shuffle(steps)
+        if random.random() < 0.08:  # After a write, each of these repeats the batch.
+            steps.append(random.choice([reject(), crash(), unchanged()]))
+        cut = random.choice([len(steps), random.randint(0, len(steps))])
+        return Plan(kind, id, *steps[:cut], listener=steps[cut:], type=type_)
+
+
+@pytest.mark.parametrize("first_seed", SEEDS[::SEEDS_PER_TEST])
+def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alone(
+    database, first_seed
+):
+    with closing(Runner(database)) as runner:
+        for seed in range(first_seed, SEEDS.stop)[:SEEDS_PER_TEST]:
+            program = Generator(seed, database).program()
+            try:
+                runner.schema.create(program)
+                assert runner.in_batches(program) == runner.one_by_one(program)
+            except Exception as error:
+                error.add_note(f"BATCH_SEEDS={seed}:{seed + 1}\n{program}")
+                raise
