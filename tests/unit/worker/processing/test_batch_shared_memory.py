@@ -1,0 +1,190 @@
+"""A command gets what a load would give, whatever earlier ones of its batch have left in memory."""
+
+from decimal import Decimal
+
+import pytest
+
+from tests.support.program_model import (
+    CARTS,
+    Receipt,
+    items,
+    ledger,
+    visits,
+)
+from tests.support.program_steps import (
+    BERLIN_NIGHT,
+    RAISE_AMOUNTS,
+    add_line,
+    add_tags,
+    assign,
+    change_unsaved_cart,
+    count_items,
+    drop_first_line,
+    execute,
+    flush_and_expire,
+    insert,
+    raise_receipt,
+    reject,
+    set_clerk,
+    show,
+    tag,
+    take_tags_of_cart,
+    take_tags_of_command,
+)
+from tests.support.programs import (
+    OK,
+    REJECTED,
+    Program,
+    cart,
+    cases,
+    check,
+    kiosk,
+)
+
+plain_and_orm = pytest.mark.parametrize("mapping", ["plain", "lines"])
+REPEATS_THE_BATCH = kiosk(execute(RAISE_AMOUNTS), reject())
+
+
+@cases(
+    ("batch",),
+    both={
+        "the next command": ([cart(take_tags_of_command()), cart(tag("cake"))],),
+        "its own handler": ([cart(take_tags_of_command(), tag("cake")), cart()],),
+    },
+)
+def test_a_repeated_command_has_its_list_as_before_a_change_by(database, batch):
+    program = Program([*batch, REPEATS_THE_BATCH])
+    check(database, program, [OK, OK, REJECTED], {"carts.tags": [["tea", "cake"], []]})
+
+
+@plain_and_orm
+def test_two_aggregates_do_not_share_a_list(database, mapping):
+    batch = [cart(tag("tea")), cart(take_tags_of_cart(1), id=3), cart(tag("cake"))]
+    check(
+        database,
+        Program(batch, mapping=mapping),
+        stored={"carts.tags": [["tea", "cake"], [], ["tea"]]},
+    )
+
+
+@plain_and_orm
+def test_a_saved_aggregate_does_not_share_a_list_with_the_project(database, mapping):
+    def keep_tags(scope):
+        scope.dto.tags = scope.runner.kept["tags"] = ["tea"]
+
+    batch = [cart(keep_tags), kiosk(lambda scope: scope.runner.kept["tags"].clear())]
+    check(database, Program(batch, mapping=mapping), stored={"carts.tags": [["tea"], []]})
+
+
+def test_an_object_stores_the_list_of_an_event_as_it_was(database):
+    batch = [cart(tag("a"), listener=[add_tags(id)]) for id in (3, 4, 5)]
+    check(
+        database,
+        Program(batch),
+        stored={"receipts.tags": [None, None, ["a"], ["a"] * 2, ["a"] * 3]},
+    )
+
+
+@plain_and_orm
+@pytest.mark.parametrize("first", [cart(), kiosk()], ids=["saved before", "only loaded"])
+def test_an_unsaved_change_is_dropped(database, mapping, first):
+    program = Program([first, kiosk(change_unsaved_cart(1)), cart()], mapping=mapping)
+    total = 2 if first.kind == "cart" else 1
+    check(database, program, stored={"carts.total": [total, 0], "carts.tags": [[], []]})
+
+
+def test_a_rejection_undoes_the_change_of_a_dto_from_the_session(database):
+    def change(scope):
+        scope.unit.session.get(CARTS["lines"].dto, 1).total += 50
+
+    program = Program([cart(), kiosk(change, reject()), cart()], mapping="lines")
+    check(database, program, [OK, REJECTED, OK], {"carts.total": [2, 0]})
+
+
+@plain_and_orm
+@cases(
+    ("name", "value", "loaded"),
+    both={
+        "time": ("at", BERLIN_NIGHT, "2027-02-28 23:30:00+00:00"),
+        "decimal": ("price", Decimal(5), "5.00"),
+    },
+)
+def test_only_the_next_command_gets_the_stored_form_of_a(database, mapping, name, value, loaded):
+    batch = [cart(assign(**{name: value}), listener=[show(name)]), cart(show(name))]
+    check(database, Program(batch, mapping=mapping), [[str(value)], [loaded]])
+
+
+def test_the_next_command_gets_child_rows_in_their_order(database):
+    batch = [cart(add_line("tea")), cart(add_line("cake")), cart(drop_first_line())]
+    check(database, Program(batch, mapping="ordered lines"), stored={"cart_lines.name": ["tea"]})
+
+
+@pytest.mark.parametrize(
+    ("mapping", "id"),
+    [("default", 3), ("server default", 3), ("onupdate", 1), ("generated", 1), ("expression", 1)],
+)
+def test_the_next_command_gets_a_filled_column(database, mapping, id):
+    check(
+        database, Program([cart(id=id), cart(show("filled"), id=id)], mapping=mapping), [OK, ["7"]]
+    )
+
+
+def test_a_mapped_subquery_sees_the_rows_of_earlier_commands(database):
+    batch = [kiosk(insert(ledger, amount=7)), cart(show("filled"))]
+    check(database, Program(batch, mapping="subquery"), [OK, ["7"]])
+
+
+def test_an_object_and_an_update_raise_one_amount_in_turns(database):
+    batch = [cart(listener=[raise_receipt(1)]), cart(listener=[execute(RAISE_AMOUNTS)])] * 3
+    check(database, Program(batch), stored={"receipts.amount": [304, 301]})
+
+
+def test_a_relationship_has_the_rows_of_earlier_commands(database):
+    batch = [cart(listener=[insert(items, id=id, receipt_id=1), count_items(1)]) for id in range(5)]
+    check(database, Program(batch), [[1], [2], [3], [4], [5]])
+
+
+def test_an_object_that_is_cached_in_the_session_follows_updates_and_rejections(database):
+    def raise_cached(scope):
+        session = scope.unit.session
+        if "receipt" not in session.info:
+            session.info["receipt"] = session.get(Receipt, 1)
+        session.info["receipt"].amount += 1
+
+    batch = [
+        cart(raise_cached),
+        kiosk(execute(RAISE_AMOUNTS)),
+        cart(raise_cached, reject()),
+        cart(raise_cached),
+    ]
+    check(database, Program(batch), [OK, OK, REJECTED, OK], {"receipts.amount": [103, 101]})
+
+
+@cases(
+    ("last",),
+    both={
+        "a later command": (kiosk(listener=[flush_and_expire()]),),
+        "its own command": (cart(tag("tea"), id=2, listener=[flush_and_expire()]),),
+    },
+)
+def test_a_changed_list_survives_a_flush_and_an_expiry_in(database, last):
+    program = Program([cart(tag("tea")), last], mapping="lines")
+    check(
+        database, program, stored={"carts.tags": [["tea"], ["tea"] if last.kind == "cart" else []]}
+    )
+
+
+def test_the_default_of_a_row_reads_the_context_variable_of_its_command(database):
+    batch = [cart(set_clerk(number), insert(visits)) for number in (1, 2, 3)]
+    check(database, Program(batch), stored={"visits.clerk": [1, 2, 3]})
+
+
+def test_the_default_of_an_aggregate_reads_the_context_variable_of_its_command(database):
+    batch = [cart(set_clerk(number), id=number) for number in (1, 2, 3)]
+    check(database, Program(batch, mapping="clerk"), stored={"carts.clerk": [1, 2, 3]})
+
+
+def test_a_default_does_not_read_the_context_variable_of_a_later_command(database):
+    check(
+        database, Program([cart(insert(visits)), kiosk(set_clerk(1))]), stored={"visits.clerk": [0]}
+    )
