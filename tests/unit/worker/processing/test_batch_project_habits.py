@@ -1,0 +1,104 @@
+"""What projects do with a unit of work also works beside a command that runs alone."""
+
+from weakref import WeakKeyDictionary
+
+import pytest
+from sqlalchemy import text
+
+from tests.support.program_model import (
+    Receipt,
+    ledger,
+    visits,
+)
+from tests.support.program_steps import (
+    ask_sum,
+    assign,
+    execute,
+    insert,
+    redefine,
+    reject,
+    set_clerk,
+    show,
+)
+from tests.support.programs import (
+    OK,
+    REJECTED,
+    Program,
+    cart,
+    cases,
+    check,
+    kiosk,
+)
+
+RUNS_ALONE = kiosk(execute(text("UPDATE trail SET amount = 0")))
+
+
+def test_an_object_can_be_read_after_its_batch(database):
+    def read_kept(scope):
+        kept = scope.runner.kept
+        if not kept:
+            kept["receipt"] = scope.unit.session.get(Receipt, 1)
+        return kept["receipt"].amount
+
+    batch = [cart(read_kept), RUNS_ALONE, cart(), RUNS_ALONE, cart(read_kept)]
+    check(database, Program(batch, earlier=batch), [[1], OK, OK, OK, [1]] * 2)
+
+
+@pytest.mark.parametrize("mapping", ["plain", "lines"])
+def test_a_handler_can_insert_a_row_for_its_new_aggregate_and_read_another_table(database, mapping):
+    first, second = (cart(insert(ledger, id=id), ask_sum("trail.amount"), id=id) for id in (3, 4))
+    program = Program(
+        [first, RUNS_ALONE, second], [redefine("ledger.id", "REFERENCES carts")], mapping
+    )
+    check(database, program, [[0], OK, [0]], {"ledger.id": [3, 4]})
+
+
+def test_a_handler_can_override_handle(database):
+    audited = cart(after_handle=[insert(ledger, amount=1)])
+    program = Program([audited, RUNS_ALONE, cart(after_handle=[reject()]), audited])
+    check(
+        database, program, [OK, OK, REJECTED, OK], {"ledger.amount": [1, 1], "carts.total": [2, 0]}
+    )
+
+
+def test_a_project_can_cache_an_object_by_its_unit_of_work(database):
+    receipt_by_unit = WeakKeyDictionary()
+
+    def raise_cached(scope):
+        if scope.unit not in receipt_by_unit:
+            receipt_by_unit[scope.unit] = scope.unit.session.get(Receipt, 1)
+        receipt_by_unit[scope.unit].amount += 1
+
+    batch = [cart(raise_cached), RUNS_ALONE, cart(raise_cached, listener=[raise_cached])]
+    check(database, Program(batch), stored={"receipts.amount": [4, 1]})
+
+
+@pytest.mark.parametrize("mapping", ["plain", "foreign", "lines"])
+def test_a_listener_can_change_the_dto_after_the_save(database, mapping):
+    batch = [
+        cart(listener=[assign(seat=5)]),
+        cart(show("seat")),
+        RUNS_ALONE,
+        cart(id=3, listener=[assign(seat=6)]),
+    ]
+    check(
+        database, Program(batch, mapping=mapping), [OK, ["5"], OK, OK], {"carts.seat": [5, None, 6]}
+    )
+
+
+def test_a_default_can_read_a_context_variable_that_the_handler_has_set(database):
+    steps = set_clerk(7), insert(visits)
+    program = Program([cart(*steps), RUNS_ALONE, cart(*steps, id=3)], mapping="clerk")
+    check(database, program, stored={"visits.clerk": [7, 7], "carts.clerk": [7, None, 7]})
+
+
+@cases(
+    ("definition",),
+    both={"if it is missing": ("IF NOT EXISTS scratch (id integer)",)},
+    postgresql={"for each transaction": ("scratch (id integer) ON COMMIT DROP",)},
+)
+def test_a_factory_can_create_a_temporary_table(database, definition):
+    factory = [execute(text(f"CREATE TEMPORARY TABLE {definition}"))]
+    use = kiosk(listener=[execute(text("INSERT INTO scratch VALUES (1)"))])
+    program = Program([cart(), use, RUNS_ALONE, cart(), use], factory=factory)
+    check(database, program, stored={"carts.total": [2, 0], "kiosks.total": [3]})
