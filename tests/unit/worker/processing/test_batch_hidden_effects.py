@@ -401,9 +401,8 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
         ),
         "a cascade reaches an aggregate": (
             Program(
-                [kiosk(DELETE_RECEIPT), cart(show("seat"))],
+                [kiosk(DELETE_RECEIPT), cart(show("seat"), FREE)],
                 [redefine("carts.seat", "REFERENCES receipts ON DELETE SET NULL")],
-                "foreign",
                 earlier=[cart(TAKE)],
             ),
             [OK, OK, ["None"]],
