@@ -99,9 +99,9 @@ class Dispatcher:
             self._listeners.of_aggregate(aggregate.name)
 
     def aggregates_of(self, command: Command | None) -> Iterable[AggregateKindAndId]:
-        """Yield the kind and id of each aggregate that a command names."""
-        if command and type(command) in self._aggregate_by_command:
-            yield from self._aggregate_by_command[type(command)].referenced_aggregates(command)
+        """Return the kind and id of each aggregate that a command names."""
+        aggregate = self._aggregate_by_command.get(type(command)) if command else None
+        return aggregate.referenced_aggregates(command) if command and aggregate else ()
 
     def lock(
         self, commands: Iterable[Command], *, wait: bool = True, skipped_kinds: Collection[str] = ()

@@ -1,8 +1,7 @@
 """The identity map for DTOs that are plain columns of one table."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
-from copy import deepcopy
+from collections.abc import Iterable, Sequence
 from decimal import Decimal
 from functools import cache
 from typing import Any
@@ -26,9 +25,10 @@ from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
     merge_fields_with_stored_json,
     original_json_by_field,
+    value_object_fields,
 )
-from persistence.columns import ExactDecimal, ValueObject
-from persistence.columns.copies import IMMUTABLE_TYPES, copy_value_object, unshared
+from persistence.columns import ExactDecimal
+from persistence.columns.copies import copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
 from persistence.engine.errors import SavepointsRequired
@@ -51,7 +51,6 @@ class ColumnsMap(IdentityMap[D]):
         mapper: Mapper[D] = sa.inspect(self.dto_class)
         self._table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
         self._column_keys = _column_keys_by_field(self.dto_class)
-        self._copy_functions = _copy_functions_of_fields(self.dto_class)
         # The DTOs belong to no ORM session, so nothing flushes them implicitly.
         self._new_instance = mapper.class_manager.new_instance
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
@@ -65,6 +64,7 @@ class ColumnsMap(IdentityMap[D]):
         self._field_names = attribute_names(mapper)[self._table]
         self._stored_forms = stored_forms(self.dto_class, self._transaction.database.engine.name)
         self._opaque_fields = self._column_keys.keys() - self._stored_forms.keys()
+        self._mutable_fields = self._opaque_fields.union(value_object_fields(mapper))
 
     def keep_command(self) -> None:
         for entry in self.touched:
@@ -73,8 +73,10 @@ class ColumnsMap(IdentityMap[D]):
             if entry.is_saved:
                 self._unshare_values(entry.dto)
                 entry.is_kept = True
-            else:
+            elif vars(entry.dto)["id"] == entry.key:
                 self._set_values(entry.dto, entry.old_values)
+            else:  # The object may have been saved as another aggregate.
+                entry.dto = self._with_values(entry.dto, entry.old_values)
 
     def changes(self, entry: TrackedAggregate[D]) -> list[RowChange]:
         old = entry.old_values
@@ -145,19 +147,15 @@ class ColumnsMap(IdentityMap[D]):
         return tuple([attributes.get(name) for name in self._column_keys])
 
     def _copy_values(self, dto: Any) -> dict[str, Any]:
-        attributes = vars(dto)
-        copies = {}
-        for name, copy in self._copy_functions:
-            value = attributes.get(name)
-            copies[name] = value if isinstance(value, IMMUTABLE_TYPES) else copy(value)
+        copies = dict(vars(dto))
+        for name in self._mutable_fields:
+            copies[name] = copy_value_object(copies.get(name))
         return copies
 
     def _unshare_values(self, dto: D) -> None:
         attributes = vars(dto)
-        for name in self._column_keys:
-            value = attributes.setdefault(name, None)
-            if not isinstance(value, IMMUTABLE_TYPES):
-                attributes[name] = unshared(value)
+        for name in self._mutable_fields:
+            attributes[name] = unshared(attributes.get(name))
         self._drop_unmapped(attributes)
 
     def _hand_out(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
@@ -173,7 +171,7 @@ class ColumnsMap(IdentityMap[D]):
         loaded = {}
         try:
             for name, conversions in self._stored_forms.items():
-                value = values[name]
+                value = values.get(name)
                 for convert in () if value is None else conversions:
                     value = convert(value)
                 loaded[name] = value
@@ -197,7 +195,7 @@ class ColumnsMap(IdentityMap[D]):
 
     def _with_values(self, dto: D, values: dict[str, Any]) -> D:
         copy = self._new_instance()
-        vars(copy).update({name: values[name] for name in self._column_keys})
+        vars(copy).update({name: values.get(name) for name in self._column_keys})
         return copy
 
     def _convert_texts(self, dto: D) -> None:
@@ -343,14 +341,6 @@ def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
 def _column_keys_by_field(dto_class: type[Any]) -> dict[str, str]:
     mapper: Mapper[Any] = sa.inspect(dto_class)
     return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
-
-
-@cache
-def _copy_functions_of_fields(dto_class: type[Any]) -> list[tuple[str, Callable[[Any], Any]]]:
-    return [
-        (each.key, copy_value_object if isinstance(each.columns[0].type, ValueObject) else deepcopy)
-        for each in sa.inspect(dto_class).column_attrs
-    ]
 
 
 @cache

@@ -28,6 +28,7 @@ class DelayedWrites:
 
     Attributes:
         rows: The rows of `UnitOfWork.insert`.
+        has_had_objects: Whether the session has had an ORM object that belongs to no aggregate.
         is_writing: Whether the running statement is one of the unit of work's own writes.
         failure: The error of such a write, until a rollback has undone it.
     """
@@ -43,7 +44,7 @@ class DelayedWrites:
         self.rows = RowBuffer(transaction)
         self._new_objects = WeakSet[InstanceState[Any]]()
         self._stored_objects = WeakSet[InstanceState[Any]]()
-        self._has_had_objects = False
+        self.has_had_objects = False
         self.is_writing = False
         self._is_writing_aggregates = False
         self.failure: BaseException | None = None
@@ -56,7 +57,7 @@ class DelayedWrites:
     def is_undoable(self) -> bool:
         """Whether dropping the running command's rows undoes all that it has done here."""
         # No event reports later changes of an object, so assume them for every command.
-        return not (self._is_command_written or self._has_had_objects or self.failure)
+        return not (self._is_command_written or self.has_had_objects or self.failure)
 
     @property
     def is_empty(self) -> bool:
@@ -66,17 +67,17 @@ class DelayedWrites:
     @property
     def has_changed_stored_object(self) -> bool:
         """Whether a flush may update or delete the row of one of the project's objects."""
-        return self._has_had_objects and (self._has_updated or bool(self._session.deleted))
+        return self.has_had_objects and (self._has_updated or bool(self._session.deleted))
 
     @property
     def _has_new_or_deleted(self) -> bool:
-        if not self._has_had_objects:
+        if not self.has_had_objects:
             return False
         return any(each.pending for each in self._new_objects) or bool(self._session.deleted)
 
     @property
     def _has_updated(self) -> bool:
-        if not self._has_had_objects:
+        if not self.has_had_objects:
             return False
         return any(each.modified and each.persistent for each in self._stored_objects)
 
@@ -84,7 +85,7 @@ class DelayedWrites:
         """Note that one of the project's objects was added, inserted or loaded."""
         objects = self._stored_objects if state.has_identity else self._new_objects
         objects.add(state)
-        self._has_had_objects = True
+        self.has_had_objects = True
 
     def begin_command(self, *, writes_rows_singly: bool) -> None:
         self.rows.begin_command()
@@ -102,8 +103,9 @@ class DelayedWrites:
     def before_write(self) -> None:
         """Write the rows and the new aggregates that a statement may see or refer to."""
         self.write_rows()
-        if any(each.uses_unwritten for each in self._identity_maps):
-            self._write_earlier_commands()
+        for identity_map in self._identity_maps:
+            if identity_map.uses_unwritten:
+                self._write_earlier_commands()
 
     def before_savepoint(self) -> None:
         """Write the rows, which a rollback must keep, and the aggregates of earlier commands."""

@@ -395,6 +395,8 @@ class IdentityMap(ABC, Generic[D]):
     @property
     def uses_unwritten(self) -> bool:
         """Whether the current command uses an aggregate that an earlier one has left to insert."""
+        if not self._created:
+            return False
         return any(each.stored is None and not each.is_new_in_command for each in self.touched)
 
     def write_new(self, *, of_command: bool) -> bool:
@@ -406,6 +408,8 @@ class IdentityMap(ABC, Generic[D]):
         Returns:
             Whether a change of the current command was written.
         """
+        if not self._created:
+            return False
         unwritten = [each for each in self._created if each.stored is None and each.dto is not None]
         new = dict.fromkeys(each for each in unwritten if of_command or not each.is_new_in_command)
         if not new:

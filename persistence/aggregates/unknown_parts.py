@@ -29,7 +29,7 @@ def original_json_by_field(
     values = vars(dto)
     return {
         name: recorded[id(values[name])]
-        for name in _value_object_fields(sa.inspect(type(dto)))
+        for name in value_object_fields(sa.inspect(type(dto)))
         if name in values and id(values[name]) in recorded
     }
 
@@ -52,6 +52,6 @@ def merge_fields_with_stored_json(
 
 
 @cache
-def _value_object_fields(mapper: Mapper[Any]) -> list[str]:
+def value_object_fields(mapper: Mapper[Any]) -> list[str]:
     attributes = mapper.column_attrs
     return [a.key for a in attributes if isinstance(a.columns[0].type, ValueObject)]

@@ -10,7 +10,7 @@ from persistence.batches import catalogue_queries
 from persistence.batches.layouts import AggregateTable, layout_of
 from persistence.engine import errors
 from persistence.engine.database import Transaction
-from persistence.engine.statements import Name, name_of
+from persistence.engine.statements import Name, Operation, name_of
 
 _MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
 
@@ -48,7 +48,7 @@ class Fact(NamedTuple):
     other_columns: tuple[str, ...]
 
 
-@dataclass(slots=True)
+@dataclass
 class TableFacts:
     """The facts about a name that matter between commands. A name of nothing has none.
 
@@ -62,7 +62,7 @@ class TableFacts:
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.
-        keys: Those, the columns that are referred to, and those that tell whose a row is.
+        keys: Those, the columns that are referred to, and a child's key to its parent.
         checked: The columns whose values the database may refuse for a reason of the project.
     """
 
@@ -81,6 +81,12 @@ class TableFacts:
     required: set[str] = field(default_factory=set)
     filled: set[str] = field(default_factory=set)
     generated: set[str] = field(default_factory=set)
+
+    @property
+    def only_stores(self) -> bool:
+        """Whether an insert or an update runs no code, and has no constraint but NOT NULL."""
+        has_code = self.code or self.version_triggers or self.harmless_operations & Operation.INSERT
+        return not (has_code or self.keys or self.checked)
 
 
 class CatalogueUnreadable(Exception):
@@ -179,8 +185,9 @@ class Catalogue:
             if table.generated & table.unique:
                 table.unique |= all_columns
         table.keys.update(table.unique)
-        table.keys.update(*(key.columns for key in table.referrers))
-        table.keys.update(*(part.owner for part in table.aggregates))
+        ids = [part.owner for part in table.aggregates if part.version]  # which never change
+        table.keys.update(*(set(key.columns).difference(*ids) for key in table.referrers))
+        table.keys.update(*(part.owner for part in table.aggregates if not part.version))
         return table
 
     def _stays_inside_aggregate(self, table: TableFacts, fact: Fact) -> bool:

@@ -163,7 +163,10 @@ WITH objects AS MATERIALIZED (
     WHERE type = 'view' OR definition LIKE 'CREATEVIRTUAL%'
         OR type = 'table' AND instr(definition, 'ONCONFLICT')
 
-    UNION SELECT position, 'trigger', name, 28, '[]', NULL, '[]' FROM found WHERE type = 'trigger'
+    UNION SELECT position, 'trigger', name, coalesce(nullif(
+        4 * (definition LIKE '%INSERTON%') + 8 * (definition LIKE '%DELETEON%')
+            + 16 * (definition GLOB '*UPDATEO[NF]*'),
+    0), 28), '[]', NULL, '[]' FROM found WHERE type = 'trigger'
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables
     WHERE instr(replace(definition, 'CHECK(VERSION>0)', ''), 'CHECK(')

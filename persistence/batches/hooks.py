@@ -3,11 +3,13 @@
 from collections.abc import Iterable
 from functools import lru_cache
 from inspect import getclosurevars
+from operator import attrgetter
 from typing import Any
 
 from sqlalchemy.orm import Mapper, Session, SessionEvents
 
 _SESSION_EVENTS = [name for name in vars(SessionEvents) if name[0] != "_" and name != "dispatch"]
+_get_registrations = attrgetter(*_SESSION_EVENTS)
 _MAPPER_EVENTS = [
     f"{moment}_{operation}"
     for moment in ("before", "after")
@@ -20,6 +22,11 @@ _KNOWN_MODULES = (
     "sqlalchemy.ext.mutable",
     "sqlalchemy.orm.descriptor_props",
 )
+
+
+def registrations(session: Session) -> object:
+    """Return a value that changes when a session gets its first hook for an event."""
+    return _get_registrations(session.dispatch)
 
 
 def find_session_hook(session: Session) -> str | None:

@@ -129,12 +129,15 @@ class Segment:
         self._orm_classes |= dto_class_and_child_classes(dto_class)
         return ObjectsMap(self.session, *arguments)
 
+    @property
+    def has_stale(self) -> bool:
+        return self._has_expired_objects or bool(self._proof and self._proof.stale)
+
     def is_stale_for(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
         """Tell whether a command for these kinds and ids would get other values from a load."""
         if self._has_expired_objects:
             return True
-        stale = self._proof.stale if self._proof else None
-        return bool(stale and not stale.isdisjoint(aggregates))
+        return self._proof is not None and not self._proof.stale.isdisjoint(aggregates)
 
     def was_alone(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
         """Tell whether the command with the `doubt` has found only its own aggregates in memory."""

@@ -67,14 +67,18 @@ def _copy_mutable_parts(value: Any) -> Any:
     names = _fields_of_plain_dataclass(kind)
     if not names or len(getattr(value, "__dict__", names)) != len(names):
         return value if isinstance(value, IMMUTABLE_TYPES) else _copy_object(value)
-    parts = [getattr(value, name) for name in names]
-    if not _EXACT_IMMUTABLE_TYPES.issuperset(map(type, parts)):
-        parts = list(map(_copy_mutable_parts, parts))
-    elif kind.__dataclass_params__.frozen:
-        return value
+    attributes = getattr(value, "__dict__", None)
+    if attributes and _EXACT_IMMUTABLE_TYPES.issuperset(map(type, attributes.values())):
+        return value if kind.__dataclass_params__.frozen else _copy_flat(value)
     copy = object.__new__(kind)
-    for name, part in zip(names, parts, strict=True):
-        _set_attribute(copy, name, part)
+    for name in names:
+        _set_attribute(copy, name, _copy_mutable_parts(getattr(value, name)))
+    return copy
+
+
+def _copy_flat(value: Any) -> Any:
+    copy = object.__new__(type(value))
+    vars(copy).update(vars(value))
     return copy
 
 

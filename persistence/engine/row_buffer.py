@@ -1,7 +1,7 @@
 """Collects the rows of `UnitOfWork.insert`, and inserts them with few statements."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from copy import deepcopy
 from functools import lru_cache
@@ -58,7 +58,9 @@ class RowBuffer:
 
     def command_has_table_of(self, sql: str) -> bool:
         """Tell whether a statement names the table of one of the running command's rows."""
-        return any(names_table(sql, table) for table in self._tables_of_command)
+        return self.has_rows_of_command and any(
+            names_table(sql, each) for each in self._tables_of_command
+        )
 
     def add(self, target: sa.Table | type, values: Mapping[str, Any]) -> NewRow:
         """Add a copy of a row for a table or a mapped class, and return it.
@@ -105,7 +107,7 @@ class RowBuffer:
         self._tables &= self._tables_of_command
         self._insert(earlier)
 
-    def _insert(self, new_rows: Iterable[NewRow]) -> None:
+    def _insert(self, new_rows: Sequence[NewRow]) -> None:
         for table, rows, _ in group_rows(new_rows):
             if len(rows) > 1 and self._transaction.is_postgresql and _suits_json(table, rows):
                 insert = row_encoding.build_bulk_write_from_json(table, tuple(rows[0]))
@@ -126,18 +128,20 @@ class RowBuffer:
         return rows
 
 
-def group_rows(rows: Iterable[NewRow]) -> list[TableRows]:
+def group_rows(rows: Sequence[NewRow]) -> list[TableRows]:
     """Group rows into few statements. Their foreign keys hold just if they do row by row.
 
     A row joins the last group of its table, and so overtakes later groups. It may overtake no
     table that it refers to, and no row that refers to it.
     """
+    if len(rows) == 1:
+        return [TableRows(rows[0].table, [rows[0].values])]
     groups: list[TableRows] = []
     open_groups: dict[sa.Table, list[RowValues]] = {}
     referred_to: dict[_Reference, set[str]] = defaultdict(set)
     for table, values in rows:
         group = open_groups.get(table)
-        is_referred_to = any(
+        is_referred_to = referred_to and any(
             reference.table is table and _key(values, reference.target_keys) in keys
             for reference, keys in referred_to.items()
         )

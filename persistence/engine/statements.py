@@ -77,9 +77,10 @@ def describe(compiled: Compiled | None) -> Statement | None:
     """Describe a compiled statement, or return None if it has text or an unknown function."""
     if compiled is None:
         return None
-    if compiled not in _statements:
-        _statements[compiled] = _describe(compiled)
-    return _statements[compiled]
+    try:
+        return _statements[compiled]
+    except KeyError:
+        return _statements.setdefault(compiled, _describe(compiled))
 
 
 def name_of(table: sa.TableClause, dialect: sa.Dialect) -> Name:
@@ -87,6 +88,7 @@ def name_of(table: sa.TableClause, dialect: sa.Dialect) -> Name:
     return dialect.identifier_preparer.schema_for_object(table), table.name
 
 
+@lru_cache(MAX_CACHED_STATEMENTS)
 def names_table(sql: str, table: sa.Table) -> bool:
     """Tell whether a statement has the name of a table. It may also reach it through a view."""
     return _words(table.name) <= _words(sql)
@@ -178,6 +180,5 @@ def _is_text(element: Any) -> bool:
     return isinstance(element, sa.TextClause)
 
 
-@lru_cache(MAX_CACHED_STATEMENTS)
 def _words(text: str) -> frozenset[str]:
     return frozenset(_WORD_PATTERN.findall(text.lower()))

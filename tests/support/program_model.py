@@ -10,7 +10,7 @@ from sqlalchemy import JSON, Column, ForeignKey, Integer, MetaData, Table, Text,
 from sqlalchemy.orm import column_property, registry, relationship
 
 import persistence
-from persistence import ExactDecimal, Mapping, Timestamp
+from persistence import ExactDecimal, Mapping, Timestamp, ValueObject
 from tests.support.own_sql import Row
 
 CLERK = ContextVar("clerk", default=0)
@@ -76,14 +76,14 @@ class State:
     version: int = 0
 
 
-def _table(name, metadata, *more):
+def _table(name, metadata, *more, tags=JSON):
     return Table(
         name,
         metadata,
         _id(),
         Column("total", Integer, nullable=False),
         Column("seat", Integer),
-        Column("tags", JSON, nullable=False),
+        Column("tags", tags, nullable=False),
         Column("at", Timestamp),
         Column("price", ExactDecimal(10, 2)),
         Column("version", Integer, nullable=False),
@@ -93,7 +93,7 @@ def _table(name, metadata, *more):
 
 def _own_table(name, *more):
     """Return a table that counts as the component's own, but is in no test's migrations."""
-    table = _table(name, persistence.metadata, *more)
+    table = _table(name, persistence.metadata, *more, tags=ValueObject(list[str]))
     persistence.metadata.remove(table)
     return table
 

@@ -50,6 +50,11 @@ CARTS_ARE_AUDITED = trigger(
 CARTS_ARE_NUMBERED = trigger(
     "AFTER INSERT ON carts", "UPDATE carts SET seat = 103 WHERE id = 3 AND id = NEW.id", "numbers"
 )
+PARTITIONS = """
+    DROP TABLE ledger;
+    CREATE TABLE ledger (id integer, amount integer, tags json) PARTITION BY LIST (id);
+    CREATE TABLE part PARTITION OF ledger DEFAULT
+"""
 POLICY = f"""
     ALTER TABLE receipts ENABLE ROW LEVEL SECURITY;
     CREATE POLICY reached ON receipts USING (id <= ({SUM_SQL})) WITH CHECK (true)

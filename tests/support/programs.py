@@ -89,6 +89,7 @@ class Program:
     factory: Sequence[Any] = ()
     earlier: Sequence[Plan] = ()
     migration: Sequence[Any] = ()
+    harmless_triggers: tuple[str, ...] = ()
 
     def __str__(self):
         lines = [f"mapping: {self.mapping}"]
@@ -304,10 +305,10 @@ class Runner:
 
     def __init__(self, database):
         self._url = as_worker(database.url.render_as_string(hide_password=False))
-        self._database = Database(self._url)
-        share_compiled(self._database.engine)
+        self.database = Database(self._url)
+        share_compiled(self.database.engine)
         if not database.is_postgresql:
-            turn_off_fsync(self._database)
+            turn_off_fsync(self.database)
         self._component_for = cache(self._compose)
         self.schema = ProgramSchema(database.url)
 
@@ -320,18 +321,22 @@ class Runner:
         return copy_context().run(self._run, program, self._apply_each)
 
     def close(self):
-        self._database.dispose()
+        self.database.dispose()
         self.schema.close()
 
-    def _compose(self, mapping):
+    def _compose(self, mapping, harmless_triggers):
         entries = _build_entry("cart", mapping), _build_entry("kiosk")
-        component = compose(settings(self._url, max_attempts=1), entries)
+        component = compose(
+            settings(self._url, max_attempts=1), entries, harmless_triggers=harmless_triggers
+        )
         component.database.dispose()
-        component.database = self._database
+        component.database = self.database
         return component, entries[0]
 
     def _run(self, program, apply):
-        self._component, self.cart_entry = self._component_for(program.mapping)
+        self._component, self.cart_entry = self._component_for(
+            program.mapping, program.harmless_triggers
+        )
         _RUNNER.set(self)
         self.plans = [*program.earlier, *program.batch]
         self.factory, self.scopes, self.kept = program.factory, {}, {}
@@ -341,7 +346,7 @@ class Runner:
         apply(deliveries[: len(program.earlier)])
         self.schema.change(program.migration)
         apply(deliveries[len(program.earlier) :])
-        failures = [row["reason"] for row in rows(self._database, dead_letters)]
+        failures = [row["reason"] for row in rows(self.database, dead_letters)]
         return Result(list(self._outcomes()), list(self._events()), self.schema.read(), failures)
 
     def _start_consumer(self):
@@ -361,13 +366,13 @@ class Runner:
             self._apply([delivery])
 
     def _outcomes(self):
-        statuses = self._database.read(select(inbox.c.status).order_by(inbox.c.command_id))
+        statuses = self.database.read(select(inbox.c.status).order_by(inbox.c.command_id))
         for number, (status,) in enumerate(statuses):
             seen = self.scopes[number].seen if status == OK else []
             yield seen or status
 
     def _events(self):
-        for row in rows(self._database, outbox):
+        for row in rows(self.database, outbox):
             body = json.loads(row["body"])
             del body["event_id"], body["timestamp"]
             yield row["type"], row["headers"].get("aggregate-version"), body

@@ -4,11 +4,12 @@ Harmless neighbours share a segment. Any other command *runs alone*: it has a se
 Whether a command is harmless shows only after it has run, so its type serves as the forecast.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import takewhile
 
 from persistence.engine.errors import UnprovenCommand
 from persistence.unit_of_work import UnitOfWork, begin_next_segment
+from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.repetition import Plan, Planner
@@ -55,7 +56,7 @@ class Segmenter:
         self._is_alone = not self._may_share(item)
         if self._is_alone or follows_lone_command:
             self._begin_segment(position)
-        elif self._segment.is_stale_for(self._dispatcher.aggregates_of(item.command)):
+        elif self._segment.has_stale and self._segment.is_stale_for(self._named_by(item)):
             # The next segment may be as short, and would have loaded more in vain.
             self._load_size = position - self._start
             self._begin_segment(position)
@@ -77,9 +78,12 @@ class Segmenter:
                 self._planner.note_harmless(item)
             return
         self._planner.note_doubt(item, segment.doubt)
-        if not (self._is_alone or segment.was_alone(self._dispatcher.aggregates_of(item.command))):
+        if not (self._is_alone or segment.was_alone(self._named_by(item))):
             raise UnprovenCommand(f"{item.message.type} must run alone: {segment.doubt.reason}.")
         self._is_alone = True
+
+    def _named_by(self, item: DecodedMessage) -> Iterable[AggregateKindAndId]:
+        return self._dispatcher.aggregates_of(item.command)
 
     def _may_share(self, item: DecodedMessage) -> bool:
         return not (self._runs_all_alone or self._planner.runs_alone(item))

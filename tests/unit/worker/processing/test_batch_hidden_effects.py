@@ -27,6 +27,7 @@ from tests.support.program_steps import (
     DOUBLE_SQL,
     LEDGER_DOUBLES,
     LEDGER_IS_AUDITED,
+    PARTITIONS,
     POLICY,
     SUM_SQL,
     UNIQUE_SEAT,
@@ -67,11 +68,6 @@ SUBQUERY = CARTS_SUM.scalar_subquery()
 ENTRY = insert(ledger, amount=1)
 ENTRY_BY_STATEMENT = insert_by_statement(ledger, amount=1)
 FUNCTION = function("carts_sum()")
-PARTITIONS = """
-    DROP TABLE ledger;
-    CREATE TABLE ledger (id integer, amount integer, tags json) PARTITION BY LIST (id);
-    CREATE TABLE part PARTITION OF ledger DEFAULT
-"""
 KEY_TO_CARTS = redefine("ledger.id", "REFERENCES carts ON DELETE CASCADE")
 DELETE_RECEIPT = execute(receipts.delete().where(receipts.c.id == 1))
 

@@ -102,3 +102,20 @@ def test_a_factory_can_create_a_temporary_table(database, definition):
     use = kiosk(listener=[execute(text("INSERT INTO scratch VALUES (1)"))])
     program = Program([cart(), use, RUNS_ALONE, cart(), use], factory=factory)
     check(database, program, stored={"carts.total": [2, 0], "kiosks.total": [3]})
+
+
+def test_a_factory_can_keep_its_unit_of_work_and_a_repository_for_others(database):
+    def keep(scope):
+        scope.runner.kept.update(
+            unit=scope.unit, carts=scope.runner.cart_entry.repository(scope.unit)
+        )
+
+    def use(scope):
+        kept = scope.runner.kept
+        kept["unit"].insert(ledger, {"id": 1})
+        other = kept["carts"].get(2)
+        other.dto.total += 1
+        kept["carts"].save(other, [])
+
+    program = Program([RUNS_ALONE, cart(use)], factory=[keep])
+    check(database, program, stored={"ledger.id": [1], "carts.total": [1, 1]})

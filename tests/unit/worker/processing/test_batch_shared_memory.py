@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.program_model import (
     CARTS,
+    CARTS_SUM,
     Receipt,
     items,
     ledger,
@@ -13,9 +14,12 @@ from tests.support.program_model import (
 )
 from tests.support.program_steps import (
     BERLIN_NIGHT,
+    DOUBLE,
     RAISE_AMOUNTS,
+    add,
     add_line,
     add_tags,
+    ask_sum,
     assign,
     change_unsaved_cart,
     count_items,
@@ -23,7 +27,9 @@ from tests.support.program_steps import (
     execute,
     flush_and_expire,
     insert,
+    insert_by_statement,
     raise_receipt,
+    redefine,
     reject,
     set_clerk,
     show,
@@ -32,6 +38,7 @@ from tests.support.program_steps import (
     take_tags_of_command,
 )
 from tests.support.programs import (
+    FAILED,
     OK,
     REJECTED,
     Program,
@@ -188,3 +195,79 @@ def test_a_default_does_not_read_the_context_variable_of_a_later_command(databas
     check(
         database, Program([cart(insert(visits)), kiosk(set_clerk(1))]), stored={"visits.clerk": [0]}
     )
+
+
+@cases(
+    ("wrong", "right", "schema"),
+    both={
+        "a rounded decimal": ({"price": Decimal("1.234")}, {"price": None}, []),
+        "a text for a number": ({"seat": "7"}, {"seat": 7}, []),
+        "no value": ({"seat": None}, {"seat": 7}, [redefine("carts.seat", "NOT NULL DEFAULT 1")]),
+    },
+    postgresql={"a large number": ({"seat": 2**31}, {"seat": 7}, [])},
+)
+def test_the_next_command_cannot_hide(database, wrong, right, schema):
+    check(database, Program([cart(assign(**wrong)), cart(assign(**right))], schema), [FAILED, OK])
+
+
+def test_the_next_command_gets_no_attribute_without_a_column(database):
+    check(database, Program([cart(assign(memo=1)), cart(show("memo"))]), [OK, ["None"]])
+
+
+def test_the_next_command_gets_what_a_json_column_has_made_of_a_value(database):
+    batch = [cart(assign(tags=("tea",))), cart(show("tags"))]
+    check(database, Program(batch, mapping="foreign"), [OK, ["['tea']"]])
+
+
+def find_cart(scope):
+    return scope.runner.cart_entry.repository(scope.unit).get(1)
+
+
+def test_an_aggregate_that_a_command_does_not_name_is_loaded_again_too(database):
+    first_line = kiosk(lambda scope: find_cart(scope).dto.lines[0].name)
+    program = Program(
+        [cart(add_line("tea"), add_line("cake")), first_line], mapping="ordered lines"
+    )
+    check(database, program, [OK, ["cake"]])
+
+
+@plain_and_orm
+def test_the_first_command_does_not_get_what_was_loaded_for_later_ones(database, mapping):
+    first = kiosk(execute(DOUBLE), lambda scope: find_cart(scope).dto.total)
+    check(database, Program([first, cart()], mapping=mapping, earlier=[cart()]), [OK, [2], OK])
+
+
+def test_an_early_insert_of_an_aggregate_has_no_unsaved_change(database):
+    batch = [cart(id=3), kiosk(change_unsaved_cart(3), insert_by_statement(ledger, id=3))]
+    check(database, Program(batch), stored={"carts.total": [0, 0, 1]})
+
+
+def test_a_rejection_undoes_the_change_of_an_aggregate_that_the_project_has_cached(database):
+    def raise_cached(scope):
+        kept = scope.runner.kept
+        if scope.unit not in kept:
+            kept[scope.unit] = find_cart(scope)
+        kept[scope.unit].dto.total += 1
+        scope.runner.cart_entry.repository(scope.unit).save(kept[scope.unit], [])
+
+    batch = [
+        kiosk(lambda scope: scope.runner.kept.update({scope.unit: find_cart(scope)})),
+        kiosk(raise_cached, reject()),
+        cart(),
+    ]
+    check(database, Program(batch), [OK, REJECTED, OK], {"carts.total": [1, 0]})
+
+
+def test_a_query_sees_the_objects_of_earlier_commands(database):
+    batch = [cart(add(Receipt, id=3)), kiosk(ask_sum("receipts.amount"))]
+    check(database, Program(batch), [OK, [3]])
+
+
+def test_an_expression_in_a_new_object_does_not_see_later_commands(database):
+    batch = [kiosk(add(Receipt, id=3, amount=CARTS_SUM.scalar_subquery())), cart()]
+    check(database, Program(batch), stored={"receipts.amount": [1, 1, 0]})
+
+
+def test_a_dto_can_be_saved_under_another_id(database):
+    batch = [cart(), cart(assign(id=3)), cart()]
+    check(database, Program(batch), stored={"carts.total": [2, 0, 2]})

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, registry
 
 from domain.exceptions import DomainError
 from domain.messages import Command
+from persistence.batches.catalogue_queries import POSTGRESQL, SQLITE
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import dead_letters, retries
@@ -446,18 +447,18 @@ def test_a_new_order_that_fails_needs_no_savepoint(harness):
     assert (harness.order(order_id), harness.savepoints) == (None, 0)
 
 
-def test_a_plain_batch_executes_what_it_always_did(harness, thing_id):
-    """The list is what was executed before there was a session for others."""
+def test_a_plain_batch_takes_few_statements(harness, thing_id):
     harness.apply(value(thing_id, "1"), message(CREATE, create()), value(thing_id, "2"))
     expected = [
         "SELECT sample_things",
         "SELECT inbox",
+        POSTGRESQL if harness.database.is_postgresql else SQLITE,  # only in a first batch
         "INSERT INTO sample_things",
         "UPDATE sample_things",
     ]
     if harness.database.is_postgresql:
-        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS"]
+        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS", POSTGRESQL]
     else:
-        expected = ["BEGIN IMMEDIATE", *expected, "INSERT INTO inbox", "INSERT INTO outbox"]
+        expected = ["BEGIN IMMEDIATE", *expected, "INSERT INTO inbox", "INSERT INTO outbox", SQLITE]
     pairs = zip(harness.statements, expected, strict=True)
     assert [(s, e) for s, e in pairs if not s.startswith(e)] == []

@@ -29,7 +29,7 @@ def written(street):
     return {"street": street, "country": None, "postcode": ""}
 
 
-@pytest.mark.parametrize("changes", [[{"name": "B"}], [{"street": "B"}, {"street": "A"}]])
+@pytest.mark.parametrize("changes", [[{"name": "B"}], [{"street": "A"}, {"name": "B"}]])
 def test_an_unchanged_value_stays_as_it_was_stored(customers, changes):
     (customer,) = customers.create()
     store(customers.database, "customers.address", customer, OLD_ADDRESS)
