@@ -2,12 +2,14 @@
 
 Its own code runs, as processes, on real servers; what is in its tables and queues then is written
 into `releases/COMMIT`. A release is recorded once, when it is made; its files stay as they are.
+Record it before you raise the number: its processes report the version that is installed.
 
 Before its tag, its contract is recorded, too (contract/README.md), and `make compat`,
 `make libraries` and `make containers` are run, as root.
 """
 
 import json
+import shutil
 import signal
 import sqlite3
 import subprocess
@@ -31,7 +33,8 @@ from tests.support.retrying import make_due
 from tests.support.system import Process, System
 from tests.support.waiting import wait_for
 from tests.upgrades.commands import close, create, place, update
-from tests.upgrades.release import NAME, STORED_WORK, Release, as_text, lines
+from tests.upgrades.release import NAME, PROJECT, STORED_WORK, Release, as_text, lines
+from tests.upgrades.shop import Shop
 from tests.upgrades.workload import IS_RUN, ONLY_SHARD, PARCEL_ID, Workload, copy_component_into
 from tools.postgresql import postgresql_programs
 from tools.rabbitmq import rabbitmq
@@ -245,6 +248,52 @@ class StoredWorkScene:
         return self._system.call(*words, root=self._root, **self._settings)
 
 
+class ProjectScene:
+    """A project leaves incoming commands, and tasks whose results change a private aggregate."""
+
+    def __init__(self, system: System, root: Path, folder: Path) -> None:
+        self._system, self._folder = system, folder
+        self._shop = Shop(system, folder, root)
+
+    def play(self) -> dict[str, object]:
+        """Return the project's files, and the amounts of the top-ups that must take effect."""
+        system, shop = self._system, self._shop
+        shop.call("new", "migration", "cards")
+        for command in ("migrate", "declare"):
+            shop.call(command)
+        shop.top_up(1)
+        self._work_until("tills", "cents = 1", "consume", "tasks")
+        shop.top_up(2, 4)
+        self._work_until("cards", "version = 3", "consume")
+        shop.top_up(8, -1, 16)
+        body = json.dumps({"command_id": str(uuid4()), "card_id": 1, "cents": 32})
+        headers = json.dumps({"user-id": "ann"})
+        for _ in range(2):  # Another program inserts its command, and repeats it.
+            system.execute(
+                "INSERT INTO incoming_commands (component, type, body, headers)"
+                f" VALUES ('{system.name}', 'card.TopUp', '{body}', '{headers}')"
+            )
+        return {
+            "amounts": [1, 2, 4, 8, 16, 32],
+            "histories": {
+                subject: json.loads(shop.call("history", *subject.split(), "--json"))["entries"]
+                for subject in ("card 1", "till 1")
+            },
+            "files": {
+                str(file.relative_to(self._folder)): file.read_text().split("\n")
+                for file in sorted(self._folder.glob("shop/**/*.py"))
+            },
+            "messages": [],
+        }
+
+    def _work_until(self, table: str, condition: str, *roles: str) -> None:
+        for role in roles:
+            self._shop.start(role)
+        wait_for(lambda: self._system.count(table, condition), f"{condition} in {table}")
+        for role in roles:
+            self._system.stop(role)
+
+
 def connection_get(connection: pika.BlockingConnection, queue: str) -> dict[str, object] | None:
     method, properties, body = connection.channel().basic_get(queue, auto_ack=True)
     return as_text(queue, properties, body) if method else None
@@ -263,11 +312,12 @@ def main(commit: str) -> None:
         definitions = json.loads(file.call("doctor", "--definitions", root=root))
         topology = json.dumps(dict.fromkeys("34", declared(definitions)), indent=1)
         files = {"topology.json": topology.replace(file.name, NAME)}
-        files |= _record("sqlite", _play_commands, file, root)
-        file = System(amqp_url, f"sqlite:///{folder}/work.db", folder)
-        files |= _record(f"sqlite{STORED_WORK}", _play_stored_work, file, root)
+        file.close()
+        scenes = {PROJECT: _play_project, "": _play_commands, STORED_WORK: _play_stored_work}
         with closing(PostgreSQLServer(server)) as own:
-            for suffix, play in (("", _play_commands), (STORED_WORK, _play_stored_work)):
+            for suffix, play in scenes.items():
+                system = System(amqp_url, f"sqlite:///{folder}/scene{suffix}.db", folder, **ours)
+                files |= _record(f"sqlite{suffix}", play, system, root)
                 with own.database() as url:
                     system = System(amqp_url, url, folder, **ours)
                     files |= _record(f"postgresql{suffix}", play, system, root)
@@ -307,6 +357,17 @@ def _play_stored_work(system: System, root: Path) -> dict[str, object]:
     copy_component_into(root)
     with closing(Workload(system)) as workload:
         return StoredWorkScene(system, root, workload).play()
+
+
+def _play_project(system: System, root: Path) -> dict[str, object]:
+    parent = system.folder / system.name
+    parent.mkdir()
+    words = "init", "shop", "--component", "https://git.test/ddd"
+    system.call(*words, root=parent, PYTHONPATH=str(root))
+    for name in ("component.py", "application.py"):
+        shutil.copy(Path(__file__).with_name(f"shop_{name}"), parent / "shop" / "shop" / name)
+    system.module = "shop"
+    return ProjectScene(system, root, parent / "shop").play()
 
 
 def _record(

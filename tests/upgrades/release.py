@@ -4,7 +4,8 @@ Each has a folder: `topology.json` holds what it declares, and for each kind of 
 dump (`.sql`), and what it knew of its commands, with the messages in its queues and what it showed
 people of its tables (`.json`). A release that has tasks has a second pair, `-stored-work`, with
 unfinished deadlines, tasks, runs of schedules and foreign events. From 0.6 on, that pair also has
-a pause, a give-up task, histories and shard keys.
+a pause, a give-up task, histories and shard keys. From 0.7 on, a third pair, `-project`, has the
+files and the database of a project, with incoming commands and a private aggregate.
 """
 
 import base64
@@ -27,6 +28,7 @@ from tests.support.system import ROOT, System
 FOLDER = Path(__file__).parent / "releases"
 NAME = "t0123456789"  # stands for the component's name in the files
 STORED_WORK = "-stored-work"  # follows the kind of database in the names of files
+PROJECT = "-project"  # likewise
 
 
 @dataclass(frozen=True)
@@ -64,6 +66,10 @@ class Release:
     @property
     def has_stored_work(self) -> bool:
         return (self.folder / f"sqlite{STORED_WORK}.json").exists()
+
+    @property
+    def has_project(self) -> bool:
+        return (self.folder / f"sqlite{PROJECT}.json").exists()
 
     def left_behind(self, stem: str, system: System) -> dict[str, Any]:
         """Put back database and queues as it left them; return what it knew of its commands."""

@@ -46,11 +46,13 @@ class Origin:
 INIT_OPTIONS = "--component", "https://git.test/ddd"
 LAST_WITHOUT_PARTS = Origin(Release("7b8521ac"), INIT_OPTIONS, extend_derived_order)
 OLDEST = Origin(Release("17cdd0c"), (), extend_explicit_order)
-NEWEST = Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order)
+RELEASE_0_6 = Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order)
+NEWEST = Origin(Release("3563cb7d"), INIT_OPTIONS, extend_derived_order)
 ORIGINS = [
     OLDEST,
     Origin(Release("9cf2ed87"), INIT_OPTIONS, extend_derived_order),
     LAST_WITHOUT_PARTS,
+    RELEASE_0_6,
     NEWEST,
 ]
 IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]
@@ -268,7 +270,7 @@ def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("origin", [NEWEST], ids=["ac803f46"])
+@pytest.mark.parametrize("origin", [RELEASE_0_6], ids=["ac803f46"])
 @pytest.mark.parametrize("kind", ["postgresql"])
 def test_coroutines_that_block_and_use_a_connection_of_their_thread_run_unchanged(
     origin: Origin, earlier_code: Path, folder: Path, system: System

@@ -1,4 +1,4 @@
-"""Beside an application, this release and the previous one take turns, and never work together."""
+"""Beside an application, this release and an earlier one take turns, and never work together."""
 
 from functools import partial
 from pathlib import Path
@@ -9,9 +9,10 @@ from tests.sample import host as sample
 from tests.support.host import SETTINGS, edit, unfriendly_host
 from tests.support.system import ROOT
 from tests.support.waiting import wait_for
-from tests.upgrades.release import PREVIOUS
+from tests.upgrades.release import RELEASES, Release, as_parameters
 
-# The previous release puts its schema first, so the application's trigger has to name its own.
+WITH_OWN_SCHEMA = RELEASES[RELEASES.index(Release("ac803f46")) :]
+# Release 0.6 puts its schema first, so the application's trigger has to name its own.
 NAME_THE_SCHEMA = "ALTER FUNCTION write_audit SET search_path = shop"
 ADVISORY_LOCKS = """
     SELECT classid, objid FROM pg_locks JOIN pg_database ON pg_database.oid = database
@@ -20,7 +21,7 @@ ADVISORY_LOCKS = """
 """
 
 
-@pytest.mark.parametrize("release", [PREVIOUS], ids=lambda release: release.commit)
+@pytest.mark.parametrize("release", as_parameters(WITH_OWN_SCHEMA))
 def test_an_update_and_its_rollback_have_one_consumer_and_one_relay(
     old, make_bare_system, postgresql_database, tmp_path
 ):

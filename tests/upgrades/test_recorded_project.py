@@ -1,0 +1,103 @@
+"""A recorded project keeps working: its SQL, coroutine, private aggregate and incoming rows."""
+
+import json
+from contextlib import closing
+from itertools import accumulate
+
+import pytest
+
+from tests.support.system import ROOT, System
+from tests.support.waiting import wait_for
+from tests.upgrades.release import PROJECT, RELEASES, as_parameters
+from tests.upgrades.shop import Shop
+
+pytestmark = pytest.mark.parametrize(
+    "release", as_parameters(release for release in RELEASES if release.has_project)
+)
+ROLES = "consume", "relay", "tasks"
+
+
+@pytest.fixture
+def system(kind, amqp_url, tmp_path, request):
+    url = request.getfixturevalue(f"{kind}_database")
+    with closing(System(amqp_url, url, tmp_path, INBOX_RETENTION_DAYS="36500")) as system:
+        system.module = "shop"
+        yield system
+
+
+@pytest.fixture
+def known(release, kind, system, tmp_path):
+    """Put back the project's files and its database, and return what the release knew of them."""
+    release.declare(system, "4")
+    known = release.left_behind(f"{kind}{PROJECT}", system)
+    for name, lines in known["files"].items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text("\n".join(lines))
+    (tmp_path / "pyproject.toml").touch()  # `new migration` knows a project by it.
+    return known
+
+
+def wait_until_collected(system, amounts):
+    wait_for(lambda: system.count("tills", f"version >= {len(amounts)}"), "the results of tasks")
+    for table in ("incoming_commands", "retries", "outbox"):
+        wait_for(lambda table=table: not system.count(table), f"no row in {table}")
+
+
+def assert_each_took_effect_once(system, subscriber, amounts):
+    balances = list(accumulate(amounts))
+    assert system.query("SELECT balance, version FROM cards") == [(sum(amounts), len(amounts))]
+    assert system.query("SELECT cents, version FROM tills") == [(sum(amounts), len(amounts))]
+    assert system.query("SELECT cents FROM receipts ORDER BY id") == [(x,) for x in amounts]
+    assert system.query("SELECT balance FROM balances ORDER BY 1") == [(x,) for x in balances]
+    events = subscriber.all()
+    assert [x.body["balance"] for x in events if x.type == "card.ToppedUp"] == balances
+    assert "till.Collected" not in {event.type for event in events}
+
+
+@pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
+def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
+    system, known, tmp_path
+):
+    assert (system.count("incoming_commands"), system.count("retries")) == (5, 2)
+    shop, subscriber = Shop(system, tmp_path, ROOT), system.subscriber()
+    shop.call("migrate")
+    shop.call("verify")
+    assert "No migration is needed" in shop.call("new", "migration", "nothing")
+    for subject, recorded in known["histories"].items():
+        history = json.loads(shop.call("history", *subject.split(), "--json"))
+        pairs = zip(history["entries"], recorded, strict=True)
+        assert [{name: now[name] for name in then} for now, then in pairs] == recorded
+
+    # The clock of this machine may be behind that of the recording.
+    shop.call("waiting", "now", "--all", "--yes")
+    processes = [shop.start(role) for role in ROLES]
+    shop.top_up(100, -1, 200)
+    amounts = [*known["amounts"], 100, 200]
+    wait_until_collected(system, amounts)
+
+    assert_each_took_effect_once(system, subscriber, amounts)
+    assert system.count("inbox", "status = 'rejected'") == 2
+    assert [x.headers.get("user-id") for x in subscriber.of_type("card.ToppedUp")].count("ann") == 1
+    for process in processes:
+        assert process.stop() == 0, process.log()
+        assert "attempt failed" not in process.log()
+
+
+@pytest.mark.parametrize("kind", ["postgresql"])
+def test_each_release_takes_the_incoming_commands_and_the_tasks_of_the_other(
+    system, known, old, tmp_path
+):
+    earlier, current = Shop(system, tmp_path, old), Shop(system, tmp_path, ROOT)
+    subscriber, amounts = system.subscriber(), known["amounts"]
+    current.call("migrate")
+    current.call("waiting", "now", "--all", "--yes")
+    for one, other in ((current, earlier), (earlier, current)):
+        one.start("consume")
+        other.start("relay")
+        other.start("tasks")
+        other.top_up(100, -1, 200)
+        amounts += [100, 200]
+        wait_until_collected(system, amounts)
+        for role in ROLES:
+            system.stop(role)
+    assert_each_took_effect_once(system, subscriber, amounts)
