@@ -86,6 +86,11 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
     In SQL, comparisons, sorting, `+`, `-`, `sum`, `min` and `max` are exact. Multiply, divide and
     average in Python. Multiplying or dividing the column in SQL raises a `TypeError`.
 
+    On SQLite, the component's connections also raise a `TypeError` for an expression that would
+    take the cents for the value, such as `round`, a `cast` to another type, or a selected `avg`.
+    To select `abs`, `nullif` or `lag`, name the type: `func.abs(column, type_=column.type)`.
+    SQL text is not checked, nor is a value that SQL copies between columns of different types.
+
     Args:
         digits: The total number of digits, at most 18.
         places: The number of digits after the decimal point.

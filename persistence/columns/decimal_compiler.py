@@ -1,0 +1,200 @@
+"""Keeps SQLite from taking the cents of an `ExactDecimal` for its value.
+
+The compiler follows the unit of each expression. It converts a parameter that meets cents, and
+refuses all else that would mix units. SQLAlchemy caches what it compiles, so this is done once.
+"""
+
+from collections.abc import Callable, Iterable, Iterator
+from decimal import Decimal
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.dialects.sqlite.base import SQLiteCompiler, SQLiteDialect
+from sqlalchemy.sql import operators
+from sqlalchemy.sql.expression import ExpressionClauseList, Grouping
+
+from persistence.columns.decimals import ExactDecimal, ScaledIntegerDecimalType
+
+# The functions whose result has the unit of some of their arguments, and these arguments.
+_UNIT_ARGUMENTS = {
+    **dict.fromkeys(("abs", "avg", "sum", "total", "min", "max"), slice(None)),
+    **dict.fromkeys(("coalesce", "ifnull", "nullif"), slice(None)),
+    **dict.fromkeys(("first_value", "last_value", "nth_value", "lag", "lead"), slice(0, None, 2)),
+    "iif": slice(1, None),
+}
+_SAME_IN_ANY_UNIT = ("count", "sign", "typeof")
+# `and_` joins the bounds of BETWEEN.
+_UNIT_OPERATORS = (operators.add, operators.sub, operators.mod, operators.concat_op, operators.and_)
+_SCALING_OPERATORS = (operators.mul, operators.truediv)
+_NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
+_DIALECT = SQLiteDialect()
+
+
+class _ScaledParameter(sa.TypeDecorator[Any]):
+    """A number beside an `ExactDecimal`. It need not fit the column, as a limit for an average."""
+
+    impl = sa.Integer
+    cache_ok = True
+
+    def __init__(self, places: int) -> None:
+        super().__init__()
+        self.places = places
+
+    def process_bind_param(self, value: Any, dialect: sa.Dialect) -> Any:
+        if not isinstance(value, Decimal | int | float):
+            return value
+        numerator, denominator = Decimal(str(value)).as_integer_ratio()
+        units, rest = divmod(numerator * 10**self.places, denominator)
+        return units + rest / denominator if rest else units
+
+
+def _in_one_unit(visit: Callable[..., str]) -> Callable[..., str]:
+    """Let a method of the compiler check its expression, and pass on the parameters to scale."""
+
+    def visit_checked(compiler: SQLiteCompiler, element: Any, **options: Any) -> str:
+        scaled = options.pop("scaled", {}) | _parameters_to_scale(element)
+        return visit(compiler, element, scaled=scaled, **options)
+
+    return visit_checked
+
+
+class DecimalCompiler(SQLiteCompiler):
+    """Compiles statements for SQLite. Raises `TypeError` if a decimal would come out wrong."""
+
+    def __init__(self, dialect: sa.Dialect, statement: Any, *args: Any, **options: Any) -> None:
+        super().__init__(dialect, statement, *args, **options)
+        if isinstance(statement, sa.SelectBase | sa.UpdateBase):
+            _check_results(statement)
+        if isinstance(statement, sa.Insert | sa.Update):
+            _check_stored_values(statement)
+
+    visit_binary = _in_one_unit(SQLiteCompiler.visit_binary)
+    visit_case = _in_one_unit(SQLiteCompiler.visit_case)
+    visit_cast = _in_one_unit(SQLiteCompiler.visit_cast)
+    visit_expression_clauselist = _in_one_unit(SQLiteCompiler.visit_expression_clauselist)
+    visit_function = _in_one_unit(SQLiteCompiler.visit_function)
+
+    def visit_bindparam(self, bindparam: Any, *args: Any, **options: Any) -> Any:
+        """Compile a parameter, in the unit of the decimal beside it."""
+        if places := options.pop("scaled", {}).get(bindparam):
+            return self.process(sa.type_coerce(bindparam, _ScaledParameter(places)), **options)
+        return super().visit_bindparam(bindparam, *args, **options)  # type: ignore[no-untyped-call]
+
+
+def _parameters_to_scale(element: Any) -> dict[Any, int]:
+    """Return the places that an expression's parameters need. Raise if it mixes units otherwise."""
+    operands = _operands(element)
+    match element:
+        case sa.Function() if not operands and element.name.lower() not in _SAME_IN_ANY_UNIT:
+            if any(map(_places, element.clauses)):
+                raise _refusal(element)
+        case sa.BinaryExpression(operator=operators.floordiv):
+            if _places(element.left) != _places(element.right):
+                raise _refusal(element)
+        case sa.Cast():
+            if _places(element.clause) not in (0, _declared_places(element)):
+                raise _refusal(element)
+            operands = [element, element.clause]
+        case sa.BinaryExpression() if operators.is_comparison(element.operator):
+            operands = [] if isinstance(element.left, sa.Tuple) else [element.left, element.right]
+    places = max(map(_places, operands), default=0)
+    if not places:
+        return {}
+    parameters = {}
+    for source in _sources(operands):
+        if _places(source) == places or _operands(source):
+            continue
+        if isinstance(source, sa.BindParameter) and not _places(source):
+            parameters[source] = places
+        elif _places(source) or _is_plain_number(source):
+            raise _refusal(element)
+    return parameters
+
+
+def _check_results(statement: sa.SelectBase | sa.UpdateBase) -> None:
+    """Refuse a result whose type would not convert its cents."""
+    for column in statement.exported_columns:
+        if _places(column) != _declared_places(column):
+            raise _refusal(column)
+
+
+def _check_stored_values(statement: sa.Insert | sa.Update) -> None:
+    """Refuse to store a fraction of a cent, or cents in a table that has no column for them."""
+    # SQLAlchemy does not tell which value is for which column.
+    columns = statement.table.columns
+    has_types = not any(isinstance(column.type, sa.types.NullType) for column in columns)
+    for value in _sources(statement.get_children()):
+        if isinstance(value, sa.Function) and (places := _places(value)):
+            has_no_column = has_types and places not in map(_declared_places, columns)
+            if has_no_column or value.name.lower() == "avg":
+                raise _refusal(value)
+
+
+def _operands(element: Any) -> list[Any]:  # noqa: PLR0911 - one for each kind of expression
+    """Return the parts of an expression that must have the same unit as its value."""
+    match element:
+        case sa.Function():
+            return list(element.clauses)[_UNIT_ARGUMENTS.get(element.name.lower(), slice(0))]
+        case sa.Case():
+            return [*(result for _, result in element.whens), element.else_]
+        case sa.BinaryExpression() | ExpressionClauseList() if element.operator in _UNIT_OPERATORS:
+            return list(element.get_children())
+        case sa.Exists():
+            return []
+        case sa.Label() | sa.Over() | sa.ScalarSelect() | sa.UnaryExpression() | Grouping():
+            return [element.element]
+        case sa.FunctionFilter():
+            return [element.func]
+        case sa.Select():
+            return list(element.selected_columns)
+    return []
+
+
+def _sources(elements: Iterable[Any]) -> Iterator[Any]:
+    """Yield these expressions, their operands, and so on."""
+    for element in elements:
+        yield element
+        yield from _sources(_operands(element))
+
+
+def _places(element: Any) -> int:
+    """Return by how many places SQLite's value of an expression is shifted: 2 for cents."""
+    if _is_scaling(element):
+        first, *others = map(_places, element.get_children())
+        return first + sum(others) if element.operator is operators.mul else first - sum(others)
+    parts = _operands(element)
+    if isinstance(element, sa.ColumnClause):  # That of a subquery stands for an expression.
+        parts = [base for base in element.base_columns if not isinstance(base, sa.ColumnClause)]
+    return max(map(_places, parts), key=abs, default=0) or _declared_places(element)
+
+
+def _declared_places(element: Any) -> int:
+    column_type = getattr(element, "type", None)
+    if isinstance(column_type, sa.Numeric):  # Its variant for SQLite may be an `ExactDecimal`.
+        column_type = column_type.dialect_impl(_DIALECT)
+    while isinstance(column_type, sa.TypeDecorator):
+        if isinstance(column_type, ExactDecimal):
+            return column_type.places
+        column_type = column_type.impl_instance
+    return 0
+
+
+def _is_scaling(element: Any) -> bool:
+    is_operation = isinstance(element, sa.BinaryExpression | ExpressionClauseList)
+    return is_operation and element.operator in _SCALING_OPERATORS
+
+
+def _is_plain_number(element: Any) -> bool:
+    """Tell whether this is known to be no cents. With `type_coerce`, the program has decided."""
+    column_type = getattr(element, "type", None)
+    if isinstance(element, sa.TypeCoerce) or isinstance(column_type, ScaledIntegerDecimalType):
+        return False
+    return isinstance(column_type, _NUMBER_TYPES)
+
+
+def _refusal(element: Any) -> TypeError:
+    return TypeError(
+        f"{element} would be wrong on SQLite, where an ExactDecimal is an integer such as cents:"
+        " calculate it in Python. A function that keeps whole cents, such as abs, works with"
+        " type_=column.type. To calculate with the cents, use type_coerce(column, BigInteger)"
+    )
