@@ -63,7 +63,7 @@ class ColumnsMap(IdentityMap[D]):
         self._loaded_values: dict[AggregateId, dict[str, Any]] = {}
         self._field_names = attribute_names(mapper)[self._table]
         self._stored_forms = stored_forms(self.dto_class, self._transaction.database.engine.name)
-        self._opaque_fields = self._column_keys.keys() - self._stored_forms.keys()
+        self._opaque_fields = self._column_keys.keys() - {"id", "version", *self._stored_forms}
         self._mutable_fields = self._opaque_fields.union(value_object_fields(mapper))
 
     def keep_command(self) -> None:
@@ -156,7 +156,11 @@ class ColumnsMap(IdentityMap[D]):
         attributes = vars(dto)
         for name in self._mutable_fields:
             attributes[name] = unshared(attributes.get(name))
-        self._drop_unmapped(attributes)
+        # A loaded DTO has only its fields and the ORM's state, and no `cached_property`.
+        if len(attributes) > len(self._column_keys) + 1:
+            for name in attributes.keys() - self._column_keys.keys():
+                if not isinstance(attributes[name], InstanceState):
+                    del attributes[name]
 
     def _hand_out(self, entry: TrackedAggregate[D]) -> dict[str, Any]:
         if not entry.is_kept:
@@ -183,15 +187,8 @@ class ColumnsMap(IdentityMap[D]):
 
     def _set_values(self, dto: D, values: dict[str, Any]) -> None:
         attributes = vars(dto)
+        attributes.clear()
         attributes.update(values)
-        self._drop_unmapped(attributes)
-
-    def _drop_unmapped(self, attributes: dict[str, Any]) -> None:
-        """Remove what a loaded DTO would lack, such as the result of a `cached_property`."""
-        if len(attributes) > len(self._column_keys) + 1:  # One is the ORM's state.
-            for name in attributes.keys() - self._column_keys.keys():
-                if not isinstance(attributes[name], InstanceState):
-                    del attributes[name]
 
     def _with_values(self, dto: D, values: dict[str, Any]) -> D:
         copy = self._new_instance()

@@ -35,7 +35,7 @@ def stored_forms(dto_class: type[Any], dialect_name: str) -> dict[str, list[Conv
     forms = {}
     for name, column in mapped_columns(mapper):
         steps = _conversions(column.type, DIALECTS[dialect_name])
-        if steps is None:
+        if steps is None or name in ("id", "version"):  # The identity map sees to those.
             continue
         if check := get_value_check_of_column(column, dialect_name):
             steps = [check.convert, *steps]

@@ -145,6 +145,7 @@ WITH objects AS MATERIALIZED (
 ), found AS MATERIALIZED (
     SELECT given.key AS position, objects.* FROM json_each(:names) AS given, objects
     WHERE table_name = lower(json_extract(given.value, '$[1]'))
+        AND coalesce(json_extract(given.value, '$[0]'), 'main') IN ('main', 'temp')
 ), tables AS MATERIALIZED (
     SELECT *, (SELECT json_group_array(c.name) FROM pragma_table_xinfo(table_name) AS c) AS columns
     FROM found WHERE type = 'table'
