@@ -53,7 +53,7 @@ WITH RECURSIVE names AS (
         FROM pg_trigger
         WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal AND tgenabled IN ('O', 'A')
 
-        UNION ALL SELECT 'function', proname::text, operations, NULL, NULL, NULL
+        UNION ALL SELECT 'function', proname::text, bits, NULL, NULL, NULL
         FROM (
             SELECT tableoid, oid, 4 FROM pg_attrdef WHERE adrelid = t.oid
             UNION ALL SELECT tableoid, oid, 20
@@ -63,7 +63,7 @@ WITH RECURSIVE names AS (
                 UNION ALL SELECT 'pg_type'::regclass, atttypid
                 OFFSET 0
             ) AS of_domain WHERE attrelid = t.oid AND atttypid >= 16384
-        ) AS caller (class_id, id, operations), LATERAL (
+        ) AS caller (class_id, id, bits), LATERAL (
             SELECT proname FROM pg_proc WHERE oid >= 16384 AND prolang > 13 AND oid = ANY(ARRAY(
                 SELECT refobjid FROM pg_depend
                 WHERE classid = class_id AND objid = id AND refclassid = 'pg_proc'::regclass
@@ -105,7 +105,7 @@ WITH RECURSIVE names AS (
         ) AS kinds (kind, applies)
         WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND applies GROUP BY kind
         OFFSET 0
-    ) AS fact (kind, label, operations, columns, other_id, other_columns)
+    ) AS fact (kind, label, bits, columns, other_id, other_columns)
 
     -- `table.name` calls a function that takes the table's row.
     UNION ALL SELECT position, NULL, 'function', name::text, 29, NULL, NULL, NULL
@@ -118,7 +118,7 @@ WITH RECURSIVE names AS (
     )
 )
 SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_array(
-    position, kind, label, operations,
+    position, kind, label, bits,
     ARRAY(
         SELECT attname FROM pg_attribute WHERE attrelid = table_id AND attnum = ANY(columns)
         ORDER BY array_position(columns, attnum)
@@ -157,7 +157,7 @@ WITH objects AS MATERIALIZED (
         )) AS target_columns
     FROM objects, pragma_foreign_key_list(table_name) AS k
     WHERE type = 'table' AND instr(definition, 'REFERENCES') GROUP BY table_name, k.id
-), facts (position, kind, label, operations, columns, other, other_columns) AS (
+), facts (position, kind, label, bits, columns, other, other_columns) AS (
     SELECT position, 'table', '', 0, '[]', table_name, '[]' FROM tables
 
     UNION SELECT position, 'not ordinary', '', 0, '[]', NULL, '[]' FROM found
@@ -193,7 +193,7 @@ WITH objects AS MATERIALIZED (
     WHERE kind.value IS NOT NULL GROUP BY position, kind.value
 )
 SELECT json_group_array(json_array(
-    position, kind, label, operations, json(columns), json_array(NULL, other), json(other_columns)
+    position, kind, label, bits, json(columns), json_array(NULL, other), json(other_columns)
 ))
 FROM facts
 """

@@ -23,7 +23,7 @@ class AggregateTable(NamedTuple):
         version: The column of the version. Only the table with the id has one.
     """
 
-    dto_class: type[Any]
+    dto_class: type
     table: sa.Table
     owner: frozenset[str]
     version: frozenset[str] = frozenset()

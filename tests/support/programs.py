@@ -13,7 +13,7 @@ from datetime import datetime
 from functools import cache
 from types import ModuleType
 from typing import Any
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import pytest
 from sqlalchemy import create_engine, inspect, select
@@ -218,12 +218,6 @@ _FIRST_ROWS = """
     INSERT INTO carts (id, total, tags, version) VALUES (1, 0, '[]', 1), (2, 0, '[]', 1);
     INSERT INTO kiosks (id, total, tags, version) VALUES (1, 0, '[]', 1)
 """
-# A role of its own creates all that a program needs, so that one statement drops it again.
-_OWNER = "tests_program"
-_CREATE_OWNER = f"""
-    DO $$ BEGIN CREATE ROLE {_OWNER};
-    EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL; END $$
-"""
 
 
 class ProgramSchema:
@@ -236,7 +230,9 @@ class ProgramSchema:
         self._is_postgresql = self._engine.name == "postgresql"
         self._migrated = set(inspect(self._connection).get_table_names())
         if self._is_postgresql:
-            self._execute(_CREATE_OWNER)
+            # A role of its own creates all that a program needs, so one statement drops it again.
+            self._owner = f"owner_{uuid4().hex}"
+            self._execute(f"CREATE ROLE {self._owner}")
             self._execute("SET session_replication_role = replica; SET synchronous_commit = off")
         else:
             self._execute("PRAGMA synchronous = OFF")
@@ -245,20 +241,22 @@ class ProgramSchema:
         self._drop()
         if self._is_postgresql:
             self._execute(f"""
-                GRANT CREATE ON SCHEMA public TO {_OWNER};
-                GRANT CREATE ON DATABASE {self._engine.url.database} TO {_OWNER};
-                ALTER DEFAULT PRIVILEGES FOR ROLE {_OWNER} GRANT ALL ON TABLES TO {WORKER};
-                ALTER DEFAULT PRIVILEGES FOR ROLE {_OWNER} GRANT USAGE ON SCHEMAS TO {WORKER}
+                GRANT CREATE ON SCHEMA public TO {self._owner};
+                GRANT CREATE ON DATABASE {self._engine.url.database} TO {self._owner};
+                ALTER DEFAULT PRIVILEGES FOR ROLE {self._owner} GRANT ALL ON TABLES TO {WORKER};
+                ALTER DEFAULT PRIVILEGES FOR ROLE {self._owner} GRANT USAGE ON SCHEMAS TO {WORKER}
             """)
         mappings = KIOSK, CARTS[program.mapping], *CARTS[program.mapping].parts
         tables = [*metadata.sorted_tables, *(mapping.table for mapping in mappings)]
-        usual = [str(CreateTable(table).compile(self._engine)) for table in tables]
+        usual = [
+            str(CreateTable(table, if_not_exists=True).compile(self._engine)) for table in tables
+        ]
         self.change([*usual, *program.schema])
 
     def change(self, statements):
         name = self._engine.name
         sql = ";".join(each[name] if isinstance(each, dict) else each for each in statements)
-        self._execute(f"SET ROLE {_OWNER}; {sql}; RESET ROLE" if self._is_postgresql else sql)
+        self._execute(f"SET ROLE {self._owner}; {sql}; RESET ROLE" if self._is_postgresql else sql)
 
     def reset_rows(self):
         ours = [table.name for table in (inbox, outbox, dead_letters, removed, retries)]
@@ -277,6 +275,8 @@ class ProgramSchema:
 
     def close(self):
         self._drop()
+        if self._is_postgresql:
+            self._execute(f"DROP ROLE {self._owner}")
         self._connection.close()
         self._engine.dispose()
 
@@ -285,7 +285,7 @@ class ProgramSchema:
 
     def _drop(self):
         if self._is_postgresql:
-            self._execute(f"DROP OWNED BY {_OWNER} CASCADE")
+            self._execute(f"DROP OWNED BY {self._owner} CASCADE")
         else:
             self.change(f"DROP VIEW {name}" for name in inspect(self._connection).get_view_names())
             self.change(f"DROP TABLE {name}" for name in self._tables())

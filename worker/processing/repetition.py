@@ -46,9 +46,9 @@ class Plan:
         return self.savepoints is Savepoints.FULL or self.repetition_count >= MAX_REPETITIONS
 
 
-def next_plan(plan: Plan, finding: errors.ShortcutFailed) -> Plan | None:
-    """Return the plan of a batch's repetition, or None if there is no slower way."""
-    if plan.savepoints is Savepoints.FULL:
+def next_plan(plan: Plan, finding: errors.PersistenceError) -> Plan | None:
+    """Return the plan of a batch's repetition, or None if no slower way can help."""
+    if not isinstance(finding, errors.ShortcutFailed) or plan.savepoints is Savepoints.FULL:
         return None
     if isinstance(finding, errors.LightSavepointsRequired) and plan.savepoints is Savepoints.NONE:
         savepoints = Savepoints.LIGHT
@@ -69,9 +69,8 @@ class Planner:
 
     def run(self, batch: MessageBatch, run_transaction: Callable[[Plan], T]) -> T:
         """Run the transaction of a batch until none of its shortcuts fails."""
-        plan = Plan(
-            Savepoints.LIGHT if self._commands_left_with_savepoints > 0 else Savepoints.NONE
-        )
+        keeps_savepoints = self._commands_left_with_savepoints > 0
+        plan = Plan(Savepoints.LIGHT if keeps_savepoints else Savepoints.NONE)
         variables = context_variables.snapshot()
         while True:
             try:
@@ -79,14 +78,13 @@ class Planner:
             except errors.PersistenceError as error:
                 # The first commands run again, and must not see what later ones have set.
                 context_variables.restore(variables)
-                slower = (
-                    next_plan(plan, error) if isinstance(error, errors.ShortcutFailed) else None
-                )
+                slower = next_plan(plan, error)
                 if slower is None:
                     raise
                 if isinstance(error, errors.LightSavepointsRequired):
                     self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
-                log.debug("the batch runs again", commands=len(batch), because=str(error))
+                way = "other segments" if slower.savepoints is plan.savepoints else "savepoints"
+                log.debug(f"again, with {way}", commands=len(batch), because=str(error))
                 plan = slower
 
     def runs_alone(self, item: DecodedMessage) -> bool:

@@ -552,3 +552,31 @@ def test_a_refused_row_does_not_fail_a_later_command_that_reads_its_table(databa
         cart(read),
     ]
     check(database, Program(batch), [FAILED, [2], OK, [3]])
+
+
+def test_an_aggregate_in_a_view_is_written_before_a_query_of_its_table(postgresql):
+    schema = ["ALTER TABLE carts RENAME TO behind", "CREATE VIEW carts AS SELECT * FROM behind"]
+    check(postgresql, Program(around(ask_sum("behind.total")), schema), [OK, [1], OK, [2], OK])
+
+
+def test_two_kinds_of_aggregates_can_have_one_table(database):
+    program = Program(
+        [kiosk(), cart(), kiosk()],
+        mapping="in kiosks",
+        schema=["CREATE TABLE carts AS SELECT * FROM kiosks"],
+    )
+    check(database, program, stored={"kiosks.total": [3]})
+
+
+def test_a_handler_can_catch_the_error_of_a_statement(sqlite):
+    def try_to_refer(scope):
+        with suppress(sa.exc.IntegrityError):
+            insert_by_statement(ledger, id=3)(scope)
+
+    program = Program([cart(id=3), kiosk(try_to_refer)], [KEY_TO_CARTS])
+    check(sqlite, program, stored={"ledger.id": [3]})
+
+
+def test_a_command_after_proven_ones_is_still_examined(database):
+    entries = [kiosk(insert(ledger, id=id)) for id in (1, 3)]
+    check(database, Program([cart(), *entries, cart(id=3)], [KEY_TO_CARTS]), [OK, OK, FAILED, OK])

@@ -7,6 +7,8 @@ import pytest
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
+    Invoice,
+    Item,
     Receipt,
     items,
     ledger,
@@ -271,3 +273,23 @@ def test_an_expression_in_a_new_object_does_not_see_later_commands(database):
 def test_a_dto_can_be_saved_under_another_id(database):
     batch = [cart(), cart(assign(id=3)), cart()]
     check(database, Program(batch), stored={"carts.total": [2, 0, 2]})
+
+
+def test_an_object_that_a_factory_has_loaded_is_written_with_its_command(database):
+    def load(scope):
+        scope.runner.kept["receipt"] = scope.unit.session.get(Receipt, 1)
+
+    def change(scope):
+        scope.runner.kept["receipt"].amount += 1
+
+    program = Program([kiosk(change), cart(ask_sum("receipts.amount"))], factory=[load])
+    check(database, program, [OK, [3]])
+
+
+def test_a_new_object_gets_its_related_objects_before_the_next_command(database):
+    def add_invoice(scope):
+        scope.runner.kept["invoice"] = Invoice(id=3, items=[Item(id=1)])
+        scope.unit.session.add(scope.runner.kept["invoice"])
+
+    read = cart(lambda scope: scope.runner.kept["invoice"].items[0].receipt_id)
+    check(database, Program([kiosk(add_invoice), read]), [OK, [3]])

@@ -33,7 +33,7 @@ from tests.support.program_steps import (
     tag,
     trigger,
 )
-from tests.support.programs import Program, Runner, cart, cases, kiosk
+from tests.support.programs import Program, Runner, cart, cases, check, kiosk
 from worker.definition.component import read_definition
 from worker.processing import repetition
 from worker.runtime.exceptions import SettingsError
@@ -62,7 +62,7 @@ def observe(database, program):
     return SimpleNamespace(
         segments=list(map(list(dict.fromkeys(units)).index, units)),
         alone=[line for line in logs if line["event"] == "commands of this type run alone"],
-        repetition_count=sum(line["event"] == "the batch runs again" for line in logs),
+        repetition_count=sum(line["event"].startswith("again") for line in logs),
         statements=statements,
     )
 
@@ -162,6 +162,16 @@ def test_a_trigger_that_only_resembles_that_of_versions_counts(postgresql, condi
     assert seen.segments == [0, 1, 2]
 
 
+def test_a_save_without_an_event_runs_the_version_trigger_for_itself(postgresql):
+    def save_silently(scope):
+        repository = scope.runner.cart_entry.repository(scope.unit)
+        repository.save(repository.get(1), [])
+
+    schema = [VERSION_TRIGGER.format("NEW.version <= OLD.version")]
+    program = Program([cart(), kiosk(save_silently)], schema, "foreign")
+    check(postgresql, program, stored={"carts.version": [3, 1]})
+
+
 def test_a_policy_that_the_role_bypasses_does_not_count(postgresql):
     harness = OwnSqlHarness(postgresql)
     postgresql.write(text("ALTER TABLE own_tills ENABLE ROW LEVEL SECURITY"))
@@ -177,6 +187,13 @@ def test_the_neighbours_of_a_command_that_runs_alone_still_share(database):
 def test_a_segment_ends_before_saved_child_rows_are_used_again(database):
     seen = observe(database, Program([cart(id=id) for id in (1, 2, 1, 2)], mapping="lines"))
     assert (seen.segments, seen.repetition_count, seen.alone) == ([0, 0, 1, 1], 0, [])
+
+
+def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
+    earlier = [cart(assign(seat=1))]
+    batch = [cart(remove()), cart(assign(seat=1), id=3), kiosk()]
+    seen = observe(database, Program(batch, [UNIQUE_SEAT], earlier=earlier))
+    assert sum(each.startswith("INSERT INTO carts") for each in seen.statements) == 1
 
 
 def test_the_log_says_once_why_a_type_runs_alone(database):

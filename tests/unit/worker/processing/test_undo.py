@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session, registry
 
 from domain.exceptions import DomainError
 from domain.messages import Command
-from persistence.batches.catalogue_queries import POSTGRESQL, SQLITE
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.tables import dead_letters, retries
@@ -449,16 +448,23 @@ def test_a_new_order_that_fails_needs_no_savepoint(harness):
 
 def test_a_plain_batch_takes_few_statements(harness, thing_id):
     harness.apply(value(thing_id, "1"), message(CREATE, create()), value(thing_id, "2"))
+    catalogue = "WITH RECURSIVE names" if harness.database.is_postgresql else "WITH objects"
     expected = [
         "SELECT sample_things",
         "SELECT inbox",
-        POSTGRESQL if harness.database.is_postgresql else SQLITE,  # only in a first batch
+        catalogue,  # only in a consumer's first batch
         "INSERT INTO sample_things",
         "UPDATE sample_things",
     ]
     if harness.database.is_postgresql:
-        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS", POSTGRESQL]
+        expected = ["SET LOCAL lock_timeout = 200", *expected, "WITH part_0 AS", catalogue]
     else:
-        expected = ["BEGIN IMMEDIATE", *expected, "INSERT INTO inbox", "INSERT INTO outbox", SQLITE]
+        expected = [
+            "BEGIN IMMEDIATE",
+            *expected,
+            "INSERT INTO inbox",
+            "INSERT INTO outbox",
+            catalogue,
+        ]
     pairs = zip(harness.statements, expected, strict=True)
     assert [(s, e) for s, e in pairs if not s.startswith(e)] == []
