@@ -1,5 +1,6 @@
 """Batches with a project's own SQL, on real processes."""
 
+import re
 from uuid import uuid4
 
 import pytest
@@ -46,7 +47,7 @@ def test_commands_wait_while_the_table_of_a_factory_is_locked(hall):
         standby.wait_for_log("a factory cannot use the database now")
         doctor = hall.start("doctor", **settings)
         doctor.wait(60)
-        assert "The settings are valid" in doctor.log()
+        assert re.search(r"^ok .*settings", doctor.log(), re.MULTILINE)
 
     wait_for(lambda: hall.count("inbox", "status = 'applied'") == 2, "both commands")
     assert (active.code, standby.code) == (None, None)

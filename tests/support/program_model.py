@@ -139,7 +139,7 @@ KIOSK = Mapping(_dto(), _own_table("kiosks"))
 CARTS = {
     "plain": Mapping(_dto(), _own_table("carts")),
     "foreign": Mapping(_dto(), _table("carts", MetaData())),
-    "in kiosks": Mapping(_dto(), _table("kiosks", MetaData())),
+    "in kiosks": Mapping(_dto(), _own_table("kiosks")),
     "lines": _with_lines(_own_table("carts"), is_ordered=False),
     "foreign lines": _with_lines(_table("carts", MetaData()), is_ordered=False),
     "ordered lines": _with_lines(_own_table("carts"), is_ordered=True),

@@ -580,3 +580,12 @@ def test_a_handler_can_catch_the_error_of_a_statement(sqlite):
 def test_a_command_after_proven_ones_is_still_examined(database):
     entries = [kiosk(insert(ledger, id=id)) for id in (1, 3)]
     check(database, Program([cart(), *entries, cart(id=3)], [KEY_TO_CARTS]), [OK, OK, FAILED, OK])
+
+
+def test_a_policy_of_aggregates_sees_the_rows_of_earlier_commands(postgresql):
+    policy = """
+        ALTER TABLE carts ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY unbooked ON carts USING (NOT EXISTS (SELECT FROM ledger))
+    """
+    batch = [kiosk(ENTRY), cart(show("version"), unchanged())]
+    check(postgresql, Program(batch, [policy], factory=[APPLY_POLICIES]), [OK, ["0"]])
