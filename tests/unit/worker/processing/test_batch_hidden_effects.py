@@ -554,9 +554,15 @@ def test_a_refused_row_does_not_fail_a_later_command_that_reads_its_table(databa
     check(database, Program(batch), [FAILED, [2], OK, [3]])
 
 
-def test_an_aggregate_in_a_view_is_written_before_a_query_of_its_table(postgresql):
+def test_an_aggregate_in_a_view_shows_an_earlier_update_of_its_table(postgresql):
     schema = ["ALTER TABLE carts RENAME TO behind", "CREATE VIEW carts AS SELECT * FROM behind"]
-    check(postgresql, Program(around(ask_sum("behind.total")), schema), [OK, [1], OK, [2], OK])
+    update = sa.table("behind", sa.column("total")).update().values(total=50)
+    batch = [kiosk(execute(update)), cart(show("total"), unchanged())]
+    check(postgresql, Program(batch, schema), [OK, ["51"]])
+
+
+def test_a_read_sees_what_a_hook_has_audited(database):
+    check(database, Program([cart(), kiosk(ask_sum("trail.amount"))], mapping="hook"), [OK, [1]])
 
 
 def test_two_kinds_of_aggregates_can_have_one_table(database):

@@ -253,11 +253,11 @@ def test_a_rejection_undoes_the_change_of_an_aggregate_that_the_project_has_cach
         scope.runner.cart_entry.repository(scope.unit).save(kept[scope.unit], [])
 
     batch = [
-        kiosk(lambda scope: scope.runner.kept.update({scope.unit: find_cart(scope)})),
+        cart(lambda scope: scope.runner.kept.update({scope.unit: find_cart(scope)})),
         kiosk(raise_cached, reject()),
         cart(),
     ]
-    check(database, Program(batch), [OK, REJECTED, OK], {"carts.total": [1, 0]})
+    check(database, Program(batch), [OK, REJECTED, OK], {"carts.total": [2, 0]})
 
 
 def test_a_query_sees_the_objects_of_earlier_commands(database):
