@@ -78,7 +78,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self._join(Batch(database, component, alive))
 
     def _join(self, batch: Batch) -> None:
-        self.batch = batch
+        self._batch = batch
         self._database = batch.database
         self._transaction = batch.transaction
         self._component_name = batch.component_name
@@ -91,7 +91,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         try:
-            self.batch.close()
+            self._batch.close()
         except errors.PersistenceError:
             if error is None:
                 # Otherwise the exception in flight, a stop or the first failure, matters more.
@@ -113,8 +113,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         read needs none. A read is a `select` without SQL text or a writing CTE. It calls only
         common functions such as `count`, `sum` and `coalesce`, and loads no ORM object.
         """
-        self.batch.session_request_count += 1
-        return self.batch.segment.session
+        self._batch.session_request_count += 1
+        return self._batch.segment.session
 
     def insert(self, table: Table | type[Any], values: Mapping[str, Any]) -> None:
         """Add a row to a table. This is much faster than an INSERT through `session`.
@@ -148,21 +148,21 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     @property
     def follow_ups(self) -> list[FollowUp]:
         """The follow-ups that the current command has scheduled, not yet encoded."""
-        return self.batch.segment.follow_ups
+        return self._batch.segment.follow_ups
 
     @property
     def savepoints(self) -> Savepoints:
         """Whether the commands run in savepoints, and in which way."""
-        return self.batch.segment.savepoints
+        return self._batch.segment.savepoints
 
     @savepoints.setter
     def savepoints(self, savepoints: Savepoints) -> None:
-        self.batch.segment.use_savepoints(savepoints)
+        self._batch.segment.use_savepoints(savepoints)
 
     @property
     def needed_savepoints(self) -> bool:
         """Whether a command's savepoint has done what memory could not have."""
-        return self.batch.needed_savepoints
+        return self._batch.needed_savepoints
 
     @property
     def retries(self) -> WaitingCommandStore:
@@ -188,15 +188,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def fix_batch_time(self) -> datetime:
         """Read the database's clock once for all commands of the batch, and return that time."""
-        return self.batch.fix_time()
+        return self._batch.fix_time()
 
     def batch_time(self) -> datetime:
         """Return the time from which the delays of follow-ups count: a handler's `now`."""
-        return self.batch.time or self.now()
+        return self._batch.time or self.now()
 
     def command_context(self) -> CommandContext:
         """Return the context of the running command, or raise `NoRunningCommand`."""
-        build_context = self.batch.segment.build_context
+        build_context = self._batch.segment.build_context
         if build_context is None:
             raise NoRunningCommand(
                 "No command is running, so there is no `context`. A handler, a listener or a"
@@ -220,7 +220,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Raises:
             MappingError: The class does not fit its tables.
         """
-        return self.batch.segment.identity_map(dto_class, name, removable=removable)
+        return self._batch.segment.identity_map(dto_class, name, removable=removable)
 
     def command(
         self, build_context: Callable[[], CommandContext] = CommandContext
@@ -239,15 +239,15 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             CommandRefused: From the block, if the database rejected the command's writes after
                 `use_savepoints`.
         """
-        return self.batch.segment.command(build_context)
+        return self._batch.segment.command(build_context)
 
     def discard_command(self) -> None:
         """Have the running command undone when its block ends. Only the worker may call this."""
-        self.batch.segment.discard_command()
+        self._batch.segment.discard_command()
 
     def saved_events(self) -> list[SavedEvent]:
         """Return the events of the current command, in the order in which they were saved."""
-        return self.batch.segment.saved_events
+        return self._batch.segment.saved_events
 
     def list_heads(
         self, keys: Iterable[UUID], ignored_row_ids: Iterable[int], now: datetime
@@ -268,7 +268,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
 
     def lost_parts(self) -> list[DroppedJsonKeys]:
         """Return the JSON keys of stored value objects that this transaction has dropped."""
-        return self.batch.lost_parts
+        return self._batch.lost_parts
 
     def set_lock_timeout(self, seconds: float) -> None:
         """Set the lock timeout for the rest of this transaction. Does nothing on SQLite.
@@ -287,7 +287,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Raises:
             PersistenceError: A write or the commit failed.
         """
-        if not self.batch.is_written:
+        if not self._batch.is_written:
             self.write()
         with translate_driver_errors():
             self._transaction.commit()
@@ -298,7 +298,12 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Raises:
             PersistenceError: A write failed.
         """
-        self.batch.write()
+        self._batch.write()
+
+
+def batch_of(unit: UnitOfWork) -> Batch:
+    """Return the batch behind a unit of work. It is no attribute, because those are public."""
+    return unit._batch
 
 
 def begin_next_segment(unit: UnitOfWork) -> UnitOfWork:
@@ -307,7 +312,7 @@ def begin_next_segment(unit: UnitOfWork) -> UnitOfWork:
     That is another object, because a project may cache what it has loaded by its unit of work. An
     earlier unit that a project has kept acts on the new segment, too.
     """
-    unit.batch.begin_next_segment()
+    unit._batch.begin_next_segment()
     successor = object.__new__(UnitOfWork)
-    successor._join(unit.batch)
+    successor._join(unit._batch)
     return successor

@@ -4,6 +4,7 @@ import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any, NoReturn
+from weakref import getweakrefcount
 
 from domain import CommandHandler, Listener
 from domain.ids import AggregateId
@@ -12,7 +13,7 @@ from domain.messages import Command, Event
 from persistence.aggregates.repository import ORMRepository
 from persistence.columns.copies import unshared
 from persistence.engine.errors import LockTimeout, SegmentRefused, translate_errors_of_our_database
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.definition.aggregate import Aggregate, AggregateKindAndId
 from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
@@ -33,7 +34,7 @@ class Dispatcher:
 
     Each segment has its own. The first creates all of them. A later one creates each at its first
     use, because a factory may be slow. But a factory that has used the session is called for every
-    segment, since it may add hooks.
+    segment, since it may add hooks. So is one that has stored something by the unit of work.
     """
 
     def __init__(
@@ -52,8 +53,8 @@ class Dispatcher:
         self._settings = settings
         self._replacements = replacements or {}
         self._has_listeners = any(aggregate.listeners for aggregate in aggregates)
-        self._handlers_with_session: list[Aggregate] = []
-        self._listeners_with_session: list[ListenerFactory] = []
+        self._eager_handlers: list[Aggregate] = []
+        self._eager_listeners: list[ListenerFactory] = []
         self._use(unit_of_work)
         with translate_errors_of_our_database():
             self._call_all_factories()
@@ -65,26 +66,25 @@ class Dispatcher:
         self._listeners = _Listeners(self._aggregates, unit_of_work)
 
     def _call_all_factories(self) -> None:
-        batch = self._unit.batch
         for aggregate in self._aggregates.values():
-            request_count = batch.session_request_count
+            mark_count = _count_marks(self._unit)
             self.handler_of(aggregate)
-            if batch.session_request_count > request_count:
-                self._handlers_with_session.append(aggregate)
+            if _count_marks(self._unit) > mark_count:
+                self._eager_handlers.append(aggregate)
         for aggregate in self._aggregates.values():
             for factory in aggregate.listeners:
-                request_count = batch.session_request_count
+                mark_count = _count_marks(self._unit)
                 self._listeners.created_by(factory)
-                if batch.session_request_count > request_count:
-                    self._listeners_with_session.append(factory)
+                if _count_marks(self._unit) > mark_count:
+                    self._eager_listeners.append(factory)
 
     def begin_segment(self, unit_of_work: UnitOfWork) -> None:
         """Go on with the unit of work of a later segment. May raise `SegmentRefused`."""
         self._use(unit_of_work)
         with _calling_factories_again():
-            for aggregate in self._handlers_with_session:
+            for aggregate in self._eager_handlers:
                 self.handler_of(aggregate)
-            for factory in self._listeners_with_session:
+            for factory in self._eager_listeners:
                 self._listeners.created_by(factory)
 
     def prepare(self, command: Command | None) -> None:
@@ -244,6 +244,11 @@ class _Listeners:
                 if listener not in listeners:
                     listeners.append(listener)
         return listeners
+
+
+def _count_marks(unit: UnitOfWork) -> int:
+    """Count the uses of a unit's session, its attributes, and its entries in weak dictionaries."""
+    return batch_of(unit).session_request_count + len(vars(unit)) + getweakrefcount(unit)
 
 
 @contextmanager

@@ -8,6 +8,7 @@ Two kinds wait for the end of their segment, and are written after the aggregate
 
 from collections.abc import Collection, Iterator
 from contextlib import ExitStack, contextmanager
+from contextvars import copy_context
 from typing import Any, NamedTuple
 from weakref import WeakSet
 
@@ -52,6 +53,7 @@ class DelayedWrites:
         self._savepoints: list[_Savepoint] = []  # of the running command, the newest last
         self._writes_rows_singly = False
         self._is_command_written = False  # in part
+        self._variables = copy_context()  # before the running command
 
     @property
     def is_undoable(self) -> bool:
@@ -89,6 +91,7 @@ class DelayedWrites:
 
     def begin_command(self, *, writes_rows_singly: bool) -> None:
         self.rows.begin_command()
+        self._variables = copy_context()
         self._writes_rows_singly = writes_rows_singly
         self._is_command_written = False
         self._savepoints.clear()
@@ -139,6 +142,8 @@ class DelayedWrites:
         """Write the rows, after all that they may refer to."""
         if self.is_writing or not (self.rows or self.failure):
             return
+        if self.rows.has_earlier_rows and not self._is_writing_aggregates:
+            self._write_earlier_commands()
         with self._writing():
             self._is_command_written |= self.rows.has_rows_of_command
             self._write_new_aggregates(of_command=self.rows.has_rows_of_command)
@@ -153,7 +158,10 @@ class DelayedWrites:
     def _write_earlier_commands(self) -> None:
         with self._writing():
             self._write_new_aggregates(of_command=False)
-            self.rows.write_earlier()
+            if self.rows.has_earlier_rows and self._has_new_or_deleted:
+                self._session.flush()
+            # A column's default must not read a variable that the running command has set.
+            self._variables.run(self.rows.write_earlier)
 
     @contextmanager
     def flushing(self) -> Iterator[None]:

@@ -1,7 +1,7 @@
 """The identity map: the aggregates of one type that a segment has loaded or changed."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from functools import cache, partial
@@ -36,7 +36,6 @@ from persistence.engine.bulk import TableRows, insert_rows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import (
     ConcurrentWrite,
-    SegmentRefused,
     translate_driver_errors,
 )
 from persistence.engine.lookups import ByKey
@@ -218,7 +217,7 @@ class IdentityMap(ABC, Generic[D]):
         # Those that `write_new` has written during this command, with their `version_at_removal`.
         self._written_early: dict[TrackedAggregate[D], int] = {}
         self._has_lost_rows = False
-        self._is_retired = False
+        self._refuse_use: Callable[[], None] | None = None
         self._locked_by_command: dict[AggregateId, int | None] = {}  # with the loaded version
         self._absent_ids: set[AggregateId] = set()  # ids that commands looked up and did not find
         self._unloadable: dict[AggregateId, AggregateLoadFailure] = {}
@@ -236,8 +235,8 @@ class IdentityMap(ABC, Generic[D]):
         ids = {aggregate_id for aggregate_id in ids if aggregate_id not in self._tracked}
         if not ids:
             return set()
-        if self._is_retired:
-            raise SegmentRefused("A repository was kept beyond its segment.")
+        if self._refuse_use:
+            self._refuse_use()
         with translate_driver_errors():
             load_all = partial(self._lock_and_load_aggregates, wait=wait)
             loader = AggregateLoader(self._transaction.connection, self.dto_class, load_all)
@@ -503,9 +502,9 @@ class IdentityMap(ABC, Generic[D]):
             if self._is_foreign and entry.dto is not None:
                 self._unchecked_versions[entry.key] = entry.dto.version
 
-    def retire(self) -> None:
-        """Refuse any further use, because another segment has begun and nobody would write it."""
-        self._is_retired = True
+    def retire(self, refuse_use: Callable[[], None]) -> None:
+        """Call a function that raises at any further use, because another segment has begun."""
+        self._refuse_use = refuse_use
 
     def clear(self) -> None:
         """Release all loaded aggregates, after the segment has ended."""

@@ -93,6 +93,7 @@ class UnitOfWorkSession(Session):
         self._has_run_write = False
         self.use = SessionUse()
         self.has_lent_connection = False
+        self._refuse_use: Callable[[], None] | None = None
 
     expire = _discarding(Session.expire)
     expire_all = _discarding(Session.expire_all)
@@ -128,6 +129,7 @@ class UnitOfWorkSession(Session):
         savepoint._restore_snapshot(dirty_only=True)  # `rollback` does this too, but warns.
 
     def get_bind(self, *_: Any, **__: Any) -> Connection:
+        self.require_current()
         if self._connection_in_use is None:
             self._connection_in_use = self.shared_transaction.connection
             self.shared_transaction.intercept_statements(self._run_statement)
@@ -195,6 +197,15 @@ class UnitOfWorkSession(Session):
         self.use = SessionUse()
         super().close()
 
+    def retire(self, refuse_use: Callable[[], None]) -> None:
+        """Call a function that raises at any further use, because another segment has begun."""
+        self._refuse_use = refuse_use
+        self.shared_transaction.stop_intercepting()
+
+    def require_current(self) -> None:
+        if self._refuse_use:
+            self._refuse_use()
+
     def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
         """Run a statement of the transaction, also one that does not pass the session."""
         if _SESSION_WIDE_SET_PATTERN.match(sql):
@@ -253,6 +264,7 @@ def _check_flushed_row_count(context: Any) -> None:
 @event.listens_for(UnitOfWorkSession, "loaded_as_persistent")
 @event.listens_for(UnitOfWorkSession, "pending_to_persistent")
 def _track_object_of_project(session: UnitOfWorkSession, instance: object) -> None:
+    session.require_current()
     if type(instance) in session.aggregate_classes:
         return
     state = instance_state(instance)

@@ -43,6 +43,7 @@ class Batch:
         self._catalogue: Catalogue | None = None
         self._earlier_lost_parts: list[DroppedJsonKeys] = []
         self._earlier_needed_savepoints = False
+        self._has_used_earlier_segment = False
         self.inbox = Inbox(self.transaction, component)
         self.outbox = Outbox(self.transaction, component)
         self.incoming = IncomingStore(self.transaction, component)
@@ -74,12 +75,18 @@ class Batch:
         self._earlier_lost_parts += self.segment.lost_parts
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
-            self.segment = self.segment.hand_over()
+            self.segment = self.segment.hand_over(self._refuse_earlier_segment)
         if self._catalogue:
             self.segment.require_proofs(self._catalogue)
 
+    def _refuse_earlier_segment(self) -> None:
+        self._has_used_earlier_segment = True
+        raise errors.SegmentRefused("A session or a repository was kept beyond its segment.")
+
     def write(self) -> None:
         """Write the last segment, and all that was recorded about the commands."""
+        if self._has_used_earlier_segment:  # The project has caught the error.
+            self._refuse_earlier_segment()
         self.is_written = True
         small_write = self.segment.take_small_write()
         self.segment.write()

@@ -1,17 +1,23 @@
 """A consumer's copy of what the database's catalogue says about the tables that it has used."""
 
 import json
+import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import NamedTuple
+
+import sqlalchemy as sa
+from sqlalchemy.types import NullType
 
 from persistence.batches import catalogue_queries
 from persistence.batches.layouts import AggregateTable, layout_of
 from persistence.engine import errors
 from persistence.engine.database import Transaction
 from persistence.engine.statements import Name, Operation, name_of
+from persistence.engine.value_checks import DIALECTS
 
+_SIZE_PATTERN = re.compile(r"\d+|smallint|integer")
 _MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
 
 
@@ -32,6 +38,7 @@ class Kind(StrEnum):
     REFERRED = "referred"  # … are the target of such a key of `other`.
     CHECKED = "checked"  # … have a CHECK or a project's type, or choose the partition.
     POSITIVE = "positive"  # … have a CHECK with only the lower bound 0.
+    LIMITED = "limited"  # … have the type `label`, which has a size.
     REQUIRED = "required"  # … are NOT NULL.
     FILLED = "filled"  # … may have a default.
     GENERATED = "generated"
@@ -176,7 +183,7 @@ class Catalogue:
         full_name = self._full_name(name)
         table = TableFacts(full_name, name[1], self._aggregate_tables.get(full_name, []))
         for fact in self._facts[name]:
-            if not self._stays_inside_aggregate(table, fact):
+            if not (table.aggregates and self._is_known_from_mapping(table, fact)):
                 self._add(table, fact)
         for part in table.aggregates if table.generated else ():
             # A generated column may be computed from any other.
@@ -190,10 +197,8 @@ class Catalogue:
         table.keys.update(*(part.owner for part in table.aggregates if not part.version))
         return table
 
-    def _stays_inside_aggregate(self, table: TableFacts, fact: Fact) -> bool:
-        """Tell whether a constraint only describes an aggregate's own structure."""
-        if not table.aggregates:
-            return False
+    def _is_known_from_mapping(self, table: TableFacts, fact: Fact) -> bool:
+        """Tell whether a constraint says no more than an aggregate's mapping."""
         own = table.aggregates[0]
         others = self._aggregate_tables.get(fact.other, [])
         match fact.kind:
@@ -201,6 +206,8 @@ class Catalogue:
                 return own.owner.issubset(fact.columns)
             case Kind.POSITIVE:
                 return own.version == set(fact.columns)
+            case Kind.LIMITED:
+                return own.version == set(fact.columns) or _has_declared_size(own.table, fact)
             case Kind.REFERS:
                 return any(_is_key_to_parent(own, fact.columns, other) for other in others)
             case Kind.REFERRED:
@@ -225,7 +232,7 @@ class Catalogue:
                 table.referrers.append(fact)
             case Kind.UNIQUE | Kind.EXCLUDED:
                 table.unique.update(fact.columns)
-            case Kind.CHECKED | Kind.POSITIVE:
+            case Kind.CHECKED | Kind.POSITIVE | Kind.LIMITED:
                 table.checked.update(fact.columns)
             case Kind.REQUIRED:
                 table.required.update(fact.columns)
@@ -237,6 +244,14 @@ class Catalogue:
 
 def _is_key_to_parent(child: AggregateTable, key: Iterable[str], parent: AggregateTable) -> bool:
     return child.dto_class is parent.dto_class and not child.version and child.owner == set(key)
+
+
+def _has_declared_size(table: sa.Table, fact: Fact) -> bool:
+    for column in table.columns:
+        if column.name.lower() in fact.columns and not isinstance(column.type, NullType):
+            declared = column.type.compile(DIALECTS["postgresql"])
+            return _SIZE_PATTERN.findall(declared.lower()) == _SIZE_PATTERN.findall(fact.label)
+    return True
 
 
 def _parse(answer: str, names: list[Name]) -> dict[Name, set[Fact]]:

@@ -96,6 +96,11 @@ WITH RECURSIVE names AS (
         UNION ALL SELECT 'checked', '', 0, partattrs::int2[], NULL, NULL
         FROM pg_partitioned_table WHERE relkind = 'p' AND partrelid = t.oid
 
+        UNION ALL SELECT 'limited', format_type(atttypid, atttypmod), 0, ARRAY[attnum], NULL, NULL
+        FROM pg_attribute
+        WHERE attrelid = t.oid AND NOT attisdropped
+            AND (atttypmod >= 0 OR atttypid IN ('int2'::regtype, 'int4'::regtype))
+
         UNION ALL SELECT kind, '', 0, array_agg(attnum ORDER BY attnum), NULL, NULL
         FROM pg_attribute, LATERAL (VALUES
             ('required', attnotnull),

@@ -62,7 +62,7 @@ SHARED_TABLE = Doubt("several mappings use the table {}", "give each a table of 
 
 CHANGED_KEY = Doubt(
     "it changes or frees a value in {} that is unique or referred to",
-    "keep such values in an index aggregate",
+    "keep such values in an index aggregate, or add the parent's id to the key of a child row",
 )
 REFERRED_REMOVAL = Doubt(
     "it removes a row of {}, to which {} refers", "mark the row as removed, and keep it"
@@ -77,11 +77,13 @@ REFERRED_TABLE = Doubt("it writes {}, to which {} refers", "make its rows aggreg
 
 CONTEXT_VARIABLE = Doubt(
     "it leaves the context variable {} changed",
-    "reset the variable before the command ends, unless a column's default reads it",
+    "reset it before the command ends, as structlog's bound_contextvars does, unless a column's"
+    " default reads it",
 )
 OBJECTS = Doubt(
     "it uses ORM objects of its own, or causes a flush",
-    "select columns, and write by statements or by unit_of_work.insert",
+    "select columns, and write by statements or by unit_of_work.insert, which stores None as NULL"
+    " and calls no default_factory",
 )
 KEPT_AGGREGATE = Doubt(
     "it saves an aggregate of the kind {} that it has not loaded", "get it from the repository"

@@ -24,8 +24,6 @@ from persistence.engine.statements import (
     name_of,
 )
 
-READ, INSERT, DELETE, UPDATE = Operation
-
 _NO_USE = SessionUse()
 
 
@@ -54,7 +52,7 @@ class Footprint:
     stale: list[tuple[str, AggregateId]]
 
 
-class Tracer:
+class Footprints:
     """Builds the footprints of the commands of one segment."""
 
     def __init__(self, catalogue: Catalogue, transaction: Transaction) -> None:
@@ -64,7 +62,7 @@ class Tracer:
         self._facts_by_table: dict[sa.Table, TableFacts] = {}
         self._accesses_by_statement: dict[Statement, list[tuple[TableFacts, int]]] = {}
 
-    def trace(
+    def collect(
         self,
         identity_maps: Collection[IdentityMap[Any]],
         session: UnitOfWorkSession | None,
@@ -74,12 +72,12 @@ class Tracer:
         command = Footprint(session, use, variables, [], [], [], [], [])
         for identity_map in identity_maps:
             for entry in identity_map.touched:
-                self._trace_aggregate(command, identity_map, entry)
+                self._collect_aggregate(command, identity_map, entry)
         if session:
-            self._trace_session(command)
+            self._collect_session(command)
         return command
 
-    def _trace_aggregate(
+    def _collect_aggregate(
         self, command: Footprint, identity_map: IdentityMap[Any], entry: TrackedAggregate[Any]
     ) -> None:
         command.aggregates.append((identity_map, entry))
@@ -91,16 +89,16 @@ class Tracer:
         if is_stale:
             command.stale.append((identity_map.aggregate_type, entry.key))
 
-    def _trace_session(self, command: Footprint) -> None:
+    def _collect_session(self, command: Footprint) -> None:
         for statement in command.use.statements:
             command.accesses += self.accesses_of(statement)
         rows = list(map(change_of_row, command.use.rows))
         for state in command.use.added:
-            rows += changes_of_object(state, INSERT)
+            rows += changes_of_object(state, Operation.INSERT)
         for row in rows:
             table = self.facts_of(row.table)
             command.new_rows.append((table, row))
-            command.accesses.append((table, INSERT))
+            command.accesses.append((table, Operation.INSERT))
 
     def facts_of(self, table: sa.Table) -> TableFacts:
         if table not in self._facts_by_table:
@@ -114,16 +112,16 @@ class Tracer:
 
     def _find_accesses(self, statement: Statement) -> Iterator[tuple[TableFacts, int]]:
         for table in self._look_up(statement.names):
-            yield table, READ
+            yield table, Operation.READ
         if statement.target is None:
             return
         (target,) = self._look_up([statement.target])
         yield target, statement.operations
         # An update or a deletion may cascade. The list grows meanwhile.
-        changed = [] if statement.operations == INSERT else [target]
+        changed = [] if statement.operations == Operation.INSERT else [target]
         for table in changed:
             for referrer in self.referrers(table):
-                yield referrer, UPDATE | DELETE
+                yield referrer, Operation.UPDATE | Operation.DELETE
                 if all(referrer.name != each.name for each in changed):
                     changed.append(referrer)
 
@@ -138,6 +136,6 @@ def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
     """Tell whether the database may refuse or fill a row, so that it must see this state of it."""
     if table.checked and change.concerns(table.checked):
         return True
-    if change.operation is INSERT and table.harmless_operations & INSERT:
+    if change.operation is Operation.INSERT and table.harmless_operations & Operation.INSERT:
         return True
     return change.leaves_empty(table.required)

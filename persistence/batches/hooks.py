@@ -1,14 +1,20 @@
-"""Finds a project's hooks: the functions that it has registered for events of the ORM."""
+"""Finds a project's hooks: the functions that it has registered for events of SQLAlchemy."""
 
 from collections.abc import Iterable
-from functools import lru_cache
-from inspect import getclosurevars
 from operator import attrgetter
 from typing import Any
 
+from sqlalchemy import Connection
+from sqlalchemy.engine.events import ConnectionEvents
 from sqlalchemy.orm import Mapper, Session, SessionEvents
 
-_SESSION_EVENTS = [name for name in vars(SessionEvents) if name[0] != "_" and name != "dispatch"]
+
+def _names_of(events: type) -> list[str]:
+    return [name for name in vars(events) if not name.startswith(("_", "dispatch"))]
+
+
+_CONNECTION_EVENTS = _names_of(ConnectionEvents)
+_SESSION_EVENTS = _names_of(SessionEvents)
 _get_registrations = attrgetter(*_SESSION_EVENTS)
 _MAPPER_EVENTS = [
     f"{moment}_{operation}"
@@ -40,6 +46,14 @@ def find_mapper_hook(mapper: Mapper[Any]) -> str | None:
     return at_write or _find_hook(mapper.class_manager.dispatch, _INSTANCE_EVENTS)
 
 
+def has_own_hook(connection: Connection) -> bool:
+    """Tell whether a connection has more hooks than its engine."""
+    return any(
+        len(getattr(connection.dispatch, event)) > len(getattr(connection.engine.dispatch, event))
+        for event in _CONNECTION_EVENTS
+    )
+
+
 def _find_hook(dispatch: Any, events: Iterable[str]) -> str | None:
     for event in events:
         for hook in getattr(dispatch, event):
@@ -49,11 +63,7 @@ def _find_hook(dispatch: Any, events: Iterable[str]) -> str | None:
 
 
 def _module_of(hook: Any) -> str:
-    module = getattr(hook, "__module__", "")
-    return _module_of_wrapped(hook) if module == "sqlalchemy.orm.events" else module
-
-
-@lru_cache
-def _module_of_wrapped(wrapper: Any) -> str:
-    hook = getclosurevars(wrapper).nonlocals.get("fn")
+    if getattr(hook, "__module__", "") == "sqlalchemy.orm.events":  # a wrapper
+        cells = dict(zip(hook.__code__.co_freevars, hook.__closure__, strict=True))
+        hook = cells["fn"].cell_contents
     return getattr(hook, "__module__", "")

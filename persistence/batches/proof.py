@@ -3,6 +3,9 @@
 In a segment, the aggregates and rows of earlier commands are still in memory, and are written
 together later. A command is harmless if neither the database nor the project's code can notice
 that. Begin with `Proof._find_doubt`, which has the four conditions.
+
+A harmless command can still leave an aggregate *stale*: only a write and a load can tell its state,
+as with a filled column. The segment then goes on until a command needs that aggregate.
 """
 
 from collections.abc import Collection, Iterator
@@ -21,7 +24,7 @@ from persistence.aggregates.row_changes import (
 from persistence.batches import context_variables, doubts, hooks
 from persistence.batches.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
 from persistence.batches.doubts import Doubt
-from persistence.batches.footprints import Footprint, Tracer
+from persistence.batches.footprints import Footprint, Footprints
 from persistence.batches.layouts import layout_of
 from persistence.batches.precedents import Precedents
 from persistence.batches.references import References
@@ -35,8 +38,6 @@ from persistence.engine.statements import (
     is_expression,
 )
 
-READ, INSERT, DELETE, UPDATE = Operation
-
 
 class Proof:
     """Examines the commands of one segment, each at its end.
@@ -47,7 +48,7 @@ class Proof:
     """
 
     def __init__(self, catalogue: Catalogue, transaction: Transaction) -> None:
-        self._tracer = Tracer(catalogue, transaction)
+        self._footprints = Footprints(catalogue, transaction)
         self._precedents = Precedents()
         self.stale: set[tuple[str, AggregateId]] = set()
         self._references = References()
@@ -69,7 +70,7 @@ class Proof:
             if self._has_precedent(identity_maps, session, variables):
                 self._rows_of_precedents += session.use.rows if session else ()
                 return None
-            return self._prove(self._tracer.trace(identity_maps, session, variables))
+            return self._prove(self._footprints.collect(identity_maps, session, variables))
         except PersistenceError:
             raise
         except CatalogueUnreadable:
@@ -91,7 +92,7 @@ class Proof:
 
     def _prove(self, command: Footprint) -> Doubt | None:
         for row in self._rows_of_precedents:
-            self._references.add(self._tracer.facts_of(row.table), change_of_row(row))
+            self._references.add(self._footprints.facts_of(row.table), change_of_row(row))
         self._rows_of_precedents.clear()
         doubt = self._find_doubt(command)
         if doubt is None:
@@ -102,6 +103,7 @@ class Proof:
     # The conditions
 
     def _find_doubt(self, command: Footprint) -> Doubt | None:
+        """Check the conditions. `Precedents` must cover nothing that could fail one of them."""
         found = chain(
             self._check_sql(command),
             self._check_hidden_code(command),
@@ -128,8 +130,8 @@ class Proof:
                 yield doubts.PARTITION.about(table.name[1])
         # No statement misses an object that an earlier command has added.
         for statement in command.use.statements if self._tables_of_objects else ():
-            for table, operations in self._tracer.accesses_of(statement):
-                referrers = [key.other for key in table.referrers if operations != READ]
+            for table, operations in self._footprints.accesses_of(statement):
+                referrers = [key.other for key in table.referrers if operations != Operation.READ]
                 for _, name in self._tables_of_objects.intersection([table.name, *referrers]):
                     yield doubts.TABLE_OF_OBJECTS.about(name)
 
@@ -159,33 +161,34 @@ class Proof:
         for mapper in layout.orm_mappers:
             yield from _check_mapper(mapper)
         for part in layout.tables:
-            table = self._tracer.facts_of(part.table)
+            table = self._footprints.facts_of(part.table)
             if not table.is_ordinary:
                 yield doubts.NOT_ORDINARY.about(table.label)
             if len(table.aggregates) > 1:
                 yield doubts.SHARED_TABLE.about(table.label)
-            yield from _check_database_code(table, READ)
-        self._proven_classes.add(dto_class)  # A doubt would have ended the search.
+            yield from _check_database_code(table, Operation.READ)
 
     def _check_keys(self, command: Footprint) -> Iterator[Doubt]:
         """No key depends on the order in which the segment's rows are written."""
         for table, change in command.changes:
             # It changes no column of an existing aggregate that is unique, excluded or referred to.
-            if change.operation is UPDATE and change.concerns(table.keys):
+            if change.operation is Operation.UPDATE and change.concerns(table.keys):
                 yield doubts.CHANGED_KEY.about(table.label)
             # It removes no row that a key can refer to, or whose unique value another can take.
-            if change.operation is DELETE:
+            if change.operation is Operation.DELETE:
                 for key in table.referrers:
                     yield doubts.REFERRED_REMOVAL.about(table.label, key.other[1])
-                if table.unique - table.filled:
+                if table.unique - table.filled:  # A serial key is not taken again.
                     yield doubts.CHANGED_KEY.about(table.label)
         # It creates no row that an earlier row of the segment refers to.
         for table, change in command.changes + command.new_rows:
-            if change.operation is INSERT and self._references.may_lead_to(table, change):
+            if change.operation is Operation.INSERT and self._references.may_lead_to(table, change):
                 yield doubts.REFERRED_CREATION.about(table.label)
         # It writes no table that an aggregate refers to.
         for table, operations in command.accesses:
-            for referrer in self._tracer.referrers(table) if operations != READ else ():
+            for referrer in (
+                self._footprints.referrers(table) if operations != Operation.READ else ()
+            ):
                 if referrer.aggregates:
                     yield doubts.REFERRED_TABLE.about(table.label, referrer.label)
 
@@ -210,14 +213,17 @@ class Proof:
     # What later commands must know
 
     def _remember(self, command: Footprint) -> None:
-        """Note what a command leaves in memory that later ones must not meet."""
+        """Note what a harmless command has proven, and what it leaves in memory."""
         self.stale.update(command.stale)
+        self._proven_classes.update(each.dto_class for each, _ in command.aggregates)
         for table, change in command.changes + command.new_rows:
             if table.references:
                 self._references.add(table, change)
         for state in command.use.added:
             tables: Any = state.mapper.tables
-            self._tables_of_objects.update(self._tracer.facts_of(table).name for table in tables)
+            self._tables_of_objects.update(
+                self._footprints.facts_of(table).name for table in tables
+            )
 
 
 def _check_database_code(table: TableFacts, operations: int) -> Iterator[Doubt]:

@@ -24,6 +24,7 @@ from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_c
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
+from persistence.batches import hooks
 from persistence.batches.catalogue import Catalogue
 from persistence.batches.doubts import Doubt
 from persistence.batches.proof import Proof
@@ -77,7 +78,7 @@ class Segment:
         self._identity_maps: list[IdentityMap[Any]] = []
         self._session: UnitOfWorkSession | None = None
         self._proof: Proof | None = None
-        self._has_expired_objects = False
+        self._has_expired_objects = False  # by a rollback. The ORM would load each by itself.
         self.command_count = 0
         self.needed_savepoints = False
         # The rest is about the current command.
@@ -140,7 +141,10 @@ class Segment:
         return self._proof is not None and not self._proof.stale.isdisjoint(aggregates)
 
     def was_alone(self, aggregates: Iterable[tuple[str, AggregateId]]) -> bool:
-        """Tell whether the command with the `doubt` has found only its own aggregates in memory."""
+        """Tell whether the command with the `doubt` has found only its own aggregates in memory.
+
+        Alone, it would have loaded any other at its first use, and so after its SQL.
+        """
         return self.command_count == 1 and self._preloaded.issubset(aggregates)
 
     # One command
@@ -322,13 +326,15 @@ class Segment:
                 if problem:
                     raise error_class(problem)
 
-    def hand_over(self) -> "Segment":
+    def hand_over(self, refuse_use: Callable[[], None]) -> "Segment":
         """Close this written segment, and return the next one of its transaction."""
         self.close()
         if self._session:
-            self._transaction.stop_intercepting()
+            self._session.retire(refuse_use)
+            if hooks.has_own_hook(self._transaction.connection):
+                raise errors.SegmentRefused("A factory would add its hook to the connection again.")
         for identity_map in self._identity_maps:
-            identity_map.retire()
+            identity_map.retire(refuse_use)
         return Segment(self._transaction, self._component_name, self._alive, previous=self)
 
     def close(self) -> None:

@@ -52,6 +52,11 @@ class RowBuffer:
         """Whether it holds rows of the running command."""
         return len(self._rows) > self._earlier_count
 
+    @property
+    def has_earlier_rows(self) -> bool:
+        """Whether it holds rows of earlier commands."""
+        return self._earlier_count > 0
+
     def has_table_of(self, sql: str) -> bool:
         """Tell whether a statement names the table of one of the rows."""
         return any(names_table(sql, table) for table in self._tables)

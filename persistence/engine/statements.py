@@ -27,8 +27,10 @@ _KEYWORDS = """
     ALL AND ANY AS BETWEEN BY CASE CHAR DISTINCT ELSE EXCEPT EXISTS FILTER FROM HAVING IN INTERSECT
     JOIN LATERAL LIKE ILIKE NOT NUMERIC ON OR OVER SELECT THEN UNION VARCHAR WHEN WHERE
 """
+# Writes and defaults may have these, too.
+_FURTHER_WORDS = "CONFLICT VALUES current_date current_timestamp gen_random_uuid nextval"
 _WORDS_OF_READS = frozenset(_FUNCTIONS.upper().split() + _KEYWORDS.split())
-_WORDS_OF_WRITES = _WORDS_OF_READS | {"CONFLICT", "GEN_RANDOM_UUID", "NEXTVAL", "VALUES"}
+_WORDS_OF_WRITES = _WORDS_OF_READS.union(_FURTHER_WORDS.upper().split())
 # SQLAlchemy itself writes these as text, in `count(*)` and in `EXISTS (SELECT 1 …)`.
 _HARMLESS_TEXTS = ("*", "1")
 
@@ -115,8 +117,7 @@ def has_column_that_may_query(table: sa.Table) -> bool:
     """Tell whether SQLAlchemy may read other rows for a default or a type of a table's columns."""
     for column in table.columns:
         defaults = [getattr(each, "arg", None) for each in (column.default, column.onupdate)]
-        # SQLAlchemy wraps a function, unless that takes the context with the connection.
-        if any(callable(each) and not hasattr(each, "__wrapped__") for each in defaults):
+        if any(map(_gets_connection, filter(callable, defaults))):
             return True
         written = column.type.bind_expression(sa.bindparam("value"))
         read = column.type.column_expression(column)
@@ -124,6 +125,12 @@ def has_column_that_may_query(table: sa.Table) -> bool:
         if any(may_query(each) for each in parts if isinstance(each, sa.ClauseElement)):
             return True
     return False
+
+
+def _gets_connection(default: object) -> bool:
+    """Tell whether a function takes the context of its statement. SQLAlchemy wraps any other."""
+    module = getattr(default, "__globals__", {}).get("__name__", "")
+    return not module.startswith("sqlalchemy.")
 
 
 def _describe(compiled: Compiled) -> Statement | None:

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import sqlalchemy as sa
 from sqlalchemy import JSON, Column, ForeignKey, Integer, MetaData, Table, Text, func, select
-from sqlalchemy.orm import column_property, registry, relationship
+from sqlalchemy.orm import column_property, composite, registry, relationship
 
 import persistence
 from persistence import ExactDecimal, Mapping, Timestamp, ValueObject
@@ -127,6 +127,13 @@ def _with_filled_column(*arguments, **options):
     return Mapping(_dto_with_filled(), _own_table("carts", column))
 
 
+def _with_composite():
+    table = _own_table("carts", Column("x", Integer), Column("y", Integer))
+    point = make_dataclass("Point", ["x", "y"], frozen=True)
+    dto = _dto(("point", point, point(0, 0)))
+    return Mapping(dto, table, {"point": composite(point, table.c.x, table.c.y)})
+
+
 def _with_expression(build):
     table = _own_table("carts")
     return Mapping(_dto_with_filled(), table, {"filled": column_property(build(table))})
@@ -144,6 +151,7 @@ CARTS = {
     "foreign lines": _with_lines(_table("carts", MetaData()), is_ordered=False),
     "ordered lines": _with_lines(_own_table("carts"), is_ordered=True),
     "hook": _with_lines(_own_table("carts"), is_ordered=False),
+    "composite": _with_composite(),
     "default": _with_filled_column(default=7),
     "server default": _with_filled_column(server_default="7"),
     "onupdate": _with_filled_column(onupdate=7),

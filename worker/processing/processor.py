@@ -20,7 +20,7 @@ from persistence.batches.segment import Savepoints
 from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import RETRYING, CommandResult
 from persistence.inbox.store import InboxEntry
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
@@ -347,7 +347,7 @@ class Processor:
     ) -> Segmenter:
         """Prepare a batch of several commands to run in segments."""
         if plan.savepoints is not Savepoints.FULL:
-            unit.batch.require_proofs(self._catalogue)
+            batch_of(unit).require_proofs(self._catalogue)
         load = partial(self._lock_aggregates, dispatcher, policy=lock_policy)
         return Segmenter(unit, dispatcher, batch, plan, self._planner, load)
 

@@ -11,11 +11,13 @@ fails no command and counts no attempt. `Planner.run` then repeats it:
 | memory cannot undo a failed command           | LightSavepointsRequired | light savepoints     |
 | a write of some command is or may be refused  | SavepointsRequired      | full ones, all alone |
 
-An error of the database is another matter: it ends the batch, and `recovery.py` takes over.
+Any other error, also `SegmentRefused`, ends the batch. `recovery.py` then decides about its
+commands, which may come back in other batches.
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeVar
 
 from persistence.batches import context_variables
@@ -54,7 +56,7 @@ def next_plan(plan: Plan, finding: errors.PersistenceError) -> Plan | None:
         savepoints = Savepoints.LIGHT
     elif isinstance(finding, errors.SavepointsRequired) or plan.runs_all_alone:
         savepoints = Savepoints.FULL
-    else:
+    else:  # `note_doubt` has noted the type, or the catalogue has the new facts.
         savepoints = plan.savepoints
     return Plan(savepoints, plan.repetition_count + 1)
 
@@ -71,13 +73,13 @@ class Planner:
         """Run the transaction of a batch until none of its shortcuts fails."""
         keeps_savepoints = self._commands_left_with_savepoints > 0
         plan = Plan(Savepoints.LIGHT if keeps_savepoints else Savepoints.NONE)
-        variables = context_variables.snapshot()
+        variables = context_variables.Snapshot()
         while True:
             try:
-                return run_transaction(plan)
+                return variables.run(partial(run_transaction, plan))
             except errors.PersistenceError as error:
                 # The first commands run again, and must not see what later ones have set.
-                context_variables.restore(variables)
+                variables.restore()
                 slower = next_plan(plan, error)
                 if slower is None:
                     raise

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from itertools import takewhile
 
 from persistence.engine.errors import UnprovenCommand
-from persistence.unit_of_work import UnitOfWork, begin_next_segment
+from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing.decoding import DecodedMessage, MessageBatch
@@ -38,7 +38,7 @@ class Segmenter:
     ) -> None:
         self._first_unit = unit
         self._unit = unit
-        self._segment = unit.batch.segment
+        self._segment = batch_of(unit).segment
         self._dispatcher = dispatcher
         self._batch = batch
         self._runs_all_alone = plan.runs_all_alone
@@ -90,7 +90,7 @@ class Segmenter:
 
     def _begin_segment(self, position: int) -> None:
         self._unit = begin_next_segment(self._unit)
-        self._segment = self._unit.batch.segment
+        self._segment = batch_of(self._unit).segment
         self._dispatcher.begin_segment(self._unit)
         self._start = position
         self._loaded_until = position

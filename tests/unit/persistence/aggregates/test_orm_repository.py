@@ -165,7 +165,7 @@ def test_a_command_that_fails_without_saving_leaves_nothing(batch, database, thi
         batch.repository.find(thing_id).update(update(thing_id, "new"))
         raise Bug
     batch.unit.commit()
-    assert batch.unit.batch.segment.command_count  # the unit has worked
+    assert batch.unit._batch.segment.command_count  # the unit has worked
     assert rows(database, things) == [{"id": thing_id, "value": "old", "version": 2}]
 
 

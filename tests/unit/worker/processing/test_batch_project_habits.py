@@ -1,13 +1,15 @@
 """What projects do with a unit of work also works beside a command that runs alone."""
 
+from contextlib import suppress
 from weakref import WeakKeyDictionary
 
 import pytest
-from sqlalchemy import text
+from sqlalchemy import event, text
 
 from tests.support.program_model import (
     Receipt,
     ledger,
+    trail,
     visits,
 )
 from tests.support.program_steps import (
@@ -15,6 +17,7 @@ from tests.support.program_steps import (
     assign,
     execute,
     insert,
+    insert_by_statement,
     redefine,
     reject,
     set_clerk,
@@ -119,3 +122,39 @@ def test_a_factory_can_keep_its_unit_of_work_and_a_repository_for_others(databas
 
     program = Program([RUNS_ALONE, cart(use)], factory=[keep])
     check(database, program, stored={"ledger.id": [1], "carts.total": [1, 1]})
+
+
+@pytest.mark.parametrize("caught", [(), (Exception,)], ids=["raised", "caught"])
+def test_a_handler_can_keep_the_session_until_a_factory_drops_it(database, caught):
+    def add_receipt(scope):
+        session = scope.runner.kept.setdefault("session", scope.unit.session)
+        with suppress(*caught):
+            session.add(Receipt(id=scope.command.number + 3))
+
+    factory = [lambda scope: scope.runner.kept.clear()]
+    program = Program([cart(add_receipt)] * 3, mapping="lines", factory=factory)
+    check(database, program, stored={"receipts.id": [1, 2, 3, 4, 5]})
+
+
+@pytest.mark.parametrize("place", ["an attribute", "a weak dictionary"])
+def test_a_factory_can_leave_a_value_for_other_aggregates_in(database, place):
+    by_unit = WeakKeyDictionary()
+
+    def values(scope):
+        return vars(scope.unit) if place == "an attribute" else by_unit.setdefault(scope.unit, {})
+
+    batch = [RUNS_ALONE, cart(lambda scope: values(scope)["batch"])]
+    check(
+        database, Program(batch, factory=[lambda scope: values(scope).update(batch=7)]), [OK, [7]]
+    )
+
+
+def test_a_factory_can_add_a_hook_to_the_connection(database):
+    def add_hook(scope):
+        @event.listens_for(scope.unit.session.connection(), "after_execute")
+        def audit(connection, statement, *_):
+            if getattr(statement, "table", None) is ledger:
+                connection.execute(trail.insert().values(amount=1))
+
+    program = Program([cart(insert_by_statement(ledger, id=1))] * 3, factory=[add_hook])
+    check(database, program, stored={"trail.amount": [1, 1, 1]})

@@ -1,12 +1,14 @@
 """A command gets what a load would give, whatever earlier ones of its batch have left in memory."""
 
-from decimal import Decimal
+from contextvars import ContextVar
+from decimal import Decimal, getcontext, localcontext
 
 import pytest
 
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
+    CLERK,
     Invoice,
     Item,
     Receipt,
@@ -206,7 +208,14 @@ def test_a_default_does_not_read_the_context_variable_of_a_later_command(databas
         "a text for a number": ({"seat": "7"}, {"seat": 7}, []),
         "no value": ({"seat": None}, {"seat": 7}, [redefine("carts.seat", "NOT NULL DEFAULT 1")]),
     },
-    postgresql={"a large number": ({"seat": 2**31}, {"seat": 7}, [])},
+    postgresql={
+        "a large number": ({"seat": 2**31}, {"seat": 7}, []),
+        "a number that only the real column refuses": (
+            {"seat": 2**15},
+            {"seat": 7},
+            [redefine("carts.seat", "", "smallint")],
+        ),
+    },
 )
 def test_the_next_command_cannot_hide(database, wrong, right, schema):
     check(database, Program([cart(assign(**wrong)), cart(assign(**right))], schema), [FAILED, OK])
@@ -293,3 +302,28 @@ def test_a_new_object_gets_its_related_objects_before_the_next_command(database)
 
     read = cart(lambda scope: scope.runner.kept["invoice"].items[0].receipt_id)
     check(database, Program([kiosk(add_invoice), read]), [OK, [3]])
+
+
+def test_a_repeated_command_does_not_see_a_variable_that_a_later_one_has_set_first(database):
+    user = ContextVar("user")
+    read = cart(lambda scope: user.get("nobody"))
+    batch = [read, kiosk(lambda scope: user.set("bob") and None)]
+    check(database, Program([read], earlier=batch), [["nobody"], OK, ["bob"]])
+
+
+def test_a_repeated_command_does_not_get_the_precision_of_a_later_one(database):
+    def precision(digits):
+        return lambda scope: setattr(getcontext(), "prec", digits)
+
+    batch = [cart(lambda scope: str(+Decimal("1234.56"))), kiosk(precision(3), execute(DOUBLE))]
+    with localcontext():
+        check(database, Program(batch, earlier=[cart(precision(28))]), [OK, ["1234.56"], OK])
+
+
+def test_a_default_does_not_read_a_variable_that_a_later_command_sets_for_its_sql(database):
+    def visit(scope):
+        token = CLERK.set(5)
+        insert_by_statement(visits)(scope)
+        CLERK.reset(token)
+
+    check(database, Program([cart(insert(visits)), kiosk(visit)]), stored={"visits.clerk": [0, 5]})

@@ -2,6 +2,7 @@
 
 from contextlib import closing
 from decimal import Decimal
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -45,6 +46,7 @@ VERSION_TRIGGER = """
     CREATE TRIGGER raises BEFORE UPDATE ON carts FOR EACH ROW WHEN ({}) EXECUTE FUNCTION raises()
 """
 KEY_TO_CARTS = redefine("ledger.id", "REFERENCES carts")
+stamped = sa.Table("trail", sa.MetaData(), sa.Column("amount", sa.Integer, default=partial(int, 1)))
 statistics = sa.Table("statistics", sa.MetaData(), sa.Column("carts", sa.Integer))
 
 
@@ -97,6 +99,8 @@ def set_and_reset(scope):
                 earlier=[cart(add_line("tea"))],
             ),
         ),
+        "a composite": (Program([cart(id=id) for id in (1, 2, 3)], mapping="composite"),),
+        "a default without arguments": (thrice(insert(stamped)),),
         "a removal": (Program([cart(), cart(remove()), cart(id=2)]),),
         "a rejection": (Program([cart(), cart(insert(ledger, id=1), reject()), cart()]),),
         "an unsaved change": (Program([cart(), kiosk(change_unsaved_cart(1)), cart()]),),
