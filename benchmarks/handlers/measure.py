@@ -53,9 +53,16 @@ def measure_peer_rate(case: HandlerCase, servers: Servers, progress: Progress) -
         return run_to_last_event(here, progress).rate
 
 
-def measure_cpu(case: HandlerCase, servers: Servers, progress: Progress) -> float:
+def measure_cpu(
+    case: HandlerCase,
+    servers: Servers,
+    progress: Progress,
+    entity_count: int = ENTITY_COUNT,
+    setup_sql: str = "",
+) -> float:
     """Return the CPU seconds of the consumer and PostgreSQL for a command; the relay runs later."""
-    with _verified_stage(OURS, case, servers) as here, _connect(here) as session:
+    with _verified_stage(OURS, case, servers, entity_count) as here, _connect(here) as session:
+        session.execute(setup_sql)
 
         def count(table: str) -> int:
             return int(session.execute(f"SELECT count(*) FROM {table}").fetchall()[0][0])
@@ -74,10 +81,12 @@ def measure_cpu(case: HandlerCase, servers: Servers, progress: Progress) -> floa
 
 
 @contextmanager
-def _verified_stage(system: System, case: HandlerCase, servers: Servers) -> Iterator[Stage]:
+def _verified_stage(
+    system: System, case: HandlerCase, servers: Servers, entity_count: int = ENTITY_COUNT
+) -> Iterator[Stage]:
     variables = {"BENCH_HANDLER": case.handler.value, "BENCH_REJECTIONS": case.rejections.value}
     system = replace(system, environment=system.environment | variables)
-    with stage(system, Workload(COMMAND_COUNT, ENTITY_COUNT), servers) as here:
+    with stage(system, Workload(COMMAND_COUNT, entity_count), servers) as here:
         with _connect(here) as session:
             session.execute(create_tables_sql(case.handler))
         yield here
