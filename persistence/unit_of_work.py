@@ -89,6 +89,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         self.tasks = batch.tasks
         self.dead_letters = batch.dead_letters
 
+    def __hash__(self) -> int:
+        # Factories that share a cache depend on each other, which later segments must know.
+        self._batch.is_unit_a_key = True
+        return object.__hash__(self)
+
     def __exit__(self, error_class: object, error: object, traceback: object) -> None:
         try:
             self._batch.close()

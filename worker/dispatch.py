@@ -4,7 +4,6 @@ import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any, NoReturn
-from weakref import getweakrefcount
 
 from domain import CommandHandler, Listener
 from domain.ids import AggregateId
@@ -34,7 +33,8 @@ class Dispatcher:
 
     Each segment has its own. The first creates all of them. A later one creates each at its first
     use, because a factory may be slow. But a factory that has used the session is called for every
-    segment, since it may add hooks. So is one that has stored something by the unit of work.
+    segment, since it may add hooks. So are all from the first that has cached something by the
+    unit of work, since they may work together through that.
     """
 
     def __init__(
@@ -66,16 +66,23 @@ class Dispatcher:
         self._listeners = _Listeners(self._aggregates, unit_of_work)
 
     def _call_all_factories(self) -> None:
+        batch = batch_of(self._unit)
+        attribute_count = len(vars(self._unit))
+
+        def may_affect_others(earlier_request_count: int) -> bool:
+            has_cache = batch.is_unit_a_key or len(vars(self._unit)) > attribute_count
+            return has_cache or batch.session_request_count > earlier_request_count
+
         for aggregate in self._aggregates.values():
-            mark_count = _count_marks(self._unit)
+            request_count = batch.session_request_count
             self.handler_of(aggregate)
-            if _count_marks(self._unit) > mark_count:
+            if may_affect_others(request_count):
                 self._eager_handlers.append(aggregate)
         for aggregate in self._aggregates.values():
             for factory in aggregate.listeners:
-                mark_count = _count_marks(self._unit)
+                request_count = batch.session_request_count
                 self._listeners.created_by(factory)
-                if _count_marks(self._unit) > mark_count:
+                if may_affect_others(request_count):
                     self._eager_listeners.append(factory)
 
     def begin_segment(self, unit_of_work: UnitOfWork) -> None:
@@ -246,18 +253,16 @@ class _Listeners:
         return listeners
 
 
-def _count_marks(unit: UnitOfWork) -> int:
-    """Count the uses of a unit's session, its attributes, and its entries in weak dictionaries."""
-    return batch_of(unit).session_request_count + len(vars(unit)) + getweakrefcount(unit)
-
-
 @contextmanager
 def _calling_factories_again() -> Iterator[None]:
     """Blame an error on the second call in one transaction, since the first one has worked."""
     try:
         yield
     except Exception as error:
-        raise SegmentRefused(f"A factory has raised {type(error).__name__}.") from None
+        raise SegmentRefused(
+            f"A factory has raised {type(error).__name__} at its second call in a transaction. Make"
+            " it repeatable, as by IF NOT EXISTS."
+        ) from None
 
 
 def _create_listener(factory: ListenerFactory, unit_of_work: UnitOfWork) -> Listener:

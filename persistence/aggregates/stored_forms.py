@@ -110,7 +110,7 @@ def _without_negative_zero(number: float) -> float:
 def _as_plain_value(value: Any) -> Any:
     """Drop what no database stores: the subclass of a date, and the sign of a decimal zero."""
     if isinstance(value, datetime):
-        return datetime.combine(value, datetime.timetz(value))
+        return datetime.combine(value, datetime.timetz(value)).replace(fold=0)
     if isinstance(value, date):
         return date.fromordinal(value.toordinal())
     if isinstance(value, Decimal) and value.is_zero():

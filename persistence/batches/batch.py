@@ -29,6 +29,7 @@ class Batch:
         segment: The current segment. All earlier ones are written.
         time: The time that its commands share, once that is fixed.
         session_request_count: How often a project has asked for the session.
+        is_unit_a_key: Whether a project has used a unit of work as the key of a cache.
     """
 
     def __init__(self, database: Database, component: str, alive: Callable[[], None]) -> None:
@@ -40,6 +41,7 @@ class Batch:
         self.time: datetime | None = None
         self.is_written = False
         self.session_request_count = 0
+        self.is_unit_a_key = False
         self._catalogue: Catalogue | None = None
         self._earlier_lost_parts: list[DroppedJsonKeys] = []
         self._earlier_needed_savepoints = False

@@ -8,13 +8,12 @@ from enum import StrEnum
 from typing import NamedTuple
 
 import sqlalchemy as sa
-from sqlalchemy.types import NullType
 
 from persistence.batches import catalogue_queries
 from persistence.batches.layouts import AggregateTable, layout_of
 from persistence.engine import errors
 from persistence.engine.database import Transaction
-from persistence.engine.statements import Name, Operation, name_of
+from persistence.engine.statements import Name, name_of
 from persistence.engine.value_checks import DIALECTS
 
 _SIZE_PATTERN = re.compile(r"\d+|smallint|integer")
@@ -65,7 +64,7 @@ class TableFacts:
         aggregates: How aggregates are stored in it.
         code: Its triggers, rules, policies and functions.
         version_triggers: Its triggers that run only if an update does not raise the version.
-        harmless_operations: The bits of the operations that run one of `HARMLESS_TRIGGERS`.
+        has_harmless_trigger: Whether it has one of `HARMLESS_TRIGGERS`.
         references: Its foreign keys, except for a child's key to its parent.
         referrers: The foreign keys to it, with the same exception.
         unique: The columns in which rows of different aggregates can collide.
@@ -79,7 +78,7 @@ class TableFacts:
     is_ordinary: bool = True
     code: list[Fact] = field(default_factory=list)
     version_triggers: list[Fact] = field(default_factory=list)
-    harmless_operations: int = 0
+    has_harmless_trigger: bool = False
     references: list[Fact] = field(default_factory=list)
     referrers: list[Fact] = field(default_factory=list)
     unique: set[str] = field(default_factory=set)
@@ -91,8 +90,8 @@ class TableFacts:
 
     @property
     def only_stores(self) -> bool:
-        """Whether an insert or an update runs no code, and has no constraint but NOT NULL."""
-        has_code = self.code or self.version_triggers or self.harmless_operations & Operation.INSERT
+        """Whether a write runs no code that counts, and has no constraint but NOT NULL."""
+        has_code = self.code or self.version_triggers
         return not (has_code or self.keys or self.checked)
 
 
@@ -220,7 +219,7 @@ class Catalogue:
             case Kind.NOT_ORDINARY:
                 table.is_ordinary = False
             case Kind.TRIGGER if fact.label in self._harmless_triggers:
-                table.harmless_operations |= fact.operations
+                table.has_harmless_trigger = True
             case Kind.TRIGGER if frozenset(fact.columns) in versions:
                 table.version_triggers.append(fact)
             case Kind.TRIGGER | Kind.RULE | Kind.POLICY | Kind.FUNCTION:
@@ -248,8 +247,11 @@ def _is_key_to_parent(child: AggregateTable, key: Iterable[str], parent: Aggrega
 
 def _has_declared_size(table: sa.Table, fact: Fact) -> bool:
     for column in table.columns:
-        if column.name.lower() in fact.columns and not isinstance(column.type, NullType):
-            declared = column.type.compile(DIALECTS["postgresql"])
+        if column.name.lower() in fact.columns:
+            try:
+                declared = column.type.compile(DIALECTS["postgresql"])
+            except sa.exc.CompileError:
+                return False
             return _SIZE_PATTERN.findall(declared.lower()) == _SIZE_PATTERN.findall(fact.label)
     return True
 

@@ -72,13 +72,17 @@ WITH RECURSIVE names AS (
         ) AS called
 
         UNION ALL SELECT
-            CASE WHEN indisunique AND indexprs IS NULL AND indpred IS NULL
-                THEN 'unique' ELSE 'excluded' END,
+            CASE
+                WHEN indisunique AND indexprs IS NULL AND indpred IS NULL THEN 'unique'
+                WHEN indisunique OR indisexclusion THEN 'excluded'
+                ELSE 'checked'  -- Its expression may raise.
+            END,
             '', 0,
             (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
                 SELECT (regexp_matches(concat(indexprs, indpred), ':varattno (\d+)', 'g'))[1]::int2
             ), NULL, NULL
-        FROM pg_index WHERE indrelid = t.oid AND (indisunique OR indisexclusion)
+        FROM pg_index
+        WHERE indrelid = t.oid AND (indisunique OR indisexclusion OR indexprs IS NOT NULL)
 
         -- The operators are > and >= for the three sizes of integers.
         UNION ALL SELECT CASE
@@ -144,7 +148,9 @@ FROM facts
 SQLITE = """
 WITH objects AS MATERIALIZED (
     SELECT type, name, lower(tbl_name) AS table_name,
-        replace(replace(replace(upper(sql), ' ', ''), char(9), ''), char(10), '') AS definition
+        replace(replace(replace(replace(
+            upper(sql), ' ', ''), char(9), ''), char(10), ''), char(13), ''
+        ) AS definition
     FROM (SELECT * FROM sqlite_master UNION ALL SELECT * FROM sqlite_temp_master)
     WHERE type <> 'index'
 ), found AS MATERIALIZED (
@@ -175,7 +181,7 @@ WITH objects AS MATERIALIZED (
     0), 28), '[]', NULL, '[]' FROM found WHERE type = 'trigger'
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables
-    WHERE instr(replace(definition, 'CHECK(VERSION>0)', ''), 'CHECK(')
+    WHERE replace(definition, 'CHECK(VERSION>0)', '') GLOB '*CHECK[(/-]*'
 
     UNION SELECT position, iif(partial OR min(cid) < 0, 'excluded', 'unique'), '', 0,
         iif(partial OR min(cid) < 0, columns, json_group_array(c.name)), NULL, '[]'

@@ -136,6 +136,6 @@ def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
     """Tell whether the database may refuse or fill a row, so that it must see this state of it."""
     if table.checked and change.concerns(table.checked):
         return True
-    if change.operation is Operation.INSERT and table.harmless_operations & Operation.INSERT:
-        return True
+    if change.operation is Operation.INSERT and table.has_harmless_trigger:
+        return True  # Otherwise the trigger would see no update at all.
     return change.leaves_empty(table.required)

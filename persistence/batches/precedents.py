@@ -24,7 +24,7 @@ class Precedents:
         self._hooks: object = None  # of the session, when it ran those
         self._tables_of_rows: set[sa.Table] = set()
         self._required_fields: dict[type, list[str]] = {}  # by the class of a DTO
-        self._referred_classes: set[type] = set()
+        self._only_updates: set[type] = set()  # A new aggregate of these needs the whole proof.
 
     def add(self, command: Footprint) -> None:
         """Note what a harmless command has done."""
@@ -40,8 +40,8 @@ class Precedents:
                 continue
             required = table.required & change.keys.keys()
             self._required_fields[dto_class] = [change.keys[column] for column in required]
-            if table.referrers:
-                self._referred_classes.add(dto_class)
+            if table.referrers or table.has_harmless_trigger:
+                self._only_updates.add(dto_class)
 
     def cover_aggregates(self, identity_maps: Iterable[IdentityMap[Any]]) -> bool:
         """Tell whether a command has only put plain values into tables that only store them."""
@@ -50,7 +50,7 @@ class Precedents:
                 required = self._required_fields.get(identity_map.dto_class)
                 if required is None or not entry.is_fetched or identity_map.needs_load(entry):
                     return False
-                if entry.stored is None and identity_map.dto_class in self._referred_classes:
+                if entry.stored is None and identity_map.dto_class in self._only_updates:
                     return False
                 for name in required if entry.is_saved else ():
                     if entry.dto.__dict__.get(name) is None:

@@ -84,7 +84,7 @@ class Segment:
         # The rest is about the current command.
         self.doubt: Doubt | None = None
         self.saved_events: list[SavedEvent] = []
-        self.follow_ups: list[FollowUp] = []
+        self.follow_ups: list[FollowUp] = previous.follow_ups if previous else []
         self.build_context: Callable[[], CommandContext] | None = None
         self._variables = Context()
         self._preloaded: set[tuple[str, AggregateId]] = set()
@@ -332,7 +332,10 @@ class Segment:
         if self._session:
             self._session.retire(refuse_use)
             if hooks.has_own_hook(self._transaction.connection):
-                raise errors.SegmentRefused("A factory would add its hook to the connection again.")
+                raise errors.SegmentRefused(
+                    "The connection has a hook, which its factory would add again. Register the"
+                    " hook once, for SQLAlchemy's class Engine."
+                )
         for identity_map in self._identity_maps:
             identity_map.retire(refuse_use)
         return Segment(self._transaction, self._component_name, self._alive, previous=self)

@@ -9,6 +9,8 @@ from functools import cache
 from typing import Any
 from uuid import UUID
 
+import sqlalchemy as sa
+
 IMMUTABLE_TYPES = (
     str,
     int,
@@ -48,9 +50,11 @@ def unshared(value: Any) -> Any:
 
 
 def _copy_object(value: Any) -> Any:
+    """Copy an object, unless it compares by identity and may be a constant, such as a currency."""
+    is_data = is_dataclass(value) or sa.inspect(type(value), raiseerr=False) is not None
     try:
         copy = deepcopy(value)
-        is_equal = bool(copy == value)
+        is_equal = is_data or bool(copy == value)
     except Exception:  # Python can neither copy nor compare every object of a project.
         return value
     return copy if is_equal else value

@@ -68,6 +68,7 @@ class Planner:
         self._commands_left_with_savepoints = 0
         self._commands_left_alone: dict[type, int] = {}
         self._logged_types: set[type] = set()
+        self._logged_refusals: set[str] = set()
 
     def run(self, batch: MessageBatch, run_transaction: Callable[[Plan], T]) -> T:
         """Run the transaction of a batch until none of its shortcuts fails."""
@@ -82,12 +83,18 @@ class Planner:
                 variables.restore()
                 slower = next_plan(plan, error)
                 if slower is None:
+                    self._log_if_segment_refused(error)
                     raise
                 if isinstance(error, errors.LightSavepointsRequired):
                     self._commands_left_with_savepoints = COMMANDS_WITH_SAVEPOINTS
                 way = "other segments" if slower.savepoints is plan.savepoints else "savepoints"
                 log.debug(f"again, with {way}", commands=len(batch), because=str(error))
                 plan = slower
+
+    def _log_if_segment_refused(self, error: errors.PersistenceError) -> None:
+        if isinstance(error, errors.SegmentRefused) and str(error) not in self._logged_refusals:
+            self._logged_refusals.add(str(error))
+            log.warning("batches with several segments are split", because=str(error))
 
     def runs_alone(self, item: DecodedMessage) -> bool:
         """Tell whether a command of the same type has recently been unproven."""

@@ -310,6 +310,12 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
             Program([cart(TAKE), cart(FREE)], [redefine("carts.seat", "CHECK (seat <> 1)")]),
             [FAILED, OK],
         ),
+        "a check with a comment sees a state in between": (
+            Program(
+                [cart(TAKE), cart(FREE)], [redefine("carts.seat", "CHECK\r\n/* */ (seat <> 1)")]
+            ),
+            [FAILED, OK],
+        ),
         "a check sees a child row in between": (
             Program(
                 [cart(add_line("tea")), cart(drop_line("tea"))],
@@ -416,6 +422,10 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
         ),
     },
     postgresql={
+        "the expression of an index sees a state in between": (
+            Program([cart(assign(seat=0)), cart(FREE)], ["CREATE INDEX ON carts ((10 / seat))"]),
+            [FAILED, OK],
+        ),
         "an exclusion sees a taken seat": (
             Program(SEAT_IS_TAKEN_TWICE, ["ALTER TABLE carts ADD EXCLUDE (seat WITH =)"]),
             [OK, FAILED, OK],
@@ -595,3 +605,9 @@ def test_a_policy_of_aggregates_sees_the_rows_of_earlier_commands(postgresql):
     """
     batch = [kiosk(ENTRY), cart(show("version"), unchanged())]
     check(postgresql, Program(batch, [policy], factory=[APPLY_POLICIES]), [OK, ["0"]])
+
+
+def test_a_harmless_trigger_sees_the_update_of_a_new_aggregate(database):
+    batch = [cart(), cart(id=3), cart(id=3)]
+    program = Program(batch, [CARTS_ARE_AUDITED], harmless_triggers=("audits_carts",))
+    check(database, program, stored={"trail.amount": [1, 2]})

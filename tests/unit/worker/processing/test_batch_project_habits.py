@@ -1,11 +1,19 @@
 """What projects do with a unit of work also works beside a command that runs alone."""
 
 from contextlib import suppress
+from dataclasses import replace
+from datetime import timedelta
+from functools import lru_cache
 from weakref import WeakKeyDictionary
 
 import pytest
 from sqlalchemy import event, text
+from structlog.testing import capture_logs
 
+from domain.follow_ups import FollowUp
+from persistence.unit_of_work import begin_next_segment
+from tests.sample.things import THING
+from tests.support.component import settings
 from tests.support.program_model import (
     Receipt,
     ledger,
@@ -32,6 +40,7 @@ from tests.support.programs import (
     check,
     kiosk,
 )
+from worker.composition import compose
 
 RUNS_ALONE = kiosk(execute(text("UPDATE trail SET amount = 0")))
 
@@ -157,4 +166,33 @@ def test_a_factory_can_add_a_hook_to_the_connection(database):
                 connection.execute(trail.insert().values(amount=1))
 
     program = Program([cart(insert_by_statement(ledger, id=1))] * 3, factory=[add_hook])
-    check(database, program, stored={"trail.amount": [1, 1, 1]})
+    with capture_logs() as logs:
+        check(database, program, stored={"trail.amount": [1, 1, 1]})
+    assert [line["event"] for line in logs].count("batches with several segments are split") == 1
+
+
+def test_factories_that_share_a_cache_are_all_called_for_a_new_segment(migrated_sqlite_url):
+    subscribers = lru_cache(lambda unit: [])
+
+    def subscribing(name):
+        return lambda unit: subscribers(unit).append(name) or print
+
+    entry = replace(THING, listeners=(subscribing("first"), subscribing("second")))
+    component = compose(settings(migrated_sqlite_url), [entry])
+    with component.database, component.unit_of_work() as unit:
+        dispatcher = component.handlers(unit)
+        later_unit = begin_next_segment(unit)
+        dispatcher.begin_segment(later_unit)
+    assert subscribers(later_unit) == ["first", "second"]
+
+
+def test_a_kept_repository_can_schedule_follow_ups_in_a_later_segment(database):
+    def keep(scope):
+        scope.runner.kept["carts"] = scope.runner.cart_entry.repository(scope.unit)
+
+    def schedule(scope):
+        follow_up = FollowUp(scope.command, timedelta(days=1), None)
+        scope.runner.kept["carts"].schedule([follow_up])
+
+    program = Program([RUNS_ALONE, cart(schedule)], factory=[keep])
+    check(database, program, [OK, OK, "retrying"])

@@ -1,0 +1,40 @@
+"""A copy of a command or a saved value shares nothing that a handler may change."""
+
+from dataclasses import dataclass
+from threading import Lock
+
+import pytest
+import sqlalchemy as sa
+from sqlalchemy.orm import registry
+
+from persistence.columns.copies import unshared
+
+
+@dataclass(eq=False)
+class Line:
+    id: int
+
+
+@dataclass(frozen=True)
+class Parcel:
+    content: object
+    tags: list[str]
+
+
+lines = sa.Table("lines", sa.MetaData(), sa.Column("id", sa.Integer, primary_key=True))
+registry().map_imperatively(Line, lines)
+
+
+def test_a_mapped_object_is_copied_with_a_state_of_its_own():
+    line = Line(7)
+    copy = unshared(Parcel(line, [])).content
+    assert copy is not line
+    assert (copy.id, sa.inspect(copy).obj()) == (7, copy)
+
+
+@pytest.mark.parametrize("constant", [object(), Lock()], ids=["unique", "uncopyable"])
+def test_an_object_without_an_equal_copy_stays_and_its_neighbours_are_copied(constant):
+    parcel = Parcel(constant, ["tea"])
+    copy = unshared(parcel)
+    assert copy == parcel
+    assert copy.tags is not parcel.tags
