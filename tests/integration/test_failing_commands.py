@@ -140,7 +140,8 @@ def test_a_waiting_command_needs_no_queue(either_system: System) -> None:
     system = either_system
     subscriber, thing = system.subscriber(), str(uuid4())
     command = update(thing, "bug")
-    broken = system.start("consume", module=MISBEHAVING, RETRY_DELAYS="0.1")
+    # The attempts must last until a slow test has stopped this consumer.
+    broken = system.start("consume", module=MISBEHAVING, RETRY_DELAYS="0.5", MAX_ATTEMPTS="50")
     system.sender().send([create(thing), command])
     wait_for(lambda: system.count("retries") == 1, "the failed attempt")
     assert broken.stop() == 0

@@ -52,7 +52,7 @@ def test_a_handler_is_made_with_its_dependencies(sqlite):
     aggregate = replace(THING, handler=Handler, dependencies=dependencies)
     with UnitOfWork(sqlite, "tests") as unit:
         handlers = component(sqlite, aggregate, team=Prices()).handlers(unit)
-        assert handlers._handlers[Create].given == (unit, 7)
+        assert handlers.handler_of(aggregate).given == (unit, 7)
 
 
 def test_a_listener_is_made_for_each_unit_of_work_and_hears_in_it(sqlite):

@@ -58,7 +58,7 @@ def test_a_larger_batch_needs_no_more_statements(database, statements):
     few = len(statements)
     statements.clear()
     processor.apply([read(UPDATE, update(thing_id)) for thing_id in ids])
-    assert len(statements) == few <= 6
+    assert len(statements) == few <= 7  # One compares the catalogue.
 
 
 def test_aggregates_are_locked_before_the_inbox_is_read(database, statements):
