@@ -1,5 +1,6 @@
 """Copies value objects, so that one command's changes to them reach no other command."""
 
+from collections.abc import Iterable, Iterator
 from copy import deepcopy
 from dataclasses import fields, is_dataclass
 from datetime import date, datetime, time, timedelta
@@ -9,7 +10,7 @@ from functools import cache
 from typing import Any
 from uuid import UUID
 
-import sqlalchemy as sa
+from sqlalchemy.orm import InstanceState
 
 IMMUTABLE_TYPES = (
     str,
@@ -42,38 +43,80 @@ def copy_value_object(value: Any) -> Any:
 
 
 def unshared(value: Any) -> Any:
-    """Return an equal copy of a value, or the value itself if it is immutable or has none."""
+    """Copy the mutable parts of a value. Constants such as a currency keep their identity."""
     try:
         return _copy_mutable_parts(value)
-    except (AttributeError, RecursionError):
-        return _copy_object(value)
+    except (_NotPlain, AttributeError, RecursionError):
+        return _copy_except_constants(value)
 
 
-def _copy_object(value: Any) -> Any:
-    """Copy an object, unless it compares by identity and may be a constant, such as a currency."""
-    is_data = is_dataclass(value) or sa.inspect(type(value), raiseerr=False) is not None
+def _copy_except_constants(value: Any) -> Any:
     try:
-        copy = deepcopy(value)
-        is_equal = is_data or bool(copy == value)
-    except Exception:  # Python can neither copy nor compare every object of a project.
+        return deepcopy(value, memo={id(each): each for each in _find_constants(value, set())})
+    except Exception:  # A project's class may refuse, in any way. That must not fail its command.
         return value
-    return copy if is_equal else value
+
+
+def _find_constants(value: Any, seen: set[int]) -> Iterator[Any]:
+    """Yield the objects in a value that a copy could not stand for."""
+    if id(value) in seen or isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
+        return
+    seen.add(id(value))
+    parts = _parts_of(value)
+    if _is_frozen_constant(value) or (parts is None and not _equals_its_copy(value)):
+        yield value
+        return
+    for part in parts or ():
+        yield from _find_constants(part, seen)
+
+
+def _parts_of(value: Any) -> Iterable[Any] | None:
+    """Return the content of a collection, a dataclass or a mapped object, and else None."""
+    if isinstance(value, dict):
+        return [*value, *value.values()]
+    if isinstance(value, list | tuple | set | frozenset):
+        return value
+    attributes = list(getattr(value, "__dict__", {}).values())
+    if is_dataclass(type(value)):
+        return attributes + [getattr(value, field.name, None) for field in fields(value)]
+    is_mapped = any(isinstance(each, InstanceState) for each in attributes)
+    return attributes if is_mapped else None
+
+
+def _is_frozen_constant(value: Any) -> bool:
+    """Tell whether this is a frozen dataclass that compares by identity, or has no mutable part."""
+    kind: Any = type(value)
+    if not (is_dataclass(kind) and value.__dataclass_params__.frozen):
+        return False
+    is_flat = all(isinstance(each, IMMUTABLE_TYPES) for each in _parts_of(value) or ())
+    return is_flat or kind.__eq__ is object.__eq__
+
+
+def _equals_its_copy(value: Any) -> bool:
+    try:
+        return bool(deepcopy(value) == value)
+    except Exception:  # Python can neither copy nor compare every object of a project.
+        return False
 
 
 def _copy_mutable_parts(value: Any) -> Any:
     kind: Any = type(value)
     if kind in _EXACT_IMMUTABLE_TYPES:
         return value
-    if kind is list or kind is tuple or kind is set:
+    if kind is list or kind is tuple or kind is set or kind is frozenset:
         return kind(map(_copy_mutable_parts, value))
     if kind is dict:
         return {key: _copy_mutable_parts(item) for key, item in value.items()}
     names = _fields_of_plain_dataclass(kind)
     if not names or len(getattr(value, "__dict__", names)) != len(names):
-        return value if isinstance(value, IMMUTABLE_TYPES) else _copy_object(value)
+        if isinstance(value, IMMUTABLE_TYPES):
+            return value
+        raise _NotPlain
     attributes = getattr(value, "__dict__", None)
     if attributes and _EXACT_IMMUTABLE_TYPES.issuperset(map(type, attributes.values())):
         return value if kind.__dataclass_params__.frozen else _copy_flat(value)
+    if kind.__eq__ is object.__eq__:
+        raise _NotPlain
     copy = object.__new__(kind)
     for name in names:
         _set_attribute(copy, name, _copy_mutable_parts(getattr(value, name)))

@@ -21,6 +21,11 @@ class Parcel:
     tags: list[str]
 
 
+@dataclass(frozen=True, eq=False)
+class Unset:
+    pass
+
+
 lines = sa.Table("lines", sa.MetaData(), sa.Column("id", sa.Integer, primary_key=True))
 registry().map_imperatively(Line, lines)
 
@@ -32,9 +37,23 @@ def test_a_mapped_object_is_copied_with_a_state_of_its_own():
     assert (copy.id, sa.inspect(copy).obj()) == (7, copy)
 
 
-@pytest.mark.parametrize("constant", [object(), Lock()], ids=["unique", "uncopyable"])
+@pytest.mark.parametrize(
+    "constant", [object(), Lock(), Unset()], ids=["unique", "uncopyable", "frozen"]
+)
 def test_an_object_without_an_equal_copy_stays_and_its_neighbours_are_copied(constant):
     parcel = Parcel(constant, ["tea"])
     copy = unshared(parcel)
     assert copy == parcel
     assert copy.tags is not parcel.tags
+
+
+def test_a_constant_in_a_mapped_object_stays():
+    line = Line(7)
+    line.currency = object()
+    assert unshared([line])[0].currency is line.currency
+
+
+def test_a_mapped_object_that_occurs_twice_is_copied_once():
+    line = Line(7)
+    first, second = unshared([line, line])
+    assert first is second is not line
