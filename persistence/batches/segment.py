@@ -147,6 +147,13 @@ class Segment:
         """
         return self.command_count == 1 and self._preloaded.issubset(aggregates)
 
+    def has_written_rows_singly(self) -> bool:
+        """Tell whether full savepoints have parted rows that would else share a statement."""
+        if self.savepoints is not Savepoints.FULL or self._session is None:
+            return False
+        rows = self._session.use.rows
+        return len({row.table for row in rows}) < len(rows)
+
     # One command
 
     def command(self, build_context: Callable[[], CommandContext]) -> AbstractContextManager[None]:

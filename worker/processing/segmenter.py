@@ -7,7 +7,7 @@ Whether a command is harmless shows only after it has run, so its type serves as
 from collections.abc import Callable, Iterable
 from itertools import takewhile
 
-from persistence.engine.errors import UnprovenCommand
+from persistence.engine.errors import StatementRefused, UnprovenCommand
 from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
@@ -70,9 +70,13 @@ class Segmenter:
 
         Raises:
             UnprovenCommand: It is too late for that.
+            StatementRefused: The batch must be split until its refused command is alone.
         """
         item = self._batch[position]
         segment = self._segment
+        if self._runs_all_alone and segment.has_written_rows_singly():
+            # A trigger would notice that, and the refusal may be that of another command.
+            raise StatementRefused("The database has refused a command of the batch.")
         if segment.doubt is None:
             if self._is_alone and segment.command_count:
                 self._planner.note_harmless(item)

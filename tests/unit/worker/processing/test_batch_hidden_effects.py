@@ -611,3 +611,8 @@ def test_a_harmless_trigger_sees_the_update_of_a_new_aggregate(database):
     batch = [cart(), cart(id=3), cart(id=3)]
     program = Program(batch, [CARTS_ARE_AUDITED], harmless_triggers=("audits_carts",))
     check(database, program, stored={"trail.amount": [1, 2]})
+
+
+def test_a_refused_neighbour_does_not_change_how_a_trigger_sees_several_rows(postgresql):
+    batch = [cart(ENTRY, ENTRY), kiosk(insert(receipts, id=3, amount=-1))]
+    check(postgresql, Program(batch, [LEDGER_IS_AUDITED]), [OK, FAILED], {"trail.amount": [2, 2]})
