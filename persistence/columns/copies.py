@@ -1,6 +1,6 @@
 """Copies value objects, so that one command's changes to them reach no other command."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from copy import deepcopy
 from dataclasses import fields, is_dataclass
 from datetime import date, datetime, time, timedelta
@@ -51,23 +51,31 @@ def unshared(value: Any) -> Any:
 
 
 def _copy_except_constants(value: Any) -> Any:
-    try:
-        return deepcopy(value, memo={id(each): each for each in _find_constants(value, set())})
-    except Exception:  # A project's class may refuse, in any way. That must not fail its command.
-        return value
+    constants: dict[int, Any] = {}
+    _collect_constants(value, constants, seen=set())
+    return deepcopy(value, memo=constants)
 
 
-def _find_constants(value: Any, seen: set[int]) -> Iterator[Any]:
-    """Yield the objects in a value that a copy could not stand for."""
+def _collect_constants(value: Any, constants: dict[int, Any], seen: set[int]) -> None:
+    """Add the objects in a value that a copy could not stand for, by their ids."""
     if id(value) in seen or isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
         return
     seen.add(id(value))
-    parts = _parts_of(value)
-    if _is_frozen_constant(value) or (parts is None and not _equals_its_copy(value)):
-        yield value
-        return
-    for part in parts or ():
-        yield from _find_constants(part, seen)
+    try:
+        parts = _parts_of(value)
+        for part in parts or ():
+            _collect_constants(part, constants, seen)
+        copy = deepcopy(value, memo=constants.copy())
+        if parts is None:
+            is_constant = bool(copy != value)
+        else:
+            is_constant = _is_frozen(value) and all(
+                isinstance(part, IMMUTABLE_TYPES) or id(part) in constants for part in parts
+            )
+    except Exception:  # Python can neither copy nor compare every object of a project.
+        is_constant = True
+    if is_constant:
+        constants[id(value)] = value
 
 
 def _parts_of(value: Any) -> Iterable[Any] | None:
@@ -83,20 +91,10 @@ def _parts_of(value: Any) -> Iterable[Any] | None:
     return attributes if is_mapped else None
 
 
-def _is_frozen_constant(value: Any) -> bool:
-    """Tell whether this is a frozen dataclass that compares by identity, or has no mutable part."""
-    kind: Any = type(value)
-    if not (is_dataclass(kind) and value.__dataclass_params__.frozen):
-        return False
-    is_flat = all(isinstance(each, IMMUTABLE_TYPES) for each in _parts_of(value) or ())
-    return is_flat or kind.__eq__ is object.__eq__
-
-
-def _equals_its_copy(value: Any) -> bool:
-    try:
-        return bool(deepcopy(value) == value)
-    except Exception:  # Python can neither copy nor compare every object of a project.
-        return False
+def _is_frozen(value: Any) -> bool:
+    if is_dataclass(type(value)):
+        return bool(value.__dataclass_params__.frozen)
+    return isinstance(value, tuple | frozenset)
 
 
 def _copy_mutable_parts(value: Any) -> Any:

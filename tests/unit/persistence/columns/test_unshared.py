@@ -57,3 +57,20 @@ def test_a_mapped_object_that_occurs_twice_is_copied_once():
     line = Line(7)
     first, second = unshared([line, line])
     assert first is second is not line
+
+
+def test_the_list_of_a_frozen_object_without_equality_is_copied():
+    @dataclass(frozen=True, eq=False)
+    class Basket:
+        items: list[str]
+
+    basket = Basket(["tea"])
+    assert unshared(basket).items is not basket.items
+
+
+def test_a_collection_that_cannot_be_copied_does_not_keep_its_neighbours_shared():
+    class ReadOnly(dict):
+        __setitem__ = None
+
+    parcel = Parcel(ReadOnly(size=1), ["tea"])
+    assert unshared(parcel).tags is not parcel.tags
