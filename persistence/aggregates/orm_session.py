@@ -245,7 +245,7 @@ class UnitOfWorkSession(Session):
             self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)
         try:
             execute()
-        except BaseException:
+        except BaseException:  # The handler may catch it, and the proof must know.
             self.use.has_failed = True
             raise
 

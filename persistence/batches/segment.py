@@ -237,10 +237,10 @@ class Segment:
                     if self._is_discarded:
                         raise _Discarded
                     self._write_command()
-                except Exception as error:
+                except Exception as error:  # Any failure is examined before its rollback.
                     self._prepare_rollback(savepoint, error)
                     raise
-        except Exception as error:
+        except Exception as error:  # Memory must follow every rollback.
             self._follow_rollback(error)
             if not isinstance(error, _Discarded):
                 raise

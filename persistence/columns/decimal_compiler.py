@@ -78,7 +78,7 @@ class DecimalCompiler(SQLiteCompiler):
         """Compile a parameter, in the unit of the decimal beside it."""
         if places := options.pop("scaled", {}).get(bindparam):
             return self.process(sa.type_coerce(bindparam, _ScaledParameter(places)), **options)
-        return super().visit_bindparam(bindparam, *args, **options)  # type: ignore[no-untyped-call]
+        return super().visit_bindparam(bindparam, *args, **options)  # type: ignore[no-untyped-call]  # SQLAlchemy's has no annotations
 
 
 def _parameters_to_scale(element: Any) -> dict[Any, int]:
