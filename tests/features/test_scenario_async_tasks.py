@@ -106,6 +106,31 @@ def test_attempts_that_overlap_share_a_lifespan(world):
     assert [what.split()[0] for what, _ in steps] == ["enter", "charge", "charge", "leave"]
 
 
+def test_a_lifespan_is_entered_again_only_when_it_has_been_left(world, monkeypatch):
+    is_leaving = asyncio.Event()
+
+    @asynccontextmanager
+    async def lifespan(cls):
+        note("enter")
+        yield
+        is_leaving.set()
+        await asyncio.sleep(0.3)
+        note("leave")
+
+    async def run_later(task):
+        await is_leaving.wait()
+        await world.run_task_async(task)
+
+    async def test():
+        first, second = world.tasks
+        await asyncio.gather(world.run_task_async(first), run_later(second))
+
+    monkeypatch.setattr(Payments, "lifespan", classmethod(lifespan))
+    world.handle(Book(booking_id=2))
+    asyncio.run(test())
+    assert [what.split()[0] for what, _ in steps] == ["enter", "charge", "leave"] * 2
+
+
 def test_an_error_in_leaving_the_lifespan_reaches_the_test(world, monkeypatch):
     @asynccontextmanager
     async def lifespan(cls):

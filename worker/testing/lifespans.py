@@ -17,6 +17,7 @@ from worker.team import TeamSettings
 _ClassAndLoop = tuple[type[AsyncTaskHandler[Any]], asyncio.AbstractEventLoop]
 
 _lifespans: dict[_ClassAndLoop, Lifespan] = {}
+_leaving: dict[_ClassAndLoop, Lifespan] = {}
 _user_counts = Counter[Lifespan]()
 _kept_uses = ContextVar[list[AsyncExitStack] | None]("kept_uses", default=None)
 
@@ -64,6 +65,8 @@ async def _using_lifespan(
     handler: type[AsyncTaskHandler[Any]], settings: TeamSettings
 ) -> AsyncIterator[None]:
     key = handler, asyncio.get_running_loop()
+    if key in _leaving:  # It would close what the next one opens.
+        await _leaving[key].leave()
     lifespan = _lifespans.setdefault(key, Lifespan(handler, settings, isolated_context()))
     _user_counts[lifespan] += 1
     try:
@@ -73,5 +76,14 @@ async def _using_lifespan(
         _user_counts[lifespan] -= 1
         if not _user_counts[lifespan]:
             del _lifespans[key], _user_counts[lifespan]
-            if error := await lifespan.leave():
-                raise error
+            await _leave(key, lifespan)
+
+
+async def _leave(key: _ClassAndLoop, lifespan: Lifespan) -> None:
+    _leaving[key] = lifespan
+    try:
+        error = await lifespan.leave()
+    finally:
+        del _leaving[key]
+    if error:
+        raise error
