@@ -48,7 +48,7 @@ EARLY_FAILURE_FRACTION_OF_DB_TIMEOUT = 0.8
 
 @dataclass
 class _LongWaits:
-    """What the batches have shown since they began to wait long for a lock.
+    """The state of the batches since they began to wait long for a lock.
 
     Attributes:
         are_shared: Waiting commands have got their lock, so further ones may queue together.

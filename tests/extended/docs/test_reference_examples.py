@@ -5,6 +5,7 @@ as that page tells the reader to, and a test then checks what the listing's page
 """
 
 import ast
+import asyncio
 import json
 import re
 import shlex
@@ -415,3 +416,21 @@ def test_prometheus_accepts_the_configuration(tmp_path):
     shutil.copy(ROOT / "deploy/prometheus/rules.yml", tmp_path)
     _, promtool = programs()
     subprocess.run([promtool, "check", "config", tmp_path / "prometheus.yml"], check=True)
+
+
+def test_a_cancelled_coroutine_ends_its_program_and_the_children_of_that(tmp_path):
+    names = {}
+    exec(listing("tasks", "program"), names)
+    output_of = names["output_of"]
+    script = f"cd {tmp_path}; (touch begun; sleep 20; touch survived); true"
+
+    async def cancel_program():
+        attempt = asyncio.create_task(output_of("sh", "-c", script))
+        await asyncio.to_thread(wait_for, (tmp_path / "begun").exists, "the child")
+        attempt.cancel()
+        await attempt
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(cancel_program())
+    assert not (tmp_path / "survived").exists()
+    assert asyncio.run(output_of("echo", "done")) == b"done\n"
