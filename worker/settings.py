@@ -189,6 +189,18 @@ class Settings(BrokerSettings):
         return Broker(self.amqp_url, f"{self.component_name} {role}", self.heartbeat, **options)
 
 
+@dataclass(frozen=True, kw_only=True)
+class SenderSettings:
+    """The attributes of `Settings` that a `Client` uses."""
+
+    amqp_url: str = field(repr=False)
+    component_name: str
+    command_queue: str
+    command_exchange: str | None
+    database_schema: str | None
+    max_message_bytes: int
+
+
 @worker.runtime.environment.raise_as_settings_error()
 def read_settings() -> Settings:
     """Read the settings from environment variables. No server is contacted.
@@ -224,12 +236,9 @@ def read_settings() -> Settings:
     # In every process, because any of them could log it.
     register_secret_for_masking(os.environ.get("CONSOLE_TOKEN", ""))
     _check_prometheus_folder_writable()
-    # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
-    project_module = import_aggregates_module() if project.project_package_name() else None
-    default_name = getattr(project_module, "NAME", "component")
-    read_project_settings = getattr(project_module, "read_team_settings", read_team_settings)
-
-    name = env.read_parsed("COMPONENT_NAME", default_name, _parse_component_name)
+    read_project_settings = getattr(_project_module(), "read_team_settings", read_team_settings)
+    sender = read_sender_settings()
+    name = sender.component_name
     database_url = environment.read_database_url(
         "DATABASE_URL", "sqlite:///component.db", _warn_of_unreadable_url_file
     )
@@ -243,8 +252,7 @@ def read_settings() -> Settings:
     declare_event_exchange = env.bool("DECLARE_EVENT_EXCHANGE", True)
     parse_exchange = _parse_own_exchange_name if declare_event_exchange else _parse_amqp_name
     event_exchange = env.read_parsed("EVENT_EXCHANGE", f"{name}.events", parse_exchange)
-    command_exchange = env.optional("COMMAND_EXCHANGE", _parse_amqp_name)
-    if command_exchange == event_exchange:
+    if sender.command_exchange == event_exchange:
         raise SettingsError("COMMAND_EXCHANGE: Must differ from EVENT_EXCHANGE.")
     return Settings(
         database_url=database_url,
@@ -252,12 +260,10 @@ def read_settings() -> Settings:
             "READ_DATABASE_URL", database_url, _warn_of_unreadable_url_file
         ),
         database_schema=environment.read_database_schema(),
-        amqp_url=read_amqp_url(),
+        amqp_url=sender.amqp_url,
         component_name=name,
-        command_queue=env.read_parsed(
-            "COMMAND_QUEUE", f"{name}.commands", parse_queue_or_exchange_name
-        ),
-        command_exchange=command_exchange,
+        command_queue=sender.command_queue,
+        command_exchange=sender.command_exchange,
         shard_keys=env.optional("SHARD_KEYS", parse_shard_keys) or frozenset(),
         event_exchange=event_exchange,
         declare=env.bool("DECLARE", True),
@@ -269,7 +275,7 @@ def read_settings() -> Settings:
         max_attempts=env.int("MAX_ATTEMPTS", 5, validate=validate.Range(1, 1000)),
         retry_delays=env.read_parsed("RETRY_DELAYS", "1,5,30,120", _parse_retry_delays),
         ordered_retries=env.bool("ORDERED_RETRIES", single_active_consumer is not False),
-        max_message_bytes=env.int("MAX_MESSAGE_BYTES", 2**20, validate=validate.Range(1)),
+        max_message_bytes=sender.max_message_bytes,
         inbox_retention_days=env.float("INBOX_RETENTION_DAYS", 30, validate=_RETENTION_DAYS_RANGE),
         dead_letter_retention_days=env.float(
             "DEAD_LETTER_RETENTION_DAYS", None, validate=_RETENTION_DAYS_RANGE
@@ -285,6 +291,24 @@ def read_settings() -> Settings:
         correlation_headers=correlation_headers,
         allowed_senders=env.optional("ALLOWED_SENDERS", permissions.parse_allowed_senders) or {},
         team=read_project_settings(env),
+    )
+
+
+@worker.runtime.environment.raise_as_settings_error()
+def read_sender_settings() -> SenderSettings:
+    """Read only the settings of a `Client`, since an application may have its own `LOG_LEVEL`."""
+    env = worker.runtime.environment.EnvVariableReader()
+    default_name = getattr(_project_module(), "NAME", "component")
+    name = env.read_parsed("COMPONENT_NAME", default_name, _parse_component_name)
+    return SenderSettings(
+        amqp_url=read_amqp_url(),
+        component_name=name,
+        command_queue=env.read_parsed(
+            "COMMAND_QUEUE", f"{name}.commands", parse_queue_or_exchange_name
+        ),
+        command_exchange=env.optional("COMMAND_EXCHANGE", _parse_amqp_name),
+        database_schema=environment.read_schema_name(),
+        max_message_bytes=env.int("MAX_MESSAGE_BYTES", 2**20, validate=validate.Range(1)),
     )
 
 
@@ -312,6 +336,11 @@ def import_aggregates_module() -> ModuleType:
         if error.name is None or not name.startswith(error.name):
             raise  # The module exists, but one of its own imports failed.
         raise SettingsError(f"AGGREGATES: there is no module {name}.") from error
+
+
+def _project_module() -> ModuleType | None:
+    """Return the module that may define `NAME` and `read_team_settings`. A clone has none."""
+    return import_aggregates_module() if project.project_package_name() else None
 
 
 def _check_prometheus_folder_writable() -> None:

@@ -35,6 +35,7 @@ def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
         TypeError: It is no such connection.
         RuntimeError: Its database is not the component's.
     """
+    check_connection(connection)
     if isinstance(connection, scoped_session):
         _insert_with_sqlalchemy(connection(), schema, row)
     elif isinstance(connection, Session | sa.Connection):
@@ -44,31 +45,41 @@ def insert_row(connection: Any, schema: str | None, row: NewRow) -> None:
         with psycopg.Cursor(connection) as cursor:
             # A prepared statement would stay behind in a pooler.
             _insert_with_driver(partial(cursor.execute, prepare=False), "postgresql", schema, row)
-    elif _is_django_connection(connection):
+    else:
         with connection.cursor() as cursor:
             _insert_with_driver(cursor.execute, connection.vendor, schema, row)
-    elif _is_async_connection(connection):
+
+
+async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> None:
+    """Do as `insert_row` does, with one of SQLAlchemy's async connections."""
+    check_async_connection(connection)
+    if callable(connection):  # An `async_scoped_session` returns the session of this task.
+        connection = connection()
+    await connection.run_sync(_insert_with_sqlalchemy, schema, row)
+
+
+def check_connection(connection: object) -> None:
+    """Raise `TypeError` unless `insert_row` takes this kind of connection."""
+    if _is_async_connection(connection):
         raise TypeError(
             f"The connection is an {type(connection).__name__}: use `await client.send_async(…)`."
         )
-    else:
+    classes = (scoped_session, Session, sa.Connection, psycopg.Connection)
+    if not (isinstance(connection, classes) or _is_django_connection(connection)):
         raise TypeError(
             "connection must be a Session or Connection of SQLAlchemy, Django's `connection`, or a"
             f" Connection of psycopg 3, not {_class_name(connection)}."
         )
 
 
-async def insert_row_async(connection: Any, schema: str | None, row: NewRow) -> None:
-    """Do as `insert_row` does, with one of SQLAlchemy's async connections."""
+def check_async_connection(connection: object) -> None:
+    """Raise `TypeError` unless `insert_row_async` takes this kind of connection."""
     if not _is_async_connection(connection):
         raise TypeError(
             "connection must be an AsyncSession or AsyncConnection of SQLAlchemy, not"
             f" {_class_name(connection)}. For a connection that blocks, use `send`; in an async"
             " view of Django, inside `sync_to_async`."
         )
-    if callable(connection):  # An `async_scoped_session` returns the session of this task.
-        connection = connection()
-    await connection.run_sync(_insert_with_sqlalchemy, schema, row)
 
 
 def _insert_with_sqlalchemy(
@@ -135,7 +146,9 @@ def _explaining_missing_table(schema: str | None) -> Iterator[None]:
             "The connection does not lead to the component's database: it finds no table"
             f" {_table_name(schema)}. Pass a connection to the database that the worker uses, and"
             " give both the same DATABASE_SCHEMA. If that is so already, run"
-            f" `{cli_program_name()} migrate`."
+            f" `{cli_program_name()} migrate`. But never migrate a database for tests: run the test"
+            " inside `worker.testing.record_commands()`. If it has `world` or `wire`, name its"
+            " database by the fixture `world_database_url`."
         ) from error
 
 

@@ -33,7 +33,7 @@ class Proxy:
         self._after_commit = False
         self.accepted = 0
         self.cut = 0
-        self._orphans: list[socket.socket] = []  # server sides of clients that have vanished
+        self._orphans: list[socket.socket] = []  # open, but no longer forwarded
         self.torn = 0
         self.lost_commits = 0
         self.swallowed = 0
@@ -91,6 +91,14 @@ class Proxy:
                 client.close()
                 self._orphans.append(server)
                 self.cut += 1
+
+    def forget(self) -> None:
+        """Stop forwarding the present connections, and tell neither side, as a router does."""
+        with self._lock:
+            while self._pairs:
+                end, _ = self._pairs.popitem()
+                self._selector.unregister(end)
+                self._orphans.append(end)
 
     def tear(self) -> None:
         """Let through half of the next thing on each connection, then cut it with a TCP reset."""

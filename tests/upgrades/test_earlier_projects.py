@@ -108,7 +108,8 @@ class Project:
         variables = environment(
             PYTHONPATH=self._python_path, DATABASE_URL=self._system.database_url
         )
-        done = interpreter.run(["pytest", "-v", "-k", "not rule"], variables, self._folder)
+        arguments = ["pytest", "-v", "-W", "error", "-k", "not rule"]
+        done = interpreter.run(arguments, variables, self._folder)
         assert done.returncode == 0, done.stdout + done.stderr
         return str(done.stdout)
 

@@ -52,6 +52,7 @@ class Broker(AbstractContextManager["Broker"]):
             while_waiting: Called during every wait for the broker. It may raise to end the
                 wait. Interactive commands need none, because a signal terminates them.
         """
+        self.heartbeat = heartbeat
         self.lost: BrokerUnavailable | None = None
         self._while_waiting: Callable[[], None] = while_waiting
         self._reply_timeout_seconds = 2 * CONNECT_TIMEOUT_SECONDS

@@ -1,35 +1,30 @@
 """`Client`, with which a project's own programs send typed commands."""
 
-import os
 import weakref
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import datetime
-from functools import partial
+from functools import cache, partial
 from threading import TIMEOUT_MAX
-from typing import NamedTuple, Self
+from typing import Any, Self
 
 from domain.messages import Command
-from persistence.incoming.sending import NewRow, insert_row, insert_row_async
-from worker.amqp.broker import Broker
-from worker.amqp.command_channel import CommandMessage, Destination
-from worker.amqp.url import parse_first_amqp_url
-from worker.client.connection_thread import ConnectionThread, OpenBroker
-from worker.client.encoding import CommandEncoder, with_options
+from worker.amqp.command_channel import CommandMessage
+from worker.client.encoding import with_options
 from worker.client.outcome import Outcome, read_outcome
 from worker.client.remote import RemoteCommand, encode_remote
 from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
-from worker.composition import build_message_codec, import_definition
+from worker.client.target import Target, find_target, try_importing_component
+from worker.client.transport import (
+    BrokerTransport,
+    Insertion,
+    SentCommand,
+    Transport,
+    current_recorder,
+)
 from worker.processing.incoming import row_from_message
-from worker.settings import Settings, parse_queue_or_exchange_name, read_amqp_url, read_settings
+from worker.settings import Settings
 
 DEFAULT_TIMEOUT_SECONDS = 30.0
-
-
-class OwnComponent(NamedTuple):
-    """The settings and the encoder of the component that the program has imported."""
-
-    settings: Settings
-    encoder: CommandEncoder
 
 
 class Client:
@@ -43,9 +38,11 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
-    A program can create the client while the broker is down, or in a module that other processes
-    import too. In a task, give a call a shorter `timeout` than that of the task handler. Otherwise
-    the thread becomes overdue, and the error does not say what the client was waiting for.
+    A program can create the client while the broker is down. Without `settings`, it can also do so
+    in a module that the component imports; the settings are then read at the first command.
+
+    In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
+    becomes overdue, and the error does not say what the client was waiting for.
 
     The commands of one thread reach the queue in order, as long as no call times out. Two threads
     that call with the same object both get its outcome.
@@ -55,6 +52,7 @@ class Client:
     - If the broker is down, it tries to connect, with pauses of up to a second.
     - If the connection is lost, it connects again, and repeats the commands that are under way with
       the same `command_id`. It logs a warning to the logger `worker.client`.
+    - If the process was frozen for longer than the heartbeat timeout, it connects anew.
     - If the queue is full, it sends the command again about every half second.
     - While the broker blocks publishers, it publishes no further commands.
 
@@ -63,8 +61,8 @@ class Client:
     command also carries its trace context. The client creates no span of its own.
 
     Args:
-        settings: The settings that name the broker and the queue. By default, they are read from
-            the environment, as the worker reads them. With `COMMAND_EXCHANGE`, each command goes
+        settings: The settings that name the broker and the queue. By default, only those that the
+            client uses are read from the environment. With `COMMAND_EXCHANGE`, each command goes
             to the shard of its aggregate.
         queue: The command queue of another component. The client then takes only a
             `RemoteCommand`, imports no project, and uses no setting but `AMQP_URL`.
@@ -84,21 +82,14 @@ class Client:
     def __init__(self, settings: Settings | None = None, *, queue: str | None = None) -> None:
         if isinstance(settings, str):
             raise TypeError("Expected settings, not a str. For another component, use `queue=`.")
-        self._own: OwnComponent | None = None
         self._is_closed = False
-        if queue is None:
-            settings = settings or read_settings()
-            definition = import_definition()
-            codec = build_message_codec(definition)
-            self._own = OwnComponent(
-                settings, CommandEncoder(definition, codec, settings.max_message_bytes)
-            )
-            destination = Destination(settings.command_queue, settings.command_exchange)
-        else:
-            destination = Destination(_checked_queue(queue), is_remote=True)
-        self._threads = _ThreadPerProcess(_broker_opener(settings), destination)
+        self._get_target: Callable[[], Target] = cache(partial(find_target, settings, queue))
+        # In a circular import, the target is found with the first command.
+        if settings or queue is not None or try_importing_component():
+            self._get_target()
+        self._broker = BrokerTransport(self._get_target)
         # Also runs when the program exits.
-        weakref.finalize(self, self._threads.close)
+        weakref.finalize(self, self._broker.close)
 
     def __enter__(self) -> Self:
         return self
@@ -141,7 +132,8 @@ class Client:
                 SQLAlchemy, Django's `connection`, or a `Connection` of psycopg 3. The client does
                 not commit it, and leaves the timeouts and errors of the insert to it. If a session
                 routes between databases or to a replica, pass the connection that writes:
-                `session.connection(bind_arguments={"bind": engine})`.
+                `session.connection(bind_arguments={"bind": engine})`. With None, the command goes
+                to the broker at once.
 
         Raises:
             TimeoutError: The time is over. The command may still take effect: send the same
@@ -159,10 +151,12 @@ class Client:
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         timeout = _checked_timeout(timeout)
+        transport = self._transport_for(command)
         if connection is None:
-            self._perform(Request(message, timeout, wants_outcome=False))
+            transport.perform(Request(message, timeout, wants_outcome=False))
         else:
-            insert_row(connection, *self._schema_and_row(command, message))
+            transport.insert(connection, self._insertion_of(command, message))
+        _record(command, timeout, expected_version, deliver_at, correlation_id, headers, connection)
 
     async def send_async(
         self,
@@ -175,7 +169,7 @@ class Client:
         headers: Mapping[str, str | int] | None = None,
         connection: object = None,
     ) -> None:
-        """Do as `send` does, without blocking the event loop or holding a thread.
+        """Do as `send` does, without blocking asyncio's event loop or holding a thread.
 
         If the wait for the broker is cancelled, the client goes on publishing the command, until
         `timeout` or `close`.
@@ -192,10 +186,12 @@ class Client:
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         timeout = _checked_timeout(timeout)
+        transport = self._transport_for(command)
         if connection is None:
-            await self._perform_async(Request(message, timeout, wants_outcome=False))
+            await transport.perform_async(Request(message, timeout, wants_outcome=False))
         else:
-            await insert_row_async(connection, *self._schema_and_row(command, message))
+            await transport.insert_async(connection, self._insertion_of(command, message))
+        _record(command, timeout, expected_version, deliver_at, correlation_id, headers, connection)
 
     def call(
         self,
@@ -247,7 +243,7 @@ class Client:
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
-        self._perform(request)
+        self._transport_for(command).perform(request)
         assert request.reply is not None
         return read_outcome(request.reply)
 
@@ -262,7 +258,7 @@ class Client:
         headers: Mapping[str, str | int] | None = None,
         connection: None = None,
     ) -> Outcome:
-        """Do as `call` does, without blocking the event loop or holding a thread.
+        """Do as `call` does, without blocking asyncio's event loop or holding a thread.
 
         If the wait for the broker is cancelled, the client goes on publishing the command, until
         `timeout` or `close`.
@@ -283,89 +279,54 @@ class Client:
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
-        await self._perform_async(request)
+        await self._transport_for(command).perform_async(request)
         assert request.reply is not None
         return read_outcome(request.reply)
 
     def close(self) -> None:
         """Close the connection. Calls that still wait, and all later ones, raise `ClientClosed`."""
         self._is_closed = True
-        self._threads.close()
+        self._broker.close()
 
     def _encode(self, command: object) -> CommandMessage:
-        if self._own:
-            return self._own.encoder.encode(command)
+        if own := self._get_target().own:
+            return own.encoder.encode(command)
         if not isinstance(command, RemoteCommand):
             raise TypeError(
                 f"A client with `queue` takes only a RemoteCommand, not {type(command).__name__}."
             )
         return encode_remote(command)
 
-    def _schema_and_row(
-        self, command: object, message: CommandMessage
-    ) -> tuple[str | None, NewRow]:
-        if self._own is None or isinstance(command, RemoteCommand):
+    def _insertion_of(self, command: object, message: CommandMessage) -> Insertion:
+        own = self._get_target().own
+        if own is None or isinstance(command, RemoteCommand):
             raise ValueError(
                 "A RemoteCommand cannot be sent with a connection. Send a command of your own"
                 " component in the transaction, and let its task ask the other one."
             )
-        settings = self._own.settings
+        settings = own.settings
         if settings.command_exchange:
             raise ValueError(
                 "With COMMAND_EXCHANGE, a command cannot be sent in a transaction: each shard has"
                 " a database of its own. Send it after the commit, without a connection."
             )
+        row = row_from_message(settings.component_name, message)
+        return Insertion(message.command_id, settings.database_schema, row)
+
+    def _transport_for(self, command: object) -> Transport:
+        self._require_open()
+        if recorder := current_recorder():
+            return recorder.transport_for(command, self._get_target().destination)
+        return self._broker
+
+    def _require_open(self) -> None:
         if self._is_closed:
             raise ClientClosed(NOT_SENT_MESSAGE)
-        return settings.database_schema, row_from_message(settings.component_name, message)
-
-    def _perform(self, request: Request) -> None:
-        self._threads.current().perform(request)
-
-    async def _perform_async(self, request: Request) -> None:
-        await self._threads.current().perform_async(request)
 
 
-class _ThreadPerProcess:
-    """Gives each process a connection thread of its own, and leaves that of its parent alone.
-
-    It compares process ids, because servers that fork in C, such as uWSGI, skip Python's hooks.
-    """
-
-    def __init__(self, open_broker: OpenBroker, destination: Destination) -> None:
-        self._open_broker = open_broker
-        self._destination = destination
-        self._threads: dict[int, ConnectionThread] = {}
-        self._is_closed = False
-
-    def current(self) -> ConnectionThread:
-        process_id = os.getpid()
-        if process_id not in self._threads:
-            thread = ConnectionThread(self._open_broker, self._destination)
-            if self._is_closed:
-                thread.close()
-            self._threads.setdefault(process_id, thread)
-        return self._threads[process_id]
-
-    def close(self) -> None:
-        self._is_closed = True
-        self.current().close()
-
-
-def _broker_opener(settings: Settings | None) -> OpenBroker:
-    if settings:
-        return partial(settings.open_broker, "client")
-    url = read_amqp_url()
-    return partial(Broker, url, "client", parse_first_amqp_url(url).heartbeat)
-
-
-def _checked_queue(queue: object) -> str:
-    if not isinstance(queue, str):
-        raise TypeError(f"queue must be a str, not {type(queue).__name__}.")
-    try:
-        return parse_queue_or_exchange_name(queue)
-    except ValueError as error:
-        raise ValueError(f"queue: {error}") from None
+def _record(*arguments_of_send: Any) -> None:
+    if recorder := current_recorder():
+        recorder.record(SentCommand(*arguments_of_send))
 
 
 def _refuse_connection(connection: object) -> None:

@@ -5,6 +5,7 @@ import socket
 from collections.abc import Callable
 from contextlib import suppress
 from threading import Event, RLock, Thread, current_thread
+from time import process_time, time
 
 from worker.amqp.broker import Broker
 from worker.amqp.command_channel import Destination, explain_missing_exchange, is_user_id_refusal
@@ -17,6 +18,7 @@ from worker.runtime.exceptions import BrokerUnavailable, QueueMissing, StopReque
 FIRST_RECONNECT_DELAY_SECONDS = 0.05
 MAX_RECONNECT_DELAY_SECONDS = 1.0
 CLOSE_WAIT_SECONDS = 2.0  # A silent broker must not delay the caller. The thread ends later then.
+MAX_FREEZE_SECONDS = 60.0  # Routers forget idle connections after minutes, whatever the heartbeat.
 THREAD_NAME = "worker.Client"
 _WAKE_UP_READ_BYTES = 4096
 
@@ -174,6 +176,7 @@ class ConnectionThread:
     def _serve(self, broker: Broker) -> None:
         user_id = broker.user if self._sends_user_id else None
         session = Session(broker, self._destination, user_id, self._requests)
+        freeze_check = _FreezeCheck(broker.heartbeat)
         self._connection_problem = None
         reader, writer = socket.socketpair()
         with reader, writer:
@@ -182,6 +185,7 @@ class ConnectionThread:
             self._set_wake_up_socket(writer)
             try:
                 while not (self._stopping.is_set() or session.needs_new_reply_address):
+                    freeze_check.raise_if_frozen()
                     self._requests.drop_overdue()
                     session.step()
                     if not self._requests.snapshot():  # The connection works.
@@ -231,6 +235,27 @@ class ConnectionThread:
             if f"message size {len(request.message.body)} " in reason:
                 error = ValueError(f"{request.message.type} cannot be sent: {reason}")
                 self._requests.fail(request, error)
+
+
+class _FreezeCheck:
+    """Notices that the process has stood still, as a serverless one does between two requests.
+
+    The network may have forgotten the connection meanwhile, and then nothing reports its loss.
+    """
+
+    def __init__(self, heartbeat_seconds: float) -> None:
+        self._limit_seconds = min(heartbeat_seconds, MAX_FREEZE_SECONDS)
+        self._checked_at = _idle_clock()
+
+    def raise_if_frozen(self) -> None:
+        previous, self._checked_at = self._checked_at, _idle_clock()
+        if self._checked_at - previous > self._limit_seconds:
+            raise BrokerUnavailable("the process was frozen, and has sent no heartbeats")
+
+
+def _idle_clock() -> float:
+    # `monotonic` stops while a machine is suspended. A process that is only busy is not frozen.
+    return time() - process_time()
 
 
 def _is_virtual_host_refusal(reason: str) -> bool:

@@ -1,7 +1,7 @@
 """Tools for testing a project's aggregates. Load them as a pytest plugin by `-p worker.testing`.
 
 A project does that in its `pyproject.toml`, where the option `component` names the module to test.
-The plugin needs pytest-bdd only for feature files.
+The plugin needs pytest-bdd only for feature files. `record_commands` needs no pytest.
 """
 
 import os
@@ -12,8 +12,6 @@ from importlib.util import find_spec
 from time import monotonic, sleep
 from typing import TYPE_CHECKING
 
-import pytest
-
 from worker.package_clashes import import_packages_or_report_conflict
 
 __all__ = [
@@ -21,10 +19,12 @@ __all__ = [
     "MemoryRepository",
     "Published",
     "Saved",
+    "SentCommand",
     "WaitingFollowUp",
     "Wire",
     "World",
     "aggregate_named",
+    "record_commands",
     "wait_for",
 ]
 
@@ -33,16 +33,22 @@ _MODULE_BY_LAZY_EXPORT = {
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
+    "SentCommand": "worker.client.transport",
     "WaitingFollowUp": "worker.testing.follow_ups",
     "Wire": "worker.testing.wire",
     "World": "worker.testing.scenarios",
     "aggregate_named": "worker.testing.scenarios",
+    "record_commands": "worker.testing.recording",
 }
 
 if TYPE_CHECKING:
+    import pytest
+
+    from worker.client.transport import SentCommand
     from worker.testing.follow_ups import WaitingFollowUp
     from worker.testing.memory import MemoryRepository, Saved
     from worker.testing.process_steps import GIVE_UP
+    from worker.testing.recording import record_commands
     from worker.testing.scenarios import World, aggregate_named
     from worker.testing.wire import Published, Wire
 else:
@@ -54,26 +60,26 @@ else:
         return getattr(import_module(_MODULE_BY_LAZY_EXPORT[name]), name)
 
 
-pytest_plugins = ["worker.testing.databases"]
+pytest_plugins = ["worker.testing.databases", "worker.testing.recording_fixture"]
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
+def pytest_addoption(parser: "pytest.Parser") -> None:
     """Add the option `component` to pytest's configuration file."""
     parser.addini("component", "The module with the AGGREGATES to test, such as shop.component")
 
 
-def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+def pytest_load_initial_conftests(early_config: "pytest.Config") -> None:
     """Select the project's aggregates and register the fixtures, before any conftest.py loads."""
     conflict = import_packages_or_report_conflict()
     if conflict:
-        raise pytest.UsageError(conflict)
+        raise _usage_error(conflict)
     module_name = early_config.getini("component")
     if module_name:
         os.environ["AGGREGATES"] = module_name
     early_config.pluginmanager.import_plugin("worker.testing.fixtures")
 
 
-def pytest_configure(config: pytest.Config) -> None:
+def pytest_configure(config: "pytest.Config") -> None:
     """Report a missing `component` module. This runs late, as a conftest.py may extend the path."""
     module_name = config.getini("component")
     if not module_name:
@@ -81,10 +87,16 @@ def pytest_configure(config: pytest.Config) -> None:
     with suppress(ModuleNotFoundError):  # raised if the parent package is missing
         if find_spec(module_name):
             return
-    raise pytest.UsageError(
+    raise _usage_error(
         f"component in {config.inipath}: there is no module {module_name}. Correct the name, or"
         " install the project with `pip install -e .`."
     )
+
+
+def _usage_error(message: str) -> Exception:
+    import pytest  # noqa: PLC0415 - a project that uses only `record_commands` may lack it
+
+    return pytest.UsageError(message)
 
 
 def wait_for(

@@ -1,16 +1,20 @@
 """The `Client` of a scenario, which needs no broker."""
 
 from dataclasses import replace
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 from persistence.outbox.reader import read_whole_outbox
 from persistence.stored_messages import StoredCommand
 from worker.amqp.command_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage, message_from_pika, message_from_stored_command
-from worker.client.client import Client, OwnComponent
+from worker.client.client import Client
 from worker.client.encoding import CommandEncoder
 from worker.client.remote import RemoteCommand, encode_remote
-from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
+from worker.client.requests import Request
+from worker.client.target import OwnComponent, own_target
+from worker.client.transport import Insertion, Transport
+from worker.definition.advice import Advice
+from worker.testing.summary import show_warnings
 from worker.testing.timeline import ApplyCommand, Timeline
 
 # A program catches these as errors of the client, and so would hide those of a handler.
@@ -20,14 +24,14 @@ _ERRORS_OF_CLIENT = (ValueError, TypeError, TimeoutError, PermissionError)
 class ScenarioClient(Client):
     """Checks and encodes a command as `Client` does, and has a scenario apply it."""
 
-    def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
+    def __init__(self, timeline: Timeline, transport: Transport) -> None:
         component = timeline.component
         # Its rows are those of the program's real client, which knows no name for tests.
         settings = replace(component.settings, component_name=timeline.project_name)
         encoder = CommandEncoder(component.definition, component.codec, settings.max_message_bytes)
-        self._own = OwnComponent(settings, encoder)
-        self._timeline = timeline
-        self._apply = apply
+        target = own_target(OwnComponent(settings, encoder))
+        self._get_target = lambda: target
+        self._transport = transport
         self._is_closed = False
 
     def close(self) -> None:
@@ -39,12 +43,28 @@ class ScenarioClient(Client):
             return encode_remote(command)
         return super()._encode(command)
 
-    async def _perform_async(self, request: Request) -> None:
-        self._perform(request)
+    def _transport_for(self, command: object) -> Transport:
+        self._require_open()
+        return self._transport
 
-    def _perform(self, request: Request) -> None:
-        if self._is_closed:
-            raise ClientClosed(NOT_SENT_MESSAGE)
+
+class ScenarioTransport(Transport):
+    """Has a scenario apply a command at once, where a client would publish it."""
+
+    def __init__(self, timeline: Timeline, apply: ApplyCommand) -> None:
+        self._timeline = timeline
+        self._apply = apply
+        self._inserted_ids: set[str] = set()
+
+    def insert(self, connection: object, insertion: Insertion) -> None:
+        super().insert(connection, insertion)
+        self._inserted_ids.add(insertion.command_id)
+
+    async def insert_async(self, connection: object, insertion: Insertion) -> None:
+        await super().insert_async(connection, insertion)
+        self._inserted_ids.add(insertion.command_id)
+
+    def perform(self, request: Request) -> None:
         command = request.message
         reply_to = f"replies.{uuid4()}" if request.wants_outcome else None
         message = message_from_pika(command.properties(reply_to), command.body)
@@ -52,11 +72,22 @@ class ScenarioClient(Client):
             with self._timeline.running():
                 if request.wants_outcome:
                     self._timeline.apply_incoming(self._apply)
+                    self._warn_if_uncommitted(command)
                 self._apply(self._timeline.decoder.decode(message))
         except _ERRORS_OF_CLIENT as error:
             raise AssertionError(f"Applying {command.type} has raised {error!r}.") from error
         if reply_to:
             request.reply = self._read_reply(reply_to)
+
+    def _warn_if_uncommitted(self, command: CommandMessage) -> None:
+        was_inserted = command.command_id in self._inserted_ids
+        if was_inserted and UUID(command.command_id) not in self._timeline.incoming_ids:
+            problem = (
+                f"The `call` of {command.type} comes before the commit of its `send`. The call"
+                " applies the command, even if that transaction is rolled back."
+            )
+            remedy = "Commit the outermost transaction first, and call only if that has succeeded."
+            show_warnings([Advice("call-before-commit", problem, remedy)])
 
     def _read_reply(self, queue: str) -> ReceivedMessage:
         for row in read_whole_outbox(self._timeline.component.database):

@@ -31,6 +31,7 @@ from worker.runtime.exceptions import Quit
 from worker.settings import Settings
 from worker.testing.backends import Backend, read_test_settings
 from worker.testing.commands import encode_command, has_derived_id
+from worker.testing.django_writes import DjangoWriteWatch
 from worker.testing.memory import MemoryRepository
 from worker.testing.restoring import restoring
 from worker.testing.timeline import Timeline
@@ -86,6 +87,7 @@ class Facade:
         )
         self.commands = CommandHandler[Any](self.repository)
         self.timeline = Timeline(self._create_component)
+        self._django_writes = DjangoWriteWatch()
         self._replacements: dict[str, dict[str, Any]] = defaultdict(dict)  # by aggregate name
         self._error_by_command_id: dict[UUID | None, DomainError | Undecodable | None] = {}
 
@@ -147,7 +149,7 @@ class Facade:
     def apply(self, item: DecodedMessage) -> Ending:
         """Apply a message at once. An exception of the project's code propagates."""
         ending = Ending()
-        with self.timeline.running():
+        with self.timeline.running(), self._django_writes.watching(item.message.type):
             batch = Processor(self.timeline.component).apply_at_once(item, ending)
         ((_, result),) = batch.settled
         ending.has_ended = result not in (DUPLICATE, IGNORED, RETRYING)

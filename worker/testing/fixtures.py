@@ -10,7 +10,7 @@ import logging
 import shutil
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
@@ -40,10 +40,11 @@ from worker.testing.backends import (
     skip_unless_sqlite_fits,
 )
 from worker.testing.facade import Facade
-from worker.testing.scenarios import World
+from worker.testing.recording import Receiver, RowsOnly, receiving
+from worker.testing.scenarios import World, receiver_of
 from worker.testing.wire import Wire
 
-pytest_plugins = ["worker.testing.databases"]
+pytest_plugins = ["worker.testing.databases", "worker.testing.recording_fixture"]
 if find_spec("pytest_bdd"):
     pytest_plugins.append("worker.testing.steps")
 
@@ -205,11 +206,12 @@ def world(
 ) -> Iterator[World]:
     """The state of a scenario, which starts with no stored aggregate."""
     aggregate = kind if isinstance(kind, Aggregate) else _only_aggregate()
-    if isinstance(backend, Backend):
-        yield World(Facade(aggregate, backend))
-        return
-    with _open_backend(request, _worker_run) as opened:
-        yield World(Facade(aggregate, opened))
+    with ExitStack() as stack:
+        if not isinstance(backend, Backend):
+            backend = stack.enter_context(_open_backend(request, _worker_run))
+        scenario = World(Facade(aggregate, backend))
+        stack.enter_context(receiving(receiver_of(scenario)))
+        yield scenario
 
 
 @pytest.fixture
@@ -219,9 +221,13 @@ def aggregates() -> str:
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
-def wire(request: pytest.FixtureRequest, aggregates: object, world_database_url: object) -> Wire:
+def wire(
+    request: pytest.FixtureRequest, aggregates: object, world_database_url: object
+) -> Iterator[Wire]:
     """A `Wire` for sending JSON commands. Each test runs on SQLite and on PostgreSQL."""
-    return Wire(_get_database(request, request.param), _module_for_wire(aggregates))
+    created = Wire(_get_database(request, request.param), _module_for_wire(aggregates))
+    with receiving(Receiver(lambda: created.component, RowsOnly())):
+        yield created
 
 
 def _module_for_wire(aggregates: object) -> str:

@@ -24,11 +24,12 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.schedule_planner import encode_run
 from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
-from worker.testing.client import ScenarioClient
+from worker.testing.client import ScenarioClient, ScenarioTransport
 from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, explore
 from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.process_steps import TaskResults
+from worker.testing.recording import Receiver
 from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult, create_query_handler
 from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
@@ -174,12 +175,13 @@ class World:
         in production, which the next `advance` or `call` applies if it was committed. They also
         apply the rows of a real `Client`. The connection must lead to the database of the scenario,
         whose address is `database.url`. The client also takes a `RemoteCommand` for this component.
+        Inside `record_commands`, the program's own clients act as this one.
 
         An exception of a handler reaches the caller. If a client raises that class itself, as it
         does `ValueError`, the exception becomes the cause of an `AssertionError`, so that your
         program does not take it for a bad request.
         """
-        return ScenarioClient(self._timeline, self._apply_new)
+        return ScenarioClient(self._timeline, self._transport)
 
     @property
     def database(self) -> Database:
@@ -616,6 +618,10 @@ class World:
     def _timeline(self) -> Timeline:
         return self.facade.timeline
 
+    @cached_property
+    def _transport(self) -> ScenarioTransport:
+        return ScenarioTransport(self._timeline, self._apply_new)
+
     def _view_of_any_kind(self, aggregate_id: AggregateId) -> Any:
         views = {}
         for entry in self._timeline.component.aggregates:
@@ -655,3 +661,8 @@ class World:
             self.error = ending.error
         elif ending.events:
             self.outcomes.append(ending.events[0])
+
+
+def receiver_of(world: World) -> Receiver:
+    """Return the receiver by which recorded clients act as `world.client`."""
+    return Receiver(lambda: world._timeline.component, world._transport)

@@ -1,6 +1,8 @@
 """`Client` sends commands to real processes, through a real broker."""
 
 import gc
+import signal
+import subprocess
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -8,6 +10,7 @@ from contextlib import ExitStack, closing, contextmanager
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from time import sleep
 from urllib.parse import urlsplit
 from uuid import uuid4
 
@@ -19,7 +22,7 @@ from domain.messages import CancelCommand
 from tests.extended.clients.test_forks import each_fork
 from tests.sample.thing import Create, UpdateValue, new_thing_id
 from tests.support import interpreter
-from tests.support.project import environment
+from tests.support.project import PYTHON, ROOT, environment
 from tests.support.proxy import Proxy
 from tests.support.system import DEFAULT_AGGREGATES, System, running_system
 from tests.support.waiting import hold, wait_for
@@ -347,3 +350,35 @@ def test_threads_survive_a_restart_of_the_broker_and_idle_heartbeats(
         assert proxy.accepted == connections_after_restart
         callers.versions |= later_callers.versions
         callers.check_each_command_took_effect_once(system)
+
+
+SEND_FOR_EACH_LINE = """
+import sys
+from tests.sample.thing import Create
+from worker import Client
+
+client = Client()
+for _ in sys.stdin:
+    client.send(Create())
+    print("sent", flush=True)
+"""
+
+
+def test_a_client_that_was_frozen_does_not_wait_for_a_forgotten_connection(system):
+    system.declare()
+    with proxy_to(system.amqp_url) as (proxy, url):
+        quick_url = f"{url.partition('?')[0]}?heartbeat={HEARTBEAT_SECONDS}"
+        variables = environment(**client_variables(system, quick_url))
+        pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+        arguments = [PYTHON, "-c", SEND_FOR_EACH_LINE]
+        with subprocess.Popen(arguments, env=variables, cwd=ROOT, text=True, **pipes) as program:
+            print(file=program.stdin, flush=True)
+            assert program.stdout.readline() == "sent\n"
+            program.send_signal(signal.SIGSTOP)
+            proxy.forget()
+            sleep(2 * HEARTBEAT_SECONDS)
+            program.send_signal(signal.SIGCONT)
+            output, log = program.communicate("\n")
+    assert output == "sent\n"
+    assert proxy.accepted > 1
+    assert "the process was frozen" in log.splitlines()[0]

@@ -1,5 +1,6 @@
 """docs/how-to/django.md works as printed, in a Django project that has only the page's model."""
 
+import re
 import shlex
 from collections.abc import Iterator
 from pathlib import Path
@@ -8,12 +9,14 @@ import pytest
 from sqlalchemy import make_url, text
 
 from tests.support import pages
+from tests.support.new_project import NO_SERVER
 from tests.support.page_reader import Reader, lend_environment, names_of_its_own, open_reader
 from tests.support.postgresql import connect
 from tests.support.project import ROOT
 from tests.support.waiting import wait_for
 
 PAGE = "how-to/django.md"
+TESTING_PAGE = "reference/testing.md"
 SETTINGS = """
 INSTALLED_APPS += ["cards"]
 ALLOWED_HOSTS = ["testserver"]
@@ -70,8 +73,7 @@ from cards import views
 from cards.models import GiftCard
 
 @pytest.fixture
-def sell(monkeypatch, rf, world):
-    monkeypatch.setattr("cards.views.client", world.client)
+def sell(rf, world):
     return lambda: views.sell_card_and_wait(rf.post("/", {"email": "a@example.com", "cents": 5}))
 
 def test_outcome(sell):
@@ -79,7 +81,7 @@ def test_outcome(sell):
     assert GiftCard.objects.get().balance == 5
 
 def test_timeout(sell, monkeypatch, world):
-    monkeypatch.setattr(world.client, "call", Mock(side_effect=TimeoutError))
+    monkeypatch.setattr(views.client, "call", Mock(side_effect=TimeoutError))
     assert sell().status_code == 202
     world.advance()
     assert GiftCard.objects.get().balance == 5
@@ -87,6 +89,55 @@ def test_timeout(sell, monkeypatch, world):
 def test_outer_transaction(sell):
     with pytest.raises(RuntimeError, match="durable"), transaction.atomic():
         sell()
+"""
+EARLIER_VIEW = """
+from django.http import JsonResponse
+from cards.models import GiftCard
+
+def sell_card(request):
+    card = GiftCard.objects.create(email=request.POST["email"])
+    return JsonResponse({"id": card.id}, status=202)
+"""
+EARLIER_TESTS = """
+from django.test import Client, TestCase
+from cards.models import GiftCard
+
+class Selling(TestCase):
+    @classmethod
+    def setUpTestData(cls):
+        Client().post("/cards/", {"email": "ann@example.com", "cents": 5})
+
+    def test_a_second_sale(self):
+        self.client.post("/cards/", {"email": "bob@example.com", "cents": 5})
+        self.assertEqual(GiftCard.objects.count(), 2)
+
+    def test_the_first_sale(self):
+        self.assertEqual(GiftCard.objects.get().email, "ann@example.com")
+"""
+TESTS_OF_MISTAKES = """
+import pytest
+from django.db import connection, transaction
+
+from cards.models import GiftCard
+from cards.views import client
+from shop.domain.card import TopUp
+
+@pytest.fixture
+def top_up(world):
+    return TopUp(card_id=GiftCard.objects.create().id, cents=5)
+
+def test_writing(world, top_up):
+    world.facade.commands.register(lambda _: GiftCard.objects.create())
+    world.handle(top_up)
+
+def test_reading(world, top_up):
+    world.facade.commands.register(lambda _: GiftCard.objects.count())
+    world.handle(top_up)
+
+def test_early_call(top_up):
+    with transaction.atomic():
+        client.send(top_up, connection=connection)
+        client.call(top_up)
 """
 
 
@@ -100,7 +151,11 @@ def reader(tmp_path: Path, postgresql_database: str) -> Iterator[Reader]:
         append(shell, "cards/__init__.py", "")
         append(shell, "cards/models.py", pages.example(PAGE, "finished cards/models.py"))
         append(shell, "mysite/settings.py", SETTINGS.format(url=make_url(postgresql_database)))
+        append(shell, "cards/views.py", EARLIER_VIEW)
+        append(shell, "mysite/urls.py", URLS)
+        append(shell, "cards/test_earlier.py", EARLIER_TESTS)
         shell.run("python manage.py makemigrations cards")
+        assert "Ran 2 tests" in shell.run("python manage.py test 2>&1")
         yield shell
 
 
@@ -123,9 +178,7 @@ def follow_page(reader: Reader, **servers: str) -> None:
         if block.argument == "async-task":
             continue
         reader.follow([block])
-        if block.argument == "cards/views.py":
-            append(reader, "mysite/urls.py", URLS)
-        elif block.text.startswith("pytest "):
+        if block.text.startswith("pytest "):
             assert "1 passed in" in reader.output
         elif block.text.startswith("export "):
             reader.export(**servers)
@@ -164,6 +217,7 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         reader.stop()
 
         (reader.folder / "shop/tasks.py").write_text(pages.example(PAGE, "async-task"))
+        assert "1 passed in" in reader.run("pytest cards/test_selling.py")
         ((card_id,),) = rows("SELECT id FROM cards_giftcard")
         top_up = f"python -m shop send card.TopUp card_id={card_id} cents=1 --wait"
         reader.run("python -m shop pause task.MailBalance")
@@ -184,6 +238,27 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         wait_for(lambda: "It has 502 cents." in mails(), "the mail of a later task")
         reader.stop()
 
-    append(reader, "cards/test_call.py", TESTS_OF_A_CALL)
-    assert "4 passed in" in reader.run("pytest")
+    reader.export(AMQP_URL=f"amqp://{NO_SERVER}")
+    check_tests_with_pytest(reader)
+    check_tests_with_manage_py(reader)
     reader.run("python manage.py migrate cards 0001")
+
+
+def check_tests_with_pytest(reader: Reader) -> None:
+    append(reader, "cards/test_call.py", TESTS_OF_A_CALL)
+    append(reader, "cards/test_mistakes.py", TESTS_OF_MISTAKES)
+    append(reader, "cards/test_sent.py", pages.example(TESTING_PAGE, "sent commands"))
+    for options in ("-n 2", "-p tests.support.reversed_order"):
+        output = reader.run(f"pytest -W error {options}")
+        assert "10 passed, 2 warnings in" in output
+        assert re.search(r"test_writing.*\n.*card.TopUp writes by Django's connection", output)
+        assert re.search(r"test_early_call.*\n.*card.TopUp comes before the commit", output)
+
+
+def check_tests_with_manage_py(reader: Reader) -> None:
+    command = "python manage.py test cards.test_earlier 2>&1"
+    assert "record_commands" in reader.run(command, exit_code=1)
+    append(reader, "pytest.py", "raise ImportError('pytest is not installed')")
+    append(reader, "mysite/runner.py", pages.example(TESTING_PAGE, "runner"))
+    append(reader, "mysite/settings.py", 'TEST_RUNNER = "mysite.runner.RecordingRunner"\n')
+    assert "Ran 2 tests" in reader.run(command)

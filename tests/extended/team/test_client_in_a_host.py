@@ -1,10 +1,11 @@
-"""A `Client` leaves the logging and the Sentry of its program alone."""
+"""A `Client` leaves the settings, the imports, the logging and the Sentry of its program alone."""
 
 import json
 import subprocess
 
 import pytest
 
+from tests.support import interpreter
 from tests.support.project import PYTHON, ROOT, environment
 from worker.tooling.dev.ports import find_free_port
 
@@ -31,6 +32,32 @@ assert "alembic" not in sys.modules
 assert "sentry_sdk" not in sys.modules
 print(json.dumps(records))
 """
+COMPONENT = """
+from tests.sample.things import THING
+from shop.tasks import TASK_HANDLERS
+
+AGGREGATES = (THING,)
+NAME = "boutique"
+
+def read_team_settings(env):
+    return env.str("PROVIDER_KEY")
+"""
+APPLICATION = """
+from worker import Client, read_settings
+
+client = Client({settings})
+"""
+SEND = """
+import {first}
+import sqlalchemy as sa
+from web.app import client
+from tests.sample.thing import Create
+
+with sa.create_engine("sqlite://").connect() as connection:
+    connection.exec_driver_sql("CREATE TABLE incoming_commands (component, type, body, headers)")
+    client.send(Create(), connection=connection)
+    print(connection.exec_driver_sql("SELECT component FROM incoming_commands").scalar())
+"""
 
 
 @pytest.mark.slow
@@ -45,3 +72,59 @@ def test_a_broker_that_is_down_is_one_warning():
     )
     assert (done.returncode, done.stderr) == (0, b"")
     assert json.loads(done.stdout) == [["worker.client", "WARNING"], ["pika.connection", "ERROR"]]
+
+
+@pytest.fixture
+def send(tmp_path):
+    """Run an application that sends, and prints the name of the component in its row."""
+
+    def run(first="web.app", in_tasks="", settings="", **variables):
+        files = {
+            "shop/component.py": COMPONENT,
+            "shop/tasks.py": f"{in_tasks}\nTASK_HANDLERS = ()",
+            "web/app.py": APPLICATION.format(settings=settings),
+            "send.py": SEND.format(first=first),
+        }
+        for path, text in files.items():
+            (tmp_path / path).parent.mkdir(exist_ok=True)
+            (tmp_path / path).write_text(text)
+        variables |= {"AGGREGATES": "shop.component", "PYTHONPATH": str(ROOT)}
+        variables |= {"AMQP_URL": f"amqp://127.0.0.1:{find_free_port()}/"}
+        done = interpreter.run(["send"], environment(**variables), tmp_path)
+        return done.stdout + done.stderr
+
+    return run
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("url", ["mysql://db/a", "postgresql://db/a?ssl=require", "sqlite://"])
+def test_settings_that_a_client_does_not_use_may_have_any_value(send, url):
+    own = {"LOG_LEVEL": "WARN", "LOG_FORMAT": "text", "BATCH_SIZE": "50000", "HTTP_PORT": "http"}
+    assert send(DATABASE_URL=url, DATABASE_SCHEMA="shop", **own) == "boutique\n"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("first", "in_tasks"),
+    [
+        ("shop.component", "from web.app import client"),
+        ("shop.tasks", "from web.app import client"),
+        ("web.app", "from web.app import client"),
+        ("web.app", "import web.app; client = web.app.client"),
+    ],
+)
+def test_a_task_may_import_the_module_that_creates_the_client(send, first, in_tasks):
+    assert send(first, in_tasks) == "boutique\n"
+
+
+@pytest.mark.slow
+def test_settings_that_were_read_before_the_component_had_its_name_are_refused(send):
+    output = send("shop.component", "import web.app", settings="read_settings()")
+    assert "create `Client()` without settings" in output
+
+
+@pytest.mark.slow
+def test_another_error_of_an_import_is_raised_when_the_client_is_created(send):
+    output = send(in_tasks="from json import nothing")
+    assert "client = Client()" in output
+    assert "cannot import name 'nothing'" in output
