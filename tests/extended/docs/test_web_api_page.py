@@ -172,7 +172,8 @@ def test_an_existing_service_sends_in_its_session_and_keeps_its_tests(
     system = make_system(
         postgresql_database, AGGREGATES="shop.component", PYTHONPATH=str(ROOT), **variables
     )
-    system.start("run", module="shop", root=project.folder).wait_for_log("consuming", 60)
+    run = system.start("run", module="shop", root=project.folder, DATABASE_URL=postgresql_database)
+    run.wait_for_log("consuming", 60)
     project.write("join_twice.py", JOIN_TWICE)
     project.run(f"AMQP_URL='{amqp_url}' COMPONENT_NAME={system.name} python -m join_twice")
     active = sa.text("SELECT count(*) FROM members WHERE is_active")
