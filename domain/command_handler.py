@@ -236,6 +236,11 @@ class CommandHandler(Generic[A]):
     def handle(self, command: Command) -> list[Event]:
         """Execute a command, store its changes, and call the listeners.
 
+        Override this method in a base class to put code around your handlers, and return the result
+        of `super().handle(command)`. It also gets the commands that have no sender, such as those
+        of a schedule, so a header may be missing in `context`. It ends before the commit, and can
+        run several times for one command. Reset each context variable that you set.
+
         Args:
             command: An instance of a class that a method names in `@handles`.
 

@@ -88,6 +88,11 @@ class AsyncTaskHandler(BaseTaskHandler[SettingsT]):
     async def handle(self, task: Task) -> list[FollowUp]:
         """Await the method for a task, without `lifespan` and without `timeout`.
 
+        Override this coroutine in a base class to put code around each attempt, and return the
+        result of `await super().handle(task)`. The task process calls it within `lifespan` and
+        `timeout`. It also gets the tasks that have no sender, so a header may be missing in
+        `context`. It does not surround a method under `@on_give_up`.
+
         Args:
             task: An instance of a class that a method names in `@handles`.
 

@@ -252,7 +252,7 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
                 response = httpx.post(
                     f"{self.settings.payments_url}/charges",
                     json={"order": task.order_id},
-                    headers={"Idempotency-Key": str(task.command_id)},
+                    headers={"Idempotency-Key": f"shop-charge-{task.command_id}"},
                 )
                 response.raise_for_status()
                 return Pay(order_id=task.order_id)
@@ -261,6 +261,11 @@ class TaskHandler(BaseTaskHandler[SettingsT]):
 
     def handle(self, task: Task) -> list[FollowUp]:
         """Run the method for a task, once and in this thread. A coroutine is run to its end.
+
+        Override this method in a base class to put code around each attempt, and return the result
+        of `super().handle(task)`. It is a plain method, even if those under `@handles` are
+        coroutines. It also gets the tasks that have no sender, so a header may be missing in
+        `context`. It does not surround a method under `@on_give_up`.
 
         Args:
             task: An instance of a class that a method names in `@handles`.

@@ -11,9 +11,8 @@ from logging import ERROR, NOTSET, WARNING
 from typing import Any, NamedTuple
 from uuid import UUID
 
-import structlog
-
 from domain.plain_errors import plain_error
+from worker.runtime.logger import log
 
 SENTRY_FLUSH_SECONDS = 2.0
 
@@ -67,7 +66,7 @@ def _report(level: int, message: str, error: BaseException, fields: dict[str, An
         _prepare_logger()
         _logger.log(level, message, exc_info=plain_error(error), extra=fields)
     except BaseException as failure:  # A project's handler or filter can raise anything.
-        structlog.get_logger().warning("an error cannot be reported", error=type(failure).__name__)
+        log.warning("an error cannot be reported", error=type(failure).__name__)
 
 
 def _prepare_logger() -> None:

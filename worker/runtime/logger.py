@@ -3,7 +3,7 @@
 import os
 import sys
 import threading
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from contextlib import suppress
 from functools import cache, partial
 from typing import Any, TextIO
@@ -14,15 +14,19 @@ from structlog.typing import EventDict, Processor
 
 from persistence.config.masking import mask_secrets
 from worker.runtime import standard_logging
+from worker.runtime.project_processors import NamedLogger, ProjectProcessors, WorkerFields
 from worker.runtime.showing import sanitize_log_event
 from worker.runtime.standard_logging import Streams
 
-log = structlog.get_logger()
+log = structlog.wrap_logger(None, context_class=WorkerFields)
 
 IS_STARTED_BY_DEV = "STARTED_BY_DEV" in os.environ  # Developers read this log, so it may show more.
 
 
 _own_streams: list[Streams] = []
+
+# A bound logger keeps the list that it has found, so this one is changed in place.
+_processors: list[Processor] = []
 
 
 def use_streams(stdout: TextIO, stderr: TextIO) -> None:
@@ -35,8 +39,8 @@ def configure_logs(
 ) -> None:
     """Set up structlog, and send `logging`, warnings and uncaught exceptions through it.
 
-    It can be called again, after a project has changed the configuration. So a project's lines from
-    structlog always have our format.
+    It can be called again, after a project has changed the configuration. A project's lines from
+    structlog pass through its own processors, and then get our format.
 
     Args:
         level: The lowest level that is logged. `debug` adds a line for each batch and each command.
@@ -54,37 +58,55 @@ def configure_logs(
         )
     # A service keeps its stream, because the project may redirect `sys.stderr`, even to `logging`.
     stream = streams.stderr if process else None
-    processors: list[Processor] = [
-        structlog.contextvars.merge_contextvars,
-        _add_running_command,
-        structlog.processors.add_log_level,
-        structlog.processors.TimeStamper(fmt="iso", utc=True),
-        structlog.processors.format_exc_info,
-        partial(_write_log_line, renderer, process, stream),
-    ]
-    structlog.configure(
-        processors=processors,
-        wrapper_class=structlog.make_filtering_bound_logger(level),
-        logger_factory=structlog.ReturnLoggerFactory(),  # The last processor writes the line.
-        cache_logger_on_first_use=True,
-    )
-    forwarder = standard_logging.Forwarder(partial(_process_at_any_level, processors))
+    writer = _Writer(renderer, process, stream)
+    _configure_structlog(level, writer)
+    forwarder = standard_logging.Forwarder(writer.write_record)
     if not process:  # Standard output has the result of the command.
         streams = streams._replace(stdout=streams.stderr)
     standard_logging.connect(forwarder, level, project_packages, streams)
     _install_exception_hooks()
 
 
+class _Writer:
+    """The last processor, which adds our fields to a line and writes it."""
+
+    def __init__(self, renderer: Processor, process: str | None, stream: TextIO | None) -> None:
+        self._steps: list[Processor] = [
+            _add_running_command,
+            structlog.processors.add_log_level,
+            structlog.processors.TimeStamper(fmt="iso", utc=True),
+            structlog.processors.format_exc_info,
+            partial(_write_log_line, renderer, process, stream),
+        ]
+
+    def __call__(self, logger: Any, method_name: str, event: Any) -> Any:
+        for step in self._steps:
+            event = step(logger, method_name, event)
+        return event
+
+    def write_record(self, level_name: str, event: EventDict) -> None:
+        """Write a line whose level `logging` has accepted, even if that is below `LOG_LEVEL`."""
+        self(None, level_name, structlog.contextvars.merge_contextvars(None, level_name, event))
+
+
+def _configure_structlog(level: str, writer: _Writer) -> None:
+    configured = structlog.get_config()["processors"]
+    of_project = ProjectProcessors(each for each in configured if not isinstance(each, _Writer))
+    _processors[:] = [of_project, writer]
+    structlog.configure(
+        processors=_processors,
+        wrapper_class=structlog.make_filtering_bound_logger(level),
+        logger_factory=NamedLogger,
+        cache_logger_on_first_use=True,
+    )
+    # From its first use on, our logger keeps this configuration, whatever the project does later.
+    log.bind()
+
+
 @cache  # A project may replace them in `ON_START`.
 def _install_exception_hooks() -> None:
     sys.excepthook = lambda _type, error, _traceback: _log_uncaught_exception(error)
     threading.excepthook = lambda arguments: _log_uncaught_exception(arguments.exc_value)
-
-
-def _process_at_any_level(processors: Sequence[Processor], level_name: str, event: Any) -> None:
-    """Write a line whose level `logging` has accepted, even if that is below `LOG_LEVEL`."""
-    for processor in processors:
-        event = processor(None, level_name, event)
 
 
 def _add_running_command(logger: Any, method_name: str, event: EventDict) -> EventDict:
@@ -109,6 +131,8 @@ def _write_log_line(
         traceback = event.pop("traceback", None)
         if traceback:  # Show a command handler's traceback like any other.
             event["exception"] = traceback
+        if isinstance(event.get("exception"), list):  # of `dict_tracebacks`. Only text fits there.
+            event["exceptions"] = event.pop("exception")
     try:
         line = str(renderer(logger, method_name, sanitize_log_event(event)))
     except Exception as error:  # A logging error must not fail a command.

@@ -20,7 +20,10 @@ running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
     "running_command", default=None
 )
 
-_OUR_PACKAGES = ("worker", "persistence")
+# No configuration names this logger, so it shows whether one has disabled all existing loggers.
+_canary = logging.getLogger("ddd-component-canary")
+
+_DJANGO_SWITCHES = ("RequireDebugTrue", "RequireDebugFalse")
 _STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
 _OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
 _STDOUT_FD = 1
@@ -104,6 +107,8 @@ def _prints(handler: Any) -> bool:
 
     A `QueueHandler` counts as one that does, unless its targets are known.
     """
+    if _is_switched_off(handler):
+        return False
     if isinstance(handler, QueueHandler):
         listener = getattr(handler, "listener", None)  # Only a `dictConfig` tells its targets.
         return listener is None or any(map(_prints, listener.handlers))
@@ -111,6 +116,12 @@ def _prints(handler: Any) -> bool:
         stream = handler.console.file if hasattr(handler, "console") else handler.stream  # of Rich
         return any(os.path.sameopenfile(stream.fileno(), fd) for fd in (_STDOUT_FD, _STDERR_FD))
     return False
+
+
+def _is_switched_off(handler: Any) -> bool:
+    """Tell whether Django's `DEBUG` keeps all records from a handler."""
+    switches = (each for each in handler.filters if type(each).__name__ in _DJANGO_SWITCHES)
+    return not all(each.filter(logging.makeLogRecord({})) for each in switches)
 
 
 def connect(
@@ -129,16 +140,23 @@ def connect(
     root = logging.getLogger()
     root.handlers = [forwarder, *filterfalse(_gives_way, root.handlers)]
     _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
+    _undo_disable_existing_loggers()
     logging.captureWarnings(True)
     # A handler may hold a stream from before it was replaced by one that never blocks.
     stream_by_fd = {_STDOUT_FD: streams.stdout, _STDERR_FD: streams.stderr}
     for logger in _existing_loggers():
-        if logger.name.partition(".")[0] in _OUR_PACKAGES:
-            logger.disabled = False  # By default, `dictConfig` disables all that it does not name.
         for handler in logger.handlers:
             handler.addFilter(_add_running_command)
             if type(handler) is StreamHandler and (fd := _descriptor_of(handler)) in stream_by_fd:
                 _set_stream(handler, stream_by_fd[fd])
+
+
+def _undo_disable_existing_loggers() -> None:
+    # An application configures `logging` before it imports its modules. Here they are imported
+    # first, so this default of `dictConfig` would silence them, and their libraries.
+    if _canary.disabled:
+        for logger in _existing_loggers():
+            logger.disabled = False
 
 
 def _set_stream(handler: Any, stream: TextIO) -> None:

@@ -13,7 +13,7 @@ def test_the_listings_pass_the_linter(tmp_path):
         for number, text in enumerate(blocks):
             (tmp_path / f"{page.stem.replace('-', '_')}_{number}.py").write_text(dedent(text))
     settings = ("--no-cache", "--config", str(ROOT / "pyproject.toml"))
-    first_party = "lint.isort.known-first-party = ['shop', 'bookings', 'cards', 'wallet']"
+    first_party = "lint.isort.known-first-party = ['shop', 'bookings', 'cards', 'club', 'wallet']"
     for arguments in (
         # What a block names may stand in another one.
         ("check", "--ignore", "F821", "--output-format", "concise", "--config", first_party),

@@ -154,3 +154,47 @@ def test_a_handler_on_standard_output_does_not_spoil_the_result_of_a_command(job
     setup = "import sys; logging.basicConfig(stream=sys.stdout, level='DEBUG')"
     setup += "; import atexit; atexit.register(logging.warning, 'late')"
     assert json.loads(jobs.call("dead", "list", "--json", IMPORT_SCRIPT=setup)) == []
+
+
+MASK_OR_FAIL = """
+import structlog
+from tests.sample import with_reports
+def mask(logger, method_name, event):
+    assert event["extra"]["step"] != "command"
+    return event | {"extra": "masked"}
+with_reports.log = structlog.get_logger()
+structlog.configure([mask, structlog.processors.JSONRenderer()], cache_logger_on_first_use=True)
+"""
+
+
+def test_processors_of_structlog_mask_the_lines_of_handlers_and_fail_no_command(jobs):
+    (sent,) = jobs.send("")
+    consumer = jobs.start("consume", IMPORT_SCRIPT=MASK_OR_FAIL)
+    tasks = jobs.start("tasks", START_SCRIPT=MASK_OR_FAIL)
+    jobs.wait_for(finished=1)
+    assert [consumer.stop(), tasks.stop()] == [0, 0]
+    lines = log_lines(consumer, "step of 1") + log_lines(tasks, "step of 1")
+    assert [line["extra"] for line in lines] == ["masked"] * 5
+    (withheld,) = log_lines(consumer, "a log processor has failed, so this line is withheld")
+    assert withheld["command_id"] == sent.command_id
+
+
+START_DJANGO = """
+import atexit, django, django.conf, django.dispatch
+atexit.register(logging.getLogger("tests.own").info, "probe")
+django.conf.settings.configure(%s)
+django.setup()
+signal = django.dispatch.Signal()
+signal.connect(lambda **_: 1 / 0, weak=False)
+atexit.register(signal.send_robust, None)
+raise SystemExit
+"""
+
+
+@pytest.mark.new_processes
+@pytest.mark.parametrize("settings", ["DEBUG=False", "DEBUG=True", "LOGGING={'version': 1}"])
+def test_with_django_each_line_appears_once(jobs, settings):
+    relay = jobs.start("relay", START_SCRIPT=START_DJANGO % settings)
+    assert relay.wait() == 0
+    assert relay.log().count("probe") == 1
+    assert relay.log().count("in Signal.send_robust()") == 1
