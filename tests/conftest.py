@@ -109,12 +109,14 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
 def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Undo a test's configuration of structlog, and keep loggers from caching it."""
     before, configure = structlog.get_config(), structlog.configure
+    processors = list(before["processors"])
 
     def configure_without_cache(**given: Any) -> None:
         configure(**given | {"cache_logger_on_first_use": False})
 
     monkeypatch.setattr(structlog, "configure", configure_without_cache)
     yield
+    before["processors"][:] = processors
     configure(**before)
 
 

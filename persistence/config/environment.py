@@ -162,7 +162,7 @@ def read_database_url(name: str, default: str, warn: Callable[[str], None]) -> s
     return read_url_from_env_or_file(name, default, check_database_url, warn)
 
 
-def read_schema_name() -> str | None:
+def read_schema_for_any_database() -> str | None:
     """Return the validated value of `DATABASE_SCHEMA`, or None if it is not set."""
     name = read_env_var("DATABASE_SCHEMA")
     with naming_env_var_in_errors("DATABASE_SCHEMA"):
@@ -175,8 +175,8 @@ def read_schema_name() -> str | None:
 
 
 def read_database_schema() -> str | None:
-    """Do as `read_schema_name` does, and check that the database of `DATABASE_URL` has schemas."""
-    name = read_schema_name()
+    """Return the value of `DATABASE_SCHEMA`, and check that it fits `DATABASE_URL`."""
+    name = read_schema_for_any_database()
     with naming_env_var_in_errors("DATABASE_SCHEMA"):
         # With no URL at all, as in a project's tests, SQLite is only the default.
         if name and (read_env_var("DATABASE_URL") or "").startswith("sqlite"):

@@ -144,11 +144,10 @@ def _explaining_missing_table(schema: str | None) -> Iterator[None]:
             raise
         raise RuntimeError(
             "The connection does not lead to the component's database: it finds no table"
-            f" {_table_name(schema)}. Pass a connection to the database that the worker uses, and"
-            " give both the same DATABASE_SCHEMA. If that is so already, run"
-            f" `{cli_program_name()} migrate`. But never migrate a database for tests: run the test"
-            " inside `worker.testing.record_commands()`. If it has `world` or `wire`, name its"
-            " database by the fixture `world_database_url`."
+            f" {_table_name(schema)}. In a test, use `worker.testing.record_commands()`, and for"
+            " `world` or `wire` the fixture `world_database_url`. Outside of tests, pass a"
+            " connection to the database that the worker uses, and give both the same"
+            f" DATABASE_SCHEMA. If that is so already, run `{cli_program_name()} migrate`."
         ) from error
 
 

@@ -117,6 +117,14 @@ def test_world_warns_of_a_call_whose_send_was_not_committed(client, world, sent_
         client.call(create)
 
 
+def test_world_warns_of_commands_that_were_sent_before_its_setup(
+    client, sent_commands, backend, request
+):
+    client.send(Create())
+    with pytest.warns(UserWarning, match="earlier fixture has sent: Create"):
+        request.getfixturevalue("world")
+
+
 def test_wire_gets_only_the_commands_that_have_a_connection(client, wire, sent_commands):
     client.send(Create())
     with connect(wire.component.database) as connection, connection.begin():

@@ -1,11 +1,10 @@
 """`Client`, with which a project's own programs send typed commands."""
 
 import weakref
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from datetime import datetime
-from functools import cache, partial
 from threading import TIMEOUT_MAX
-from typing import Any, Self
+from typing import Self
 
 from domain.messages import Command
 from worker.amqp.command_channel import CommandMessage
@@ -13,7 +12,7 @@ from worker.client.encoding import with_options
 from worker.client.outcome import Outcome, read_outcome
 from worker.client.remote import RemoteCommand, encode_remote
 from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
-from worker.client.target import Target, find_target, try_importing_component
+from worker.client.target import target_getter
 from worker.client.transport import (
     BrokerTransport,
     Insertion,
@@ -38,8 +37,9 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
-    A program can create the client while the broker is down. Without `settings`, it can also do so
-    in a module that the component imports; the settings are then read at the first command.
+    A program can create the client while the broker is down. A client without `settings` that is
+    created during the import of a module imports the component only with its first command. So the
+    component may import that module.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.
@@ -83,10 +83,7 @@ class Client:
         if isinstance(settings, str):
             raise TypeError("Expected settings, not a str. For another component, use `queue=`.")
         self._is_closed = False
-        self._get_target: Callable[[], Target] = cache(partial(find_target, settings, queue))
-        # In a circular import, the target is found with the first command.
-        if settings or queue is not None or try_importing_component():
-            self._get_target()
+        self._get_target = target_getter(settings, queue)
         self._broker = BrokerTransport(self._get_target)
         # Also runs when the program exits.
         weakref.finalize(self, self._broker.close)
@@ -156,7 +153,8 @@ class Client:
             transport.perform(Request(message, timeout, wants_outcome=False))
         else:
             transport.insert(connection, self._insertion_of(command, message))
-        _record(command, timeout, expected_version, deliver_at, correlation_id, headers, connection)
+        options = timeout, expected_version, deliver_at, correlation_id, headers, connection
+        _record(SentCommand(command, *options))
 
     async def send_async(
         self,
@@ -191,7 +189,8 @@ class Client:
             await transport.perform_async(Request(message, timeout, wants_outcome=False))
         else:
             await transport.insert_async(connection, self._insertion_of(command, message))
-        _record(command, timeout, expected_version, deliver_at, correlation_id, headers, connection)
+        options = timeout, expected_version, deliver_at, correlation_id, headers, connection
+        _record(SentCommand(command, *options))
 
     def call(
         self,
@@ -324,9 +323,9 @@ class Client:
             raise ClientClosed(NOT_SENT_MESSAGE)
 
 
-def _record(*arguments_of_send: Any) -> None:
+def _record(sent: SentCommand) -> None:
     if recorder := current_recorder():
-        recorder.record(SentCommand(*arguments_of_send))
+        recorder.record(sent)
 
 
 def _refuse_connection(connection: object) -> None:

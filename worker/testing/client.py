@@ -86,7 +86,10 @@ class ScenarioTransport(Transport):
                 f"The `call` of {command.type} comes before the commit of its `send`. The call"
                 " applies the command, even if that transaction is rolled back."
             )
-            remedy = "Commit the outermost transaction first, and call only if that has succeeded."
+            remedy = (
+                "Commit the outermost transaction first, and call only if that has succeeded. If"
+                " that transaction belongs to a fixture, run this test without the fixture."
+            )
             show_warnings([Advice("call-before-commit", problem, remedy)])
 
     def _read_reply(self, queue: str) -> ReceivedMessage:

@@ -60,5 +60,5 @@ def _advice(command_type: str | None) -> Advice:
         "django-write",
         f"A handler or listener of {command_type} writes by Django's connection. In production, a"
         " command can run again after a rollback, and each such write stays.",
-        "Move the write to a task, or make it in the command's transaction, by the unit of work.",
+        "Move the write to a task, or use `unit_of_work.session`: see docs/how-to/projection.md.",
     )

@@ -40,7 +40,7 @@ from worker.testing.backends import (
     skip_unless_sqlite_fits,
 )
 from worker.testing.facade import Facade
-from worker.testing.recording import Receiver, RowsOnly, receiving
+from worker.testing.recording import NoBroker, Receiver, receiving, unreceived
 from worker.testing.scenarios import World, receiver_of
 from worker.testing.wire import Wire
 
@@ -200,6 +200,11 @@ def _open_backend(request: pytest.FixtureRequest, run: str) -> Iterator[Backend]
         yield SQLBackend(database, reader)
 
 
+@pytest.fixture(autouse=True)
+def _worker_forget_unreceived() -> None:
+    unreceived.clear()
+
+
 @pytest.fixture
 def world(
     request: pytest.FixtureRequest, kind: object, backend: object, _worker_run: str
@@ -226,7 +231,7 @@ def wire(
 ) -> Iterator[Wire]:
     """A `Wire` for sending JSON commands. Each test runs on SQLite and on PostgreSQL."""
     created = Wire(_get_database(request, request.param), _module_for_wire(aggregates))
-    with receiving(Receiver(lambda: created.component, RowsOnly())):
+    with receiving(Receiver("wire", lambda: created.component, NoBroker())):
         yield created
 
 

@@ -6,13 +6,15 @@ It must work without pytest.
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple, TypeVar
 
 from persistence.incoming.sending import check_async_connection, check_connection
 from worker.amqp.command_channel import Destination
 from worker.client.requests import Request
 from worker.client.transport import Insertion, SentCommand, Transport, recorders
 from worker.component import Component
+from worker.definition.advice import Advice
+from worker.testing.summary import show_warnings
 
 T = TypeVar("T")
 
@@ -28,6 +30,7 @@ def record_commands() -> Iterator[list[SentCommand]]:
 
     Once a test has the fixture `world`, clients of that component act as `world.client`. With
     `world` or `wire`, a `connection` gets its row. The list still gets each `send`, but no `call`.
+    A project that overrides one of these fixtures must request the original.
 
     Yields:
         The list to which each `send` and `send_async` appends its command.
@@ -47,6 +50,7 @@ def record_commands() -> Iterator[list[SentCommand]]:
 class Receiver(NamedTuple):
     """A fixture that takes the recorded commands for its component."""
 
+    fixture_name: Literal["world", "wire"]
     get_component: Callable[[], Component]
     transport: Transport
 
@@ -63,25 +67,36 @@ class Receiver(NamedTuple):
 
 _receivers: list[Receiver] = []
 
+# The commands that no fixture has taken. The plugin clears it before each test's own fixtures.
+unreceived: list[tuple[object, Destination]] = []
+
 
 def receiving(receiver: Receiver) -> AbstractContextManager[None]:
     """Pass recorded commands on to a fixture, for the duration of a block."""
+    missed = {type(command).__name__ for command, to in unreceived if receiver.takes(command, to)}
+    if missed:
+        name = receiver.fixture_name
+        problem = (
+            f"`{name}` does not get what an earlier fixture has sent: {', '.join(sorted(missed))}."
+        )
+        remedy = f"Make `{name}` the first argument of the test, or one of that fixture."
+        show_warnings([Advice("sent-too-early", problem, remedy)])
     return _listed(_receivers, receiver)
 
 
-class RowsOnly(Transport):
-    """Inserts the commands that have a connection, and drops the others."""
+class NoBroker(Transport):
+    """Drops the commands that would go to the broker."""
 
     def perform(self, request: Request) -> None:
         if request.wants_outcome:
             raise AssertionError(
-                f"{request.message.type} has no outcome, because commands are only recorded. Give"
-                " this test the fixture `world`, which applies the commands of its component. For"
-                " a command of another component, patch the client's `call`."
+                f"{request.message.type} has no outcome, because commands are only recorded. Write"
+                " this test as a pytest function with the fixture `world`. In a `TestCase`, or for"
+                " a command of another component, patch the client's `call` instead."
             )
 
 
-class _Nowhere(RowsOnly):
+class _NoServers(NoBroker):
     def insert(self, connection: object, insertion: Insertion) -> None:
         check_connection(connection)
 
@@ -94,10 +109,12 @@ class _Recording:
         self.sent: list[SentCommand] = []
 
     def transport_for(self, command: object, destination: Destination) -> Transport:
-        transports = [each.transport for each in _receivers if each.takes(command, destination)]
-        # If a test has both fixtures, `world` goes before `wire`.
-        transports.sort(key=lambda each: isinstance(each, RowsOnly))
-        return transports[0] if transports else _Nowhere()
+        takers = (each for each in _receivers if each.takes(command, destination))
+        by_name = {each.fixture_name: each for each in takers}
+        if receiver := by_name.get("world") or by_name.get("wire"):
+            return receiver.transport
+        unreceived.append((command, destination))
+        return _NoServers()
 
     def record(self, sent: SentCommand) -> None:
         if sent.headers is not None:  # The sender may use the same dict for its next command.

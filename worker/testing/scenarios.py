@@ -665,4 +665,4 @@ class World:
 
 def receiver_of(world: World) -> Receiver:
     """Return the receiver by which recorded clients act as `world.client`."""
-    return Receiver(lambda: world._timeline.component, world._transport)
+    return Receiver("world", lambda: world._timeline.component, world._transport)

@@ -111,6 +111,8 @@ def test_settings_that_a_client_does_not_use_may_have_any_value(send, url):
         ("shop.tasks", "from web.app import client"),
         ("web.app", "from web.app import client"),
         ("web.app", "import web.app; client = web.app.client"),
+        ("web.app", "from web.app import *; client"),
+        ("web.app", "import os; os.mkdir('only once'); from web.app import client"),
     ],
 )
 def test_a_task_may_import_the_module_that_creates_the_client(send, first, in_tasks):
@@ -124,7 +126,19 @@ def test_settings_that_were_read_before_the_component_had_its_name_are_refused(s
 
 
 @pytest.mark.slow
-def test_another_error_of_an_import_is_raised_when_the_client_is_created(send):
-    output = send(in_tasks="from json import nothing")
+@pytest.mark.parametrize(
+    ("first", "in_tasks", "name"),
+    [
+        ("os, web.app; os.environ.update(COMPONENT_NAME='later', AGGREGATES='a')", "", "early"),
+        ("web.app", "import os; os.environ['COMPONENT_NAME'] = 'own'", "own"),
+    ],
+)
+def test_only_the_component_changes_a_setting_after_the_creation(send, first, in_tasks, name):
+    assert send(first, in_tasks, COMPONENT_NAME="early") == f"{name}\n"
+
+
+@pytest.mark.slow
+def test_an_invalid_setting_is_refused_when_the_client_is_created(send):
+    output = send(MAX_MESSAGE_BYTES="many")
     assert "client = Client()" in output
-    assert "cannot import name 'nothing'" in output
+    assert '"MAX_MESSAGE_BYTES" invalid' in output
