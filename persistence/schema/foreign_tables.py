@@ -29,6 +29,16 @@ _KINDS_OF_TYPES = (
     sa.Uuid,
 )
 
+# The bits of 19 stand for BEFORE, UPDATE and FOR EACH ROW. A view cannot have such a trigger.
+_SELECT_TABLE_WITHOUT_UPDATE_TRIGGER = sa.text("""
+    SELECT relname FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = relnamespace
+    WHERE relname = :name AND coalesce(nspname = :schema, pg_table_is_visible(c.oid))
+        AND relkind IN ('r', 'p') AND NOT EXISTS (
+            SELECT FROM pg_trigger
+            WHERE tgrelid = c.oid AND tgtype & 19 = 19 AND tgenabled IN ('O', 'A')
+        )
+""")
+
 
 class _Difference(NamedTuple):
     """A difference between the database and a model, with further advice if there is any."""
@@ -75,6 +85,21 @@ def check_foreign_tables(database: Database, mappings: Iterable[Mapping]) -> Non
             f"A table that others migrate does not fit its model: {descriptions}.",
             f"Apply the migrations of the application that owns it, or correct its model.{advice}",
         )
+
+
+def tables_without_update_trigger(database: Database, mappings: Iterable[Mapping]) -> list[str]:
+    """Name the foreign tables on PostgreSQL that run no trigger before the update of a row.
+
+    Tables of child rows are left out, because they have no version that a trigger would raise.
+    """
+    preparer = database.engine.dialect.identifier_preparer
+    tables = {mapping.table for mapping in mappings if mapping.is_foreign}
+    names = []
+    for table in tables:
+        values = {"schema": preparer.schema_for_object(table), "name": table.name}
+        if database.read(_SELECT_TABLE_WITHOUT_UPDATE_TRIGGER, values):
+            names.append(table.fullname)
+    return sorted(names)
 
 
 def used_columns(mapping: Mapping) -> list[sa.Column[Any]]:

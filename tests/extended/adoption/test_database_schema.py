@@ -64,7 +64,8 @@ def test_all_parts_work_beside_an_application(guest: System) -> None:
     about_database = [each for each in findings if each["subject"] == "database"]
     assert len(about_database) > 10
     problems = [each for each in about_database if each["state"] != "ok"]
-    assert [each for each in problems if "fsync" not in str(each)] == []
+    codes = [each["code"] for each in problems if "fsync" not in str(each)]
+    assert codes == ["version-trigger-missing"]  # The sample's table is foreign.
 
     forgotten = json.loads(guest.call("forget", "Annabel", "--yes", "--json"))
     assert forgotten["aggregates"] == {"sample_things": 1}

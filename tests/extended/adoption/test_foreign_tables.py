@@ -1,5 +1,6 @@
 """An aggregate can be stored in a table that others migrate."""
 
+import json
 import re
 from collections.abc import Iterator
 from dataclasses import make_dataclass
@@ -17,11 +18,12 @@ from persistence.aggregates.mapping_checks import (
 from persistence.engine.database import Database
 from persistence.engine.errors import MappingError, StatementRefused, UnsuitableDatabase
 from persistence.engine.value_checks import check_rows_before_storing
-from persistence.schema.foreign_tables import check_foreign_tables
+from persistence.schema.foreign_tables import check_foreign_tables, tables_without_update_trigger
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import create_foreign_tables, why_sqlite_is_unfit
 from tests.sample.wallets import CARDS, WALLETS, WalletRow
 from tests.support import interpreter
+from tests.support.doctor import with_code
 from tests.support.foreign import SentCommand
 from tests.support.waiting import wait_for
 from worker.runtime.health import require_schema
@@ -149,6 +151,47 @@ def test_each_process_compares_the_tables(bank, command):
         command, AGGREGATES=SAMPLE, AMQP_URL="amqp://127.0.0.1:1", LOG_LEVEL="error", **settings
     )
     assert "wallets.revision is missing" in error
+
+
+def create_trigger(database: Database, clause: str) -> None:
+    function = "suppress_redundant_updates_trigger()"  # Any function will do.
+    database.write(sa.text(f"CREATE TRIGGER raise_version {clause} EXECUTE FUNCTION {function}"))
+
+
+def test_the_doctor_warns_of_a_table_whose_version_trigger_was_dropped(bank, make_system):
+    settings = {"DATABASE_URL": bank.configured_url, "DATABASE_SCHEMA": "guest"}
+    system = make_system(bank.configured_url, AGGREGATES=SAMPLE, **settings)
+
+    def run_doctor() -> list[dict[str, str]]:
+        doctor = system.start("doctor", "--json", MANAGEMENT_URL="http://127.0.0.1:1")
+        doctor.wait(60)
+        return json.loads(doctor.log())["findings"]
+
+    for table in ("wallets", "bank.cards"):
+        create_trigger(bank, f"BEFORE UPDATE ON {table} FOR EACH ROW")
+    before = run_doctor()
+    bank.write(sa.text("DROP TRIGGER raise_version ON bank.cards"))
+    after = run_doctor()
+
+    assert with_code(before, "version-trigger-missing") == []
+    (finding,) = with_code(after, "version-trigger-missing", "bank.cards")
+    assert finding["state"] == "warning"
+
+
+def test_only_an_enabled_trigger_before_the_update_of_a_row_counts(bank):
+    for clause in (
+        "AFTER UPDATE ON wallets FOR EACH ROW",
+        "BEFORE INSERT ON wallets FOR EACH ROW",
+        "BEFORE UPDATE ON wallets FOR EACH STATEMENT",
+    ):
+        create_trigger(bank, clause)
+        assert tables_without_update_trigger(bank, MAPPINGS) == ["bank.cards", "wallets"]
+        bank.write(sa.text("DROP TRIGGER raise_version ON wallets"))
+
+    create_trigger(bank, "BEFORE INSERT OR UPDATE ON wallets FOR EACH ROW")
+    assert tables_without_update_trigger(bank, [WALLETS]) == []
+    bank.write(sa.text("ALTER TABLE wallets DISABLE TRIGGER raise_version"))
+    assert tables_without_update_trigger(bank, [WALLETS]) == ["wallets"]
 
 
 def test_an_applications_table_with_one_of_our_names_is_not_hidden(bank):

@@ -9,6 +9,7 @@ from persistence.config.project import cli_program_name
 from persistence.engine import errors, server
 from persistence.engine.database import Database
 from persistence.engine.database_checks import check_database_is_supported
+from persistence.schema.foreign_tables import tables_without_update_trigger
 from persistence.schema.history import applied_revisions
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.schema.migrating import check_migrations_applied
@@ -175,6 +176,18 @@ def check_parts_are_recorded(database: Database) -> FindingIterator:
             " stored values can be replaced by its default unnoticed.",
             f'Before you change these classes, run `{program} new migration "record parts"` and'
             f" `{program} migrate`.",
+        )
+
+
+def check_version_triggers(component: Component, database: Database) -> FindingIterator:
+    """Warn about foreign tables on PostgreSQL in which no trigger can raise the version."""
+    if tables := tables_without_update_trigger(database, component.definition.mappings):
+        yield DATABASE_CHECK_SUBJECT.warning(
+            "version-trigger-missing",
+            f"No trigger runs before updates of {', '.join(tables)}. If another program changes a"
+            " row without raising its version, subscribers and expected-version miss that change.",
+            "Create or enable the trigger that docs/how-to/adopt.md shows. You can do without it"
+            " if every writer raises the version itself.",
         )
 
 
