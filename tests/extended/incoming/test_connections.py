@@ -61,6 +61,20 @@ def test_a_call_after_the_commit_gets_the_outcome_of_the_row(system, monkeypatch
     assert system.query("SELECT command_id, reason FROM retries") == [(dated.command_id, "date")]
 
 
+def test_a_call_after_the_commit_needs_a_rule_for_its_own_user(system, monkeypatch):
+    monkeypatch.setenv("AMQP_URL", system.amqp_url)
+    monkeypatch.setenv("COMPONENT_NAME", system.name)
+    system.work(ALLOWED_SENDERS="thing.Create=database; thing.UpdateValue=database,guest")
+    create = Create()
+    update = UpdateValue(thing_id=create.thing_id, value="blue")
+    with Client() as client:
+        with engine_of(system.database_url).begin() as connection:
+            client.send(create, connection=connection)
+            client.send(update, connection=connection)
+        assert client.call(create).body["code"] == "not-allowed"
+        assert client.call(update).new_version == 2
+
+
 def test_a_savepoint_that_rolls_back_takes_its_command_back(postgresql):
     kept, undone = Create(), Create()
     session = scoped_session(sessionmaker(engine_of(postgresql.url)))
