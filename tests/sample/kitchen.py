@@ -35,6 +35,10 @@ class Ticket(AggregateRoot[TicketDTO]):
     class Created:
         """The ticket was opened."""
 
+    @dataclass(frozen=True, kw_only=True)
+    class Extended:
+        """A further pizza was put on the ticket."""
+
 
 class TicketHandler(CommandHandler[Ticket]):
     @handles(Create)
@@ -43,6 +47,8 @@ class TicketHandler(CommandHandler[Ticket]):
             raise RuntimeError("The oven is broken.")
         if command.dish == "lobster":
             raise SoldOut("There is no lobster.")
+        if command.dish == "pizza" and (ticket := self.repository.find(command.ticket_id)):
+            return self.saved(ticket, Ticket.Extended())
         self.repository.require_new(command.ticket_id)
         return self.saved(Ticket(TicketDTO(command.ticket_id, command.dish)), Ticket.Created())
 

@@ -77,7 +77,8 @@ class Payments(AsyncTaskHandler[ShopSettings]):
         response = await self.provider.post(
             "/charges",
             json={"order": task.order_id, "amount": str(task.amount), "card": task.card},
-            headers={"Idempotency-Key": str(task.command_id)},
+            # The key names this project, because a task of another one can have the same id.
+            headers={"Idempotency-Key": f"shop-charge-{task.command_id}"},
         )
         if response.status_code == httpx.codes.PAYMENT_REQUIRED:
             return Decline(order_id=task.order_id)
@@ -89,7 +90,7 @@ class Payments(AsyncTaskHandler[ShopSettings]):
         response = await self.provider.post(
             "/refunds",
             json={"charge": task.charge_id},
-            headers={"Idempotency-Key": str(task.command_id)},
+            headers={"Idempotency-Key": f"shop-refund-{task.command_id}"},
         )
         response.raise_for_status()
         return RecordRefund(order_id=task.order_id, charge_id=task.charge_id)

@@ -41,7 +41,8 @@ def fail_to_charge(world: World) -> None:
 def answer_late(world: World, provider: FakeProvider, minutes: int) -> None:
     (task,) = world.tasks
     assert isinstance(task, Charge)
-    charge = provider.ledger.charge(str(task.command_id), task.order_id, str(task.amount))
+    key = f"shop-charge-{task.command_id}"
+    charge = provider.ledger.charge(key, task.order_id, str(task.amount))
     world.advance(timedelta(minutes=minutes))
     world.complete_task(task, Pay(order_id=task.order_id, charge_id=charge["id"]))
     world.advance()

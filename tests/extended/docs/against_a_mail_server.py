@@ -71,4 +71,5 @@ def test_a_lost_answer_sends_the_same_mail_again(server: MailServer, world: Worl
     server.loses_answers = False
     world.run_task(welcome)
     first, second = server.mails
-    assert first["Message-ID"] == second["Message-ID"] == f"<{welcome.command_id}@example.com>"
+    assert first["Message-ID"] == second["Message-ID"]
+    assert first["Message-ID"] == f"<shop-welcome-{welcome.command_id}@example.com>"

@@ -65,7 +65,7 @@ def test_a_lost_answer_does_not_charge_twice(provider: Provider, world: World) -
     provider.loses_answers = True
     with pytest.raises(httpx.TransportError):
         world.run_task(charge)
-    assert list(provider.cents_by_key.values()) == [1250]
+    assert provider.cents_by_key == {f"shop-charge-{charge.command_id}": 1250}
 
     provider.loses_answers = False
     world.run_task(charge)
