@@ -28,5 +28,6 @@ def test_no_listing_takes_the_bare_id_of_a_task_as_a_key():
     """Two components that subscribe to one event have tasks with equal ids."""
     bare_id = re.compile(r"""(str\(|= ?|["<]\{)task\.command_id""")
     patterns = ("README.md", "docs/**/*.md", "examples/*/*/*.py", "worker/client/remote.py")
+    patterns += ("worker/definition/*.py",)
     paths = [path for pattern in patterns for path in ROOT.glob(pattern)]
     assert [path.name for path in paths if bare_id.search(path.read_text())] == []
