@@ -4,8 +4,7 @@ import os
 import re
 import sys
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from importlib import import_module
+from dataclasses import dataclass, field
 from types import ModuleType
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
@@ -25,10 +24,9 @@ from worker.amqp.declarations import BrokerSettings
 from worker.amqp.shards import parse_shard_keys
 from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
 from worker.amqp.wire import parse_correlation_header_names
-from worker.package_clashes import TOP_LEVEL_PACKAGES
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.logger import log
-from worker.runtime.project import aggregates_module_name
+from worker.runtime.project import aggregates_module_name, load_aggregates_module
 from worker.team import TeamSettings, read_team_settings
 
 ProjectSettingsT = TypeVar("ProjectSettingsT", bound=TeamSettings)
@@ -238,10 +236,8 @@ def read_settings() -> Settings:
     # In every process, because any of them could log it.
     register_secret_for_masking(os.environ.get("CONSOLE_TOKEN", ""))
     _check_prometheus_folder_writable()
-    # A project's module may define `NAME` and `read_team_settings`. A clone uses worker/team.py.
-    project_module = import_aggregates_module() if project.project_package_name() else None
-    read_project_settings = getattr(project_module, "read_team_settings", read_team_settings)
-    sender = read_sender_settings(project_module)
+    read_project_settings = getattr(_project_module(), "read_team_settings", read_team_settings)
+    sender = read_sender_settings()
     name = sender.component_name
     database_url = environment.read_database_url(
         "DATABASE_URL", "sqlite:///component.db", _warn_of_unreadable_url_file
@@ -299,20 +295,12 @@ def read_settings() -> Settings:
 
 
 @worker.runtime.environment.raise_as_settings_error()
-def read_sender_settings(module: ModuleType | None, **fixed: Any) -> SenderSettings:
-    """Read only the settings of a `Client`, since an application may have its own `LOG_LEVEL`.
-
-    Args:
-        module: The module of the component. In a project, its `NAME` is the default name.
-        **fixed: Values that take the place of those in the environment.
-    """
+def read_sender_settings() -> SenderSettings:
+    """Read only the settings of a `Client`, since an application may have its own `LOG_LEVEL`."""
     env = worker.runtime.environment.EnvVariableReader()
-    default_name = "component"
-    if module and module.__name__.partition(".")[0] not in TOP_LEVEL_PACKAGES:
-        default_name = getattr(module, "NAME", default_name)
+    default_name = getattr(_project_module(), "NAME", "component")
     name = env.read_parsed("COMPONENT_NAME", default_name, _parse_component_name)
-    name = fixed.get("component_name", name)
-    settings = SenderSettings(
+    return SenderSettings(
         amqp_url=read_amqp_url(),
         component_name=name,
         command_queue=env.read_parsed(
@@ -322,7 +310,6 @@ def read_sender_settings(module: ModuleType | None, **fixed: Any) -> SenderSetti
         database_schema=environment.read_schema_for_any_database(),
         max_message_bytes=env.int("MAX_MESSAGE_BYTES", 2**20, validate=validate.Range(1)),
     )
-    return replace(settings, **fixed)
 
 
 @worker.runtime.environment.raise_as_settings_error()
@@ -336,19 +323,24 @@ def read_amqp_url() -> str:
     )
 
 
-def import_aggregates_module(name: str | None = None) -> ModuleType:
-    """Import a component's module, by default the one that the variable `AGGREGATES` names.
+def import_aggregates_module() -> ModuleType:
+    """Import the module that the environment variable `AGGREGATES` names.
 
     Raises:
         SettingsError: The module does not exist.
     """
-    name = name or aggregates_module_name()
+    name = aggregates_module_name()
     try:
-        return import_module(name)
+        return load_aggregates_module()
     except ModuleNotFoundError as error:
         if error.name is None or not name.startswith(error.name):
             raise  # The module exists, but one of its own imports failed.
         raise SettingsError(f"AGGREGATES: there is no module {name}.") from error
+
+
+def _project_module() -> ModuleType | None:
+    """Return the module that may define `NAME` and `read_team_settings`. A clone has none."""
+    return import_aggregates_module() if project.project_package_name() else None
 
 
 def _check_prometheus_folder_writable() -> None:

@@ -71,6 +71,12 @@ def test_what_production_refuses_is_refused_and_not_recorded(client, sent_comman
     assert sent_commands == []
 
 
+@pytest.mark.parametrize("text", ["request-1\n", "order\u00a07"])
+def test_a_client_passes_on_each_correlation_id_that_a_handler_can_get(client, sent_commands, text):
+    client.send(Create(), correlation_id=text)
+    assert sent_commands[0].correlation_id == text
+
+
 def test_a_call_needs_world(client, sent_commands):
     with pytest.raises(AssertionError, match="fixture `world`"):
         client.call(Create())

@@ -37,9 +37,9 @@ class Client:
     Import the project's package before you create the client. That sets `AGGREGATES`, unless it is
     set already, and so selects the component. If a program imports two projects, the first decides.
 
-    A program can create the client while the broker is down. A client without `settings` that is
-    created during the import of a module imports the component only with its first command. So the
-    component may import that module.
+    A program can create the client while the broker is down. Without `settings`, it can also do so
+    in a module that the component reaches by `import` statements. Then only the first command
+    imports the component and reads the settings, which blocks even in a coroutine.
 
     In a task, give a call a shorter `timeout` than that of the task handler. Otherwise the thread
     becomes overdue, and the error does not say what the client was waiting for.

@@ -248,7 +248,8 @@ class _FreezeCheck:
         self._checked_at = _idle_clock()
 
     def raise_if_frozen(self) -> None:
-        previous, self._checked_at = self._checked_at, _idle_clock()
+        previous = self._checked_at
+        self._checked_at = _idle_clock()
         if self._checked_at - previous > self._limit_seconds:
             raise BrokerUnavailable("the process was frozen, and has sent no heartbeats")
 

@@ -15,6 +15,7 @@ from worker.amqp.wire import (
     EXPECTED_VERSION_HEADER,
     MAX_AMQP_PROPERTY_BYTES,
     checked_sender_headers,
+    to_storable_text,
 )
 from worker.client.remote import RemoteCommand
 from worker.definition.component import ComponentDefinition
@@ -157,8 +158,9 @@ def _format_deliver_at(deliver_at: object) -> str:
 def _check_correlation_id(correlation_id: object) -> None:
     if not isinstance(correlation_id, str):
         raise TypeError(f"correlation_id must be a str, not {type(correlation_id).__name__}.")
-    is_printable = correlation_id.isprintable()
-    if not is_printable or not 1 <= len(correlation_id.encode()) <= MAX_AMQP_PROPERTY_BYTES:
+    text = str.__str__(correlation_id)  # It may be an enum.
+    storable = to_storable_text(text, MAX_AMQP_PROPERTY_BYTES)
+    if not text or storable != text:
         raise ValueError(
-            f"correlation_id must be 1 to {MAX_AMQP_PROPERTY_BYTES} bytes of printable text."
+            f"correlation_id must be 1 to {MAX_AMQP_PROPERTY_BYTES} bytes of text without NUL."
         )

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Iterable
 from contextlib import suppress
 from functools import cache, partial
-from typing import Any, TextIO
+from typing import Any, NoReturn, TextIO
 
 import structlog
 from structlog.dev import ConsoleRenderer, plain_traceback
@@ -79,20 +79,23 @@ class _Writer:
             partial(_write_log_line, renderer, process, stream),
         ]
 
-    def __call__(self, logger: Any, method_name: str, event: Any) -> Any:
-        for step in self._steps:
-            event = step(logger, method_name, event)
-        return event
+    def __call__(self, logger: Any, method_name: str, event: EventDict) -> NoReturn:
+        self._write(method_name, event)
+        raise structlog.DropEvent  # The logger would write it again.
 
     def write_record(self, level_name: str, event: EventDict) -> None:
         """Write a line whose level `logging` has accepted, even if that is below `LOG_LEVEL`."""
-        self(None, level_name, structlog.contextvars.merge_contextvars(None, level_name, event))
+        self._write(level_name, structlog.contextvars.merge_contextvars(None, level_name, event))
+
+    def _write(self, level_name: str, event: Any) -> None:
+        for step in self._steps:
+            event = step(None, level_name, event)
 
 
 def _configure_structlog(level: str, writer: _Writer) -> None:
     configured = structlog.get_config()["processors"]
-    of_project = ProjectProcessors(each for each in configured if not isinstance(each, _Writer))
-    _processors[:] = [of_project, writer]
+    projects = ProjectProcessors(each for each in configured if not isinstance(each, _Writer))
+    _processors[:] = [projects, writer]
     structlog.configure(
         processors=_processors,
         wrapper_class=structlog.make_filtering_bound_logger(level),

@@ -1,4 +1,7 @@
-"""Runs the processors that a project has given to structlog, on the project's own lines."""
+"""Runs the processors that a project has given to structlog, on the project's own lines.
+
+The last line of this module renames it, so that structlog does not take it for the caller.
+"""
 
 import logging
 import sys
@@ -22,13 +25,20 @@ class WorkerFields(dict[str, Any]):
 
 
 class NamedLogger(ReturnLogger):
-    """Writes nothing, and keeps the name that `get_logger` was given, or else its caller's."""
+    """Keeps the name that `get_logger` was given, or else its caller's."""
 
     def __init__(self, name: object = None, *_others: object) -> None:
         frame = sys._getframe()
         while frame.f_back and frame.f_globals.get("__name__", "").startswith("structlog"):
             frame = frame.f_back
         self.name = str(name or frame.f_globals.get("__name__"))
+
+    def msg(self, *lines: object, **_options: object) -> None:
+        """Write a line that a project has rendered, after its `configure` in `ON_START`."""
+        for line in lines:
+            sys.stderr.write(f"{line}\n")
+
+    debug = info = warning = error = critical = exception = msg
 
 
 class ProjectProcessors:

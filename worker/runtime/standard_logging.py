@@ -23,6 +23,7 @@ running_command: ContextVar[tuple[object, str | None] | None] = ContextVar(
 # No configuration names this logger, so it shows whether one has disabled all existing loggers.
 _canary = logging.getLogger("ddd-component-canary")
 
+_OUR_PACKAGES = ("worker", "persistence")
 _DJANGO_SWITCHES = ("RequireDebugTrue", "RequireDebugFalse")
 _STANDARD_ATTRIBUTES = frozenset({*vars(logging.makeLogRecord({})), "message", "asctime"})
 _OUR_KEYS = frozenset({"event", "exception", "level", "logger", "stack", "timestamp"})
@@ -95,8 +96,9 @@ def _is_printed_by_others(record: LogRecord) -> bool:
     """Tell whether another handler prints a record, or has taken over the whole log."""
     logger = logging.getLogger(record.name)
     while logger.parent:
-        # Their filters are not asked: one may count, or drop a line that nobody is to see.
-        if any(record.levelno >= each.level and _prints(each) for each in logger.handlers):
+        # Other filters are not asked: one may count, or drop a line that nobody is to see.
+        handlers = filterfalse(_is_switched_off, logger.handlers)
+        if any(record.levelno >= each.level and _prints(each) for each in handlers):
             return True
         logger = logger.parent
     return any(map(_prints, logger.handlers))
@@ -107,8 +109,6 @@ def _prints(handler: Any) -> bool:
 
     A `QueueHandler` counts as one that does, unless its targets are known.
     """
-    if _is_switched_off(handler):
-        return False
     if isinstance(handler, QueueHandler):
         listener = getattr(handler, "listener", None)  # Only a `dictConfig` tells its targets.
         return listener is None or any(map(_prints, listener.handlers))
@@ -140,7 +140,7 @@ def connect(
     root = logging.getLogger()
     root.handlers = [forwarder, *filterfalse(_gives_way, root.handlers)]
     _set_levels(logging.getLevelNamesMapping()[level_name.upper()], project_packages)
-    _undo_disable_existing_loggers()
+    _undo_disable_existing_loggers({*_OUR_PACKAGES, *project_packages})
     logging.captureWarnings(True)
     # A handler may hold a stream from before it was replaced by one that never blocks.
     stream_by_fd = {_STDOUT_FD: streams.stdout, _STDERR_FD: streams.stderr}
@@ -151,12 +151,20 @@ def connect(
                 _set_stream(handler, stream_by_fd[fd])
 
 
-def _undo_disable_existing_loggers() -> None:
+def _undo_disable_existing_loggers(own_packages: set[str]) -> None:
     # An application configures `logging` before it imports its modules. Here they are imported
-    # first, so this default of `dictConfig` would silence them, and their libraries.
-    if _canary.disabled:
-        for logger in _existing_loggers():
+    # first, so this default of `dictConfig` would silence them, and the errors of their libraries.
+    were_all_disabled = _canary.disabled
+    for logger in _existing_loggers():
+        if were_all_disabled and logger.disabled:
             logger.disabled = False
+            logger.addFilter(_is_warning_or_worse)
+        if logger.name.partition(".")[0] in own_packages:
+            logger.removeFilter(_is_warning_or_worse)
+
+
+def _is_warning_or_worse(record: LogRecord) -> bool:
+    return record.levelno >= WARNING
 
 
 def _set_stream(handler: Any, stream: TextIO) -> None:

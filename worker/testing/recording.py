@@ -79,7 +79,7 @@ def receiving(receiver: Receiver) -> AbstractContextManager[None]:
         problem = (
             f"`{name}` does not get what an earlier fixture has sent: {', '.join(sorted(missed))}."
         )
-        remedy = f"Make `{name}` the first argument of the test, or one of that fixture."
+        remedy = f"Add `{name}` to the arguments of the fixture that sends."
         show_warnings([Advice("sent-too-early", problem, remedy)])
     return _listed(_receivers, receiver)
 

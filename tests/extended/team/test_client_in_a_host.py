@@ -83,6 +83,7 @@ def send(tmp_path):
             "shop/component.py": COMPONENT,
             "shop/tasks.py": f"{in_tasks}\nTASK_HANDLERS = ()",
             "web/app.py": APPLICATION.format(settings=settings),
+            "web/services/__init__.py": "from ..app import client as mail",
             "send.py": SEND.format(first=first),
         }
         for path, text in files.items():
@@ -111,6 +112,7 @@ def test_settings_that_a_client_does_not_use_may_have_any_value(send, url):
         ("shop.tasks", "from web.app import client"),
         ("web.app", "from web.app import client"),
         ("web.app", "import web.app; client = web.app.client"),
+        ("web.app", "from web.services import mail"),
         ("web.app", "from web.app import *; client"),
         ("web.app", "import os; os.mkdir('only once'); from web.app import client"),
     ],
@@ -126,15 +128,11 @@ def test_settings_that_were_read_before_the_component_had_its_name_are_refused(s
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("first", "in_tasks", "name"),
-    [
-        ("os, web.app; os.environ.update(COMPONENT_NAME='later', AGGREGATES='a')", "", "early"),
-        ("web.app", "import os; os.environ['COMPONENT_NAME'] = 'own'", "own"),
-    ],
-)
-def test_only_the_component_changes_a_setting_after_the_creation(send, first, in_tasks, name):
-    assert send(first, in_tasks, COMPONENT_NAME="early") == f"{name}\n"
+@pytest.mark.parametrize("guard", ["def later():", "if TYPE_CHECKING:"])
+def test_without_a_cycle_a_client_keeps_the_settings_of_its_creation(send, guard):
+    first = "os, web.app; os.environ['COMPONENT_NAME'] = 'later'"
+    in_tasks = f"from typing import TYPE_CHECKING\n{guard} import web.app"
+    assert send(first, in_tasks) == "boutique\n"
 
 
 @pytest.mark.slow

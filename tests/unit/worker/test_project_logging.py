@@ -8,6 +8,7 @@ import threading
 
 import pytest
 import structlog
+from django.utils.log import RequireDebugTrue
 from structlog import processors, stdlib
 from structlog.contextvars import bound_contextvars, merge_contextvars
 from structlog.testing import capture_logs
@@ -26,6 +27,7 @@ def restore_logging(monkeypatch):
             monkeypatch.setattr(logger, "disabled", logger.disabled)
             monkeypatch.setattr(logger, "level", logger.level)
             monkeypatch.setattr(logger, "handlers", [])
+            monkeypatch.setattr(logger, "filters", [])
     for module in sys, threading:
         monkeypatch.setattr(module, "excepthook", module.excepthook)
     logger_class = logging.getLoggerClass()
@@ -188,4 +190,37 @@ def test_a_logger_that_was_disabled_singly_stays_so(start, capsys, monkeypatch):
     noisy = logging.getLogger("noisy")
     start(lambda: monkeypatch.setattr(noisy, "disabled", True))
     noisy.error("noise")
+    assert lines(capsys) == []
+
+
+def test_a_logger_that_is_cached_in_on_start_loses_no_line(capsys):
+    configure_logs("info", "json")
+    configure([mask, processors.JSONRenderer()], cache_logger_on_first_use=True)
+    logger = structlog.get_logger()
+    logger.info("started")
+    configure_logs("info", "json")
+    logger.info(CARD)
+    assert [line["event"] for line in lines(capsys)] == ["started", "****"]
+
+
+def test_a_library_that_was_disabled_with_all_others_logs_only_its_warnings(start, capsys):
+    library = logging.getLogger("library")
+
+    def setup():
+        logging.root.setLevel("INFO")
+        library.disabled = logging.getLogger("ddd-component-canary").disabled = True
+
+    start(setup)
+    library.info(CARD)
+    library.warning("slow")
+    assert [line["event"] for line in lines(capsys)] == ["slow"]
+
+
+def test_a_root_handler_that_django_switches_off_still_replaces_ours(start, capsys, monkeypatch):
+    monkeypatch.setattr(RequireDebugTrue, "filter", lambda *_: False)
+    handler = logging.StreamHandler(sys.__stderr__)
+    handler.addFilter(RequireDebugTrue())
+    monkeypatch.setattr(handler, "setStream", lambda _: None)  # That of `capsys` is no file.
+    start(lambda: logging.root.addHandler(handler))
+    logging.getLogger("shop").error(CARD)
     assert lines(capsys) == []
