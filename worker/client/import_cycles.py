@@ -12,6 +12,7 @@ from inspect import currentframe
 from pathlib import Path
 from traceback import walk_stack
 
+_NEVER_TRUE = ("TYPE_CHECKING", "typing.TYPE_CHECKING", "t.TYPE_CHECKING", "__name__ == '__main__'")
 _LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})
 
 
@@ -40,24 +41,25 @@ def would_close_cycle(module_name: str) -> bool:
         parent = name.rpartition(".")[0]
         if parent and parent not in seen:
             needed.append(parent)
-        if file := _own_source_file(name, own_packages):
+        file = _source_file(name)
+        is_own = name.partition(".")[0] in own_packages
+        if file and (is_own or _LIBRARY_FOLDERS.isdisjoint(file.parts)):
             package = name if file.stem == "__init__" else parent
             # The import itself reports such a mistake, with its place.
-            with suppress(SyntaxError, ImportError):
+            with suppress(SyntaxError, ImportError, ValueError, OSError):
                 needed += _imported_names(ast.parse(file.read_bytes(), file), package)
     return False
 
 
-def _own_source_file(module_name: str, own_packages: set[str]) -> Path | None:
+def _source_file(module_name: str) -> Path | None:
     package, *parts = module_name.split(".")
     if package in sys.stdlib_module_names:
         return None
     for root in _paths_of(package):
-        if package in own_packages or _LIBRARY_FOLDERS.isdisjoint(root.parts):
-            path = root.joinpath(*parts)
-            for file in path / "__init__.py", path.with_suffix(".py"):
-                if file.is_file():
-                    return file
+        path = root.joinpath(*parts)
+        for file in path / "__init__.py", path.with_suffix(".py"):
+            if file.is_file():
+                return file
     return None
 
 
@@ -79,10 +81,14 @@ def _imported_names(node: ast.AST, package: str) -> Iterator[str]:
         yield from (alias.name for alias in node.names)
     elif isinstance(node, ast.ImportFrom):
         origin = resolve_name("." * node.level + (node.module or ""), package)
-        yield origin
-        yield from (f"{origin}.{alias.name}" for alias in node.names)
-    elif isinstance(node, ast.If) and ast.unparse(node.test).endswith("TYPE_CHECKING"):
-        return
+        names = [f"{origin}.{alias.name}" for alias in node.names]
+        yield from names
+        # A package need not be finished to give its modules.
+        if not all(map(_source_file, names)):
+            yield origin
+    elif isinstance(node, ast.If) and ast.unparse(node.test) in _NEVER_TRUE:
+        for statement in node.orelse:
+            yield from _imported_names(statement, package)
     elif not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.expr):
         for child in ast.iter_child_nodes(node):
             yield from _imported_names(child, package)

@@ -6,6 +6,7 @@ The last line of this module renames it, so that structlog does not take it for 
 import logging
 import sys
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from itertools import takewhile
 from typing import Any, Self
 
@@ -15,6 +16,8 @@ from structlog.dev import ConsoleRenderer
 from structlog.processors import EventRenamer, JSONRenderer, KeyValueRenderer, LogfmtRenderer
 from structlog.stdlib import filter_by_level, render_to_log_kwargs
 from structlog.typing import EventDict, Processor
+
+from persistence.config.masking import mask_secrets
 
 
 class WorkerFields(dict[str, Any]):
@@ -33,10 +36,12 @@ class NamedLogger(ReturnLogger):
             frame = frame.f_back
         self.name = str(name or frame.f_globals.get("__name__"))
 
-    def msg(self, *lines: object, **_options: object) -> None:
+    def msg(self, *lines: object, **fields: object) -> None:
         """Write a line that a project has rendered, after its `configure` in `ON_START`."""
-        for line in lines:
-            sys.stderr.write(f"{line}\n")
+        line = lines[0] if lines else fields  # Without a renderer, there are only fields.
+        with suppress(OSError, ValueError):  # A closed stream must not fail the caller.
+            text = line.decode(errors="replace") if isinstance(line, bytes) else str(line)
+            sys.stderr.write(f"{mask_secrets(text)}\n")
 
     debug = info = warning = error = critical = exception = msg
 

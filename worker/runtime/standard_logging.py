@@ -159,7 +159,7 @@ def _undo_disable_existing_loggers(own_packages: set[str]) -> None:
         if were_all_disabled and logger.disabled:
             logger.disabled = False
             logger.addFilter(_is_warning_or_worse)
-        if logger.name.partition(".")[0] in own_packages:
+        if logger.level != NOTSET or logger.name.partition(".")[0] in own_packages:
             logger.removeFilter(_is_warning_or_worse)
 
 

@@ -113,6 +113,7 @@ def test_settings_that_a_client_does_not_use_may_have_any_value(send, url):
         ("web.app", "from web.app import client"),
         ("web.app", "import web.app; client = web.app.client"),
         ("web.app", "from web.services import mail"),
+        ("web.app", "import typing\nif not typing.TYPE_CHECKING: from web.app import client"),
         ("web.app", "from web.app import *; client"),
         ("web.app", "import os; os.mkdir('only once'); from web.app import client"),
     ],
@@ -128,7 +129,9 @@ def test_settings_that_were_read_before_the_component_had_its_name_are_refused(s
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("guard", ["def later():", "if TYPE_CHECKING:"])
+@pytest.mark.parametrize(
+    "guard", ["def later():", "if TYPE_CHECKING:", "if __name__ == '__main__':"]
+)
 def test_without_a_cycle_a_client_keeps_the_settings_of_its_creation(send, guard):
     first = "os, web.app; os.environ['COMPONENT_NAME'] = 'later'"
     in_tasks = f"from typing import TYPE_CHECKING\n{guard} import web.app"

@@ -197,10 +197,12 @@ def test_a_logger_that_is_cached_in_on_start_loses_no_line(capsys):
     configure_logs("info", "json")
     configure([mask, processors.JSONRenderer()], cache_logger_on_first_use=True)
     logger = structlog.get_logger()
-    logger.info("started")
+    logger.info("started", url="amqp://u:hunter2@h/")
+    (started,) = lines(capsys)
+    assert "hunter2" not in started["url"]
     configure_logs("info", "json")
     logger.info(CARD)
-    assert [line["event"] for line in lines(capsys)] == ["started", "****"]
+    assert [line["event"] for line in lines(capsys)] == ["****"]
 
 
 def test_a_library_that_was_disabled_with_all_others_logs_only_its_warnings(start, capsys):
@@ -214,6 +216,11 @@ def test_a_library_that_was_disabled_with_all_others_logs_only_its_warnings(star
     library.info(CARD)
     library.warning("slow")
     assert [line["event"] for line in lines(capsys)] == ["slow"]
+
+    start(lambda: library.setLevel("INFO"))
+    library.info("wanted")
+    library.setLevel(logging.NOTSET)
+    assert [line["event"] for line in lines(capsys)] == ["wanted"]
 
 
 def test_a_root_handler_that_django_switches_off_still_replaces_ours(start, capsys, monkeypatch):
