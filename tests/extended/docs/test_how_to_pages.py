@@ -40,7 +40,17 @@ JOINED_PAGES = (
 )
 # tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
 PAGES = (*JOINED_PAGES, "web-api")
-EXAMPLES_WITH_OWN_TESTS = ("smallest", "publisher", "publish")
+EXAMPLES_WITH_OWN_TESTS = (
+    "smallest",
+    "publisher",
+    "publish",
+    # test_web_api_page.py runs these, as a second program.
+    "finished club/app.py",
+    "waiting route",
+    "tasks",
+    "lists",
+    "test with world",
+)
 # These test the programs of two pages against real servers, which would be too long to print.
 SERVER_TESTS = sorted(Path(__file__).parent.glob("against_*.py"))
 PUBLIC_MODULES = {*PACKAGES, "worker.testing"}
