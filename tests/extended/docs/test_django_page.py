@@ -3,6 +3,7 @@
 import re
 import shlex
 from collections.abc import Iterator
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
@@ -155,7 +156,6 @@ def reader(tmp_path: Path, postgresql_database: str) -> Iterator[Reader]:
         append(shell, "mysite/urls.py", URLS)
         append(shell, "cards/test_earlier.py", EARLIER_TESTS)
         shell.run("python manage.py makemigrations cards")
-        assert "Ran 2 tests" in shell.run("python manage.py test 2>&1")
         yield shell
 
 
@@ -169,13 +169,9 @@ def run_in_django(reader: Reader, script: str) -> None:
 
 
 def follow_page(reader: Reader, **servers: str) -> None:
-    """Follow all blocks. The servers are named only where the page does so, after its test."""
+    """Follow the steps. The servers are named only where the page does so, after its test."""
     for block in pages.blocks(PAGE):
-        if block.argument == "waiting-view":
-            append(reader, "cards/views.py", "from worker import QueueMissing, Result\n")
-            append(reader, "cards/views.py", block.text)
-            continue
-        if block.argument == "async-task":
+        if block.argument in ("waiting-view", "async-task"):
             continue
         reader.follow([block])
         if block.text.startswith("pytest "):
@@ -238,10 +234,17 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         wait_for(lambda: "It has 502 cents." in mails(), "the mail of a later task")
         reader.stop()
 
+    reader.run("python manage.py migrate cards 0001")
+
+
+def test_earlier_tests_pass_unchanged_beside_those_with_world(reader: Reader) -> None:
     reader.export(AMQP_URL=f"amqp://{NO_SERVER}")
+    assert "Ran 2 tests" in reader.run("python manage.py test 2>&1")
+    reader.follow(takewhile(lambda block: not block.text.startswith("pytest "), pages.blocks(PAGE)))
+    append(reader, "cards/views.py", "from worker import QueueMissing, Result\n")
+    append(reader, "cards/views.py", pages.example(PAGE, "waiting-view"))
     check_tests_with_pytest(reader)
     check_tests_with_manage_py(reader)
-    reader.run("python manage.py migrate cards 0001")
 
 
 def check_tests_with_pytest(reader: Reader) -> None:
