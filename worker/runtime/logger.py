@@ -102,7 +102,7 @@ def _configure_structlog(level: str, writer: _Writer) -> None:
         logger_factory=NamedLogger,
         cache_logger_on_first_use=True,
     )
-    # From its first use on, our logger keeps this configuration, whatever the project does later.
+    # This first use caches our logger, so a project's later `configure` does not reach it.
     log.bind()
 
 

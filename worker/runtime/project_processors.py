@@ -72,7 +72,8 @@ class ProjectProcessors:
                 if isinstance(result, str | bytes | bytearray | tuple):
                     break
                 event = dict(result)
-            except Exception as error:  # `DropEvent` passes, since it is no `Exception`.
+            # A broken processor must not fail a command. `DropEvent` is no `Exception`, and passes.
+            except Exception as error:
                 return _describe_failure(processor, error)
         self._restore_event_key(event)
         return event

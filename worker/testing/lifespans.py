@@ -65,7 +65,7 @@ async def _using_lifespan(
     handler: type[AsyncTaskHandler[Any]], settings: TeamSettings
 ) -> AsyncIterator[None]:
     key = handler, asyncio.get_running_loop()
-    if key in _leaving:  # It would close what the next one opens.
+    if key in _leaving:  # The old lifespan would close the clients of the new one.
         await _leaving[key].leave()
     lifespan = _lifespans.setdefault(key, Lifespan(handler, settings, isolated_context()))
     _user_counts[lifespan] += 1
