@@ -1,6 +1,7 @@
 """Locks the aggregates of a batch, and passes each command to its command handler."""
 
 import os
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any, NoReturn
@@ -126,14 +127,17 @@ class Dispatcher:
         Raises:
             LockTimeout: The wait for a lock timed out. The error names the kind of aggregate.
         """
-        ids_by_kind: dict[str, set[AggregateId]] = {kind: set() for kind in self._aggregates}
+        ids_by_kind: dict[str, set[AggregateId]] = defaultdict(set)
         for command in commands:
             for kind, aggregate_id in self.aggregates_of(command):
                 ids_by_kind[kind].add(aggregate_id)
 
         skipped: set[AggregateKindAndId] = set()
-        for kind, ids in ids_by_kind.items():
-            if kind in skipped_kinds or not ids:
+        for kind in self._aggregates:  # All consumers lock the kinds in this order.
+            ids = ids_by_kind.get(kind)
+            if not ids:
+                continue
+            if kind in skipped_kinds:
                 skipped.update((kind, aggregate_id) for aggregate_id in ids)
                 continue
             self._heartbeat()

@@ -11,7 +11,7 @@ from sqlalchemy.orm import InstanceState, Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
-from persistence.aggregates.foreign_rows import is_same_value
+from persistence.aggregates.foreign_rows import has_foreign_table, is_same_value
 from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
     IdentityMap,
@@ -40,6 +40,31 @@ from persistence.engine.value_checks import check_rows_before_storing
 _MAX_BULK_UPDATES = 16
 
 
+class _Fields:
+    """What the mapping of a DTO's class says about its fields."""
+
+    def __init__(self, dto_class: type[Any], dialect_name: str) -> None:
+        mapper: Mapper[Any] = sa.inspect(dto_class)
+        columns = {attribute.key: attribute.columns[0] for attribute in mapper.column_attrs}
+        self.table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
+        # The DTOs belong to no ORM session, so nothing flushes them implicitly.
+        self.new_instance = mapper.class_manager.new_instance
+        self.column_keys = {name: column.key for name, column in columns.items()}
+        self.by_column = attribute_names(mapper)[self.table]
+        self.decimals = {
+            name: column.type
+            for name, column in columns.items()
+            if isinstance(column.type, ExactDecimal)
+        }
+        self.texts = text_fields(mapper)
+        # These are written only if they have changed. A converted text may not come back the same.
+        compared = columns if has_foreign_table(dto_class) else self.texts
+        self.compared = compared.keys() - {"id", "version"}
+        self.stored_forms = stored_forms(dto_class, dialect_name)
+        self.opaque = columns.keys() - {"id", "version", *self.stored_forms}
+        self.mutable = self.opaque.union(value_object_fields(mapper))
+
+
 class ColumnsMap(IdentityMap[D]):
     """The fast identity map for DTOs that are plain columns of one table.
 
@@ -48,23 +73,12 @@ class ColumnsMap(IdentityMap[D]):
 
     def __post_init__(self) -> None:
         super().__post_init__()
-        mapper: Mapper[D] = sa.inspect(self.dto_class)
-        self._table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
-        self._column_keys = _column_keys_by_field(self.dto_class)
-        # The DTOs belong to no ORM session, so nothing flushes them implicitly.
-        self._new_instance = mapper.class_manager.new_instance
+        self._fields = _fields_of(self.dto_class, self._transaction.database.engine.name)
+        self._table = self._fields.table
+        self._column_keys = self._fields.column_keys
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
-        self._decimal_types = _decimal_column_types(self.dto_class)
         self._oversized_by_id: dict[AggregateId, dict[str, Decimal]] = {}
-        self._text_fields = text_fields(mapper)
-        # These are written only if they have changed. A converted text may not come back the same.
-        fields = self._column_keys if self._is_foreign else self._text_fields
-        self._compared_fields = fields.keys() - {"id", "version"}
         self._loaded_values: dict[AggregateId, dict[str, Any]] = {}
-        self._field_names = attribute_names(mapper)[self._table]
-        self._stored_forms = stored_forms(self.dto_class, self._transaction.database.engine.name)
-        self._opaque_fields = self._column_keys.keys() - {"id", "version", *self._stored_forms}
-        self._mutable_fields = self._opaque_fields.union(value_object_fields(mapper))
 
     def keep_command(self) -> None:
         for entry in self.touched:
@@ -83,18 +97,18 @@ class ColumnsMap(IdentityMap[D]):
         new = vars(entry.latest_dto)
         if entry.removed is None:
             operation = Operation.UPDATE if old else Operation.INSERT
-            return [RowChange(self._table, operation, self._field_names, old, new)]
+            return [RowChange(self._table, operation, self._fields.by_column, old, new)]
         operations = [Operation.DELETE]
         if entry.dto is not None or not old:  # The command has also created it.
             operations += [Operation.INSERT, Operation.UPDATE]
-        return [RowChange(self._table, each, self._field_names, old, new) for each in operations]
+        return [RowChange(self._table, each, self._fields.by_column, old, new) for each in operations]
 
     def needs_load(self, entry: TrackedAggregate[D]) -> bool:
         if entry.dto is None or entry.removed is not None:
             return entry.is_saved
         old = entry.old_values
         new = vars(entry.dto)
-        for name in self._opaque_fields:
+        for name in self._fields.opaque:
             if not old or not _is_identical(old[name], new.get(name)):
                 return True
         if not entry.is_saved:
@@ -116,14 +130,14 @@ class ColumnsMap(IdentityMap[D]):
         with recording_original_json_on_load() as recorded:
             rows = self._transaction.execute(query, {"ids": list(ids)}).all()
         for row in rows:
-            dto = self._new_instance()  # without calling `__init__`, as the ORM does
+            dto = self._fields.new_instance()  # without calling `__init__`, as the ORM does
             vars(dto).update(zip(self._column_keys, row, strict=True))
             dtos[dto.id] = dto
             if recorded or self._originals:
                 self._originals[dto.id] = original_json_by_field(dto, recorded)
-            if self._decimal_types:
+            if self._fields.decimals:
                 self._oversized_by_id[dto.id] = self._decimals_exceeding_column_type(dto)
-            if self._compared_fields:
+            if self._fields.compared:
                 self._loaded_values[dto.id] = self._copy_values(dto)
         return dtos
 
@@ -133,7 +147,7 @@ class ColumnsMap(IdentityMap[D]):
         A release that allows more digits may have stored them.
         """
         oversized = {}
-        for name, decimal_type in self._decimal_types.items():
+        for name, decimal_type in self._fields.decimals.items():
             number = vars(dto)[name]
             try:
                 if number is not None:
@@ -148,13 +162,13 @@ class ColumnsMap(IdentityMap[D]):
 
     def _copy_values(self, dto: Any) -> dict[str, Any]:
         copies = dict(vars(dto))
-        for name in self._mutable_fields:
+        for name in self._fields.mutable:
             copies[name] = copy_value_object(copies.get(name))
         return copies
 
     def _unshare_values(self, dto: D) -> None:
         attributes = vars(dto)
-        for name in self._mutable_fields:
+        for name in self._fields.mutable:
             attributes[name] = unshared(attributes.get(name))
         # A loaded DTO has only its fields and the ORM's state, and no `cached_property`.
         if len(attributes) > len(self._column_keys) + 1:
@@ -174,14 +188,14 @@ class ColumnsMap(IdentityMap[D]):
         """Return new values, as a write and a load of these would give them."""
         loaded = {}
         try:
-            for name, conversions in self._stored_forms.items():
+            for name, conversions in self._fields.stored_forms.items():
                 value = values.get(name)
                 for convert in () if value is None else conversions:
                     value = convert(value)
                 loaded[name] = value
         except (Exception, SystemExit) as error:  # A value object's class can raise anything.
             raise SavepointsRequired("An earlier command's value may be refused.") from error
-        for name in self._opaque_fields:
+        for name in self._fields.opaque:
             loaded[name] = unshared(values[name])
         return loaded
 
@@ -191,13 +205,13 @@ class ColumnsMap(IdentityMap[D]):
         attributes.update(values)
 
     def _with_values(self, dto: D, values: dict[str, Any]) -> D:
-        copy = self._new_instance()
+        copy: D = self._fields.new_instance()
         vars(copy).update({name: values.get(name) for name in self._column_keys})
         return copy
 
     def _convert_texts(self, dto: D) -> None:
-        if self._text_fields:
-            convert_texts(vars(dto), self._text_fields)
+        if self._fields.texts:
+            convert_texts(vars(dto), self._fields.texts)
 
     def _set_version(self, dto: D, version: int) -> None:
         vars(dto)["version"] = version  # skips the ORM's change tracking
@@ -262,7 +276,7 @@ class ColumnsMap(IdentityMap[D]):
 
     def _column_values(self, dto: D | None) -> dict[str, Any]:
         values = dict(zip(self._column_keys.values(), self._field_values(dto), strict=True))
-        for name, typed_text in self._text_fields.items():
+        for name, typed_text in self._fields.texts.items():
             key = self._column_keys[name]
             values[key] = typed_text.to_text(values[key])
         return values
@@ -275,7 +289,7 @@ class ColumnsMap(IdentityMap[D]):
         attributes = vars(entry.dto)
         return [
             self._column_keys[name]
-            for name in self._compared_fields
+            for name in self._fields.compared
             if is_same_value(loaded[name], attributes.get(name))
         ]
 
@@ -338,21 +352,8 @@ def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
 
 
 @cache
-def _column_keys_by_field(dto_class: type[Any]) -> dict[str, str]:
-    mapper: Mapper[Any] = sa.inspect(dto_class)
-    return {attribute.key: attribute.columns[0].key for attribute in mapper.column_attrs}
-
-
-@cache
-def _decimal_column_types(dto_class: type[Any]) -> dict[str, ExactDecimal]:
-    types = {
-        attribute.key: attribute.columns[0].type for attribute in sa.inspect(dto_class).column_attrs
-    }
-    return {
-        name: column_type
-        for name, column_type in types.items()
-        if isinstance(column_type, ExactDecimal)
-    }
+def _fields_of(dto_class: type[Any], dialect_name: str) -> _Fields:
+    return _Fields(dto_class, dialect_name)  # Cached, because each segment has new identity maps.
 
 
 @cache

@@ -130,6 +130,8 @@ class IdentityMap(ABC, Generic[D]):
     aggregate_type: str
     _removed_versions: RemovedVersions | None  # None: no aggregate of this type is ever removed
     _saved_events: list[SavedEvent]  # of the current command, also those of other types
+    # The maps that `begin_command` must reset, as the keys. Each adds itself when it is used.
+    _active_maps: dict["IdentityMap[Any]", None]
 
     def __post_init__(self) -> None:
         self._id_type = _id_type_of_mapped_dto(self.dto_class)
@@ -176,6 +178,7 @@ class IdentityMap(ABC, Generic[D]):
                 else {}
             )
         ids -= locked_by_others
+        self._active_maps[self] = None
         for aggregate_id in ids:
             dto = dtos.get(aggregate_id)
             self._tracked[aggregate_id] = TrackedAggregate(
@@ -285,6 +288,11 @@ class IdentityMap(ABC, Generic[D]):
         """Whether the segment has looked up any aggregate of this type."""
         return bool(self._tracked)
 
+    @property
+    def needs_write(self) -> bool:
+        """Whether `write` may have something to write or to check."""
+        return bool(self._tracked or self._absent_ids)
+
     def take_small_write(self) -> TableRows | None:
         """Return changed rows if they fit one small statement, and mark them written; else None."""
         return None
@@ -340,6 +348,7 @@ class IdentityMap(ABC, Generic[D]):
         versions_at_removal = {entry: entry.version_at_removal for entry in new}
         self._write_tracked_aggregates([self._split_off_insert(entry) for entry in new])
         self._written_early |= versions_at_removal
+        self._active_maps[self] = None
         self._created = [entry for entry in unwritten if entry not in new]
         return any(entry.is_new_in_command for entry in new)
 
@@ -481,6 +490,7 @@ class IdentityMap(ABC, Generic[D]):
                 {} if entry.dto is None else self._hand_out(entry),
             )
             self.touched.append(entry)
+            self._active_maps[self] = None
         return entry
 
     @abstractmethod

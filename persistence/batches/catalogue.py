@@ -102,6 +102,9 @@ class CatalogueUnreadable(Exception):
 class Catalogue:
     """Keeps the facts that proofs have used, from batch to batch.
 
+    A batch confirms only what it has used: the facts about the names that it has looked up, and
+    which tables hold aggregates.
+
     Args:
         dto_classes: The classes of all aggregates.
         harmless_triggers: The names in the project's `HARMLESS_TRIGGERS`.
@@ -111,10 +114,12 @@ class Catalogue:
         self._dto_classes = dto_classes
         self._harmless_triggers = harmless_triggers
         self._is_readable = True
-        self._answer = ""  # the last result of the query
         self._facts: dict[Name, set[Fact]] = {}
         self._tables: dict[Name, TableFacts] = {}
+        self._used_names: dict[Name, None] = {}  # since the last confirmation, as the keys
+        self._parts: list[tuple[Name, AggregateTable]] = []
         self._aggregate_tables: dict[Name, list[AggregateTable]] = {}  # by their full names
+        self._last_read: tuple[list[Name], str] | None = None  # the names, and the answer
 
     def look_up(self, transaction: Transaction, names: Collection[Name]) -> list[TableFacts]:
         """Return the facts about some names, and read them if they are new.
@@ -125,45 +130,64 @@ class Catalogue:
         """
         if not self._is_readable:
             raise CatalogueUnreadable
-        if not all(map(self._tables.__contains__, names)):
-            self._read(transaction, names)
+        self._used_names.update(dict.fromkeys(names))
+        if not all(map(self._facts.__contains__, names)):
+            self._read(transaction)
+        for name in names:
+            if name not in self._tables:
+                self._tables[name] = self._summarize(name)
         return [self._tables[name] for name in names]
 
     def confirm(self, transaction: Transaction) -> None:
-        """Read all facts again after the last write, whose locks keep them true until the commit.
+        """Read the used facts after the last write, whose locks keep them true until the commit.
 
         Raises:
             CatalogueChanged: They differ from the copy, which now has the new ones.
         """
-        if self._facts and self._is_readable:
-            self._read(transaction, ())
+        if self._used_names and self._facts and self._is_readable:
+            self._read(transaction)
+        self._used_names = {}
         if len(self._facts) > _MAX_NAMES:
             self._facts = {}
             self._tables = {}
+            self._last_read = None
 
-    def _read(self, transaction: Transaction, new_names: Collection[Name]) -> None:
-        dialect = transaction.database.engine.dialect
-        parts = [part for each in self._dto_classes for part in layout_of(each).tables]
-        part_names = [name_of(part.table, dialect) for part in parts]
-        names = list(dict.fromkeys([*self._facts, *part_names, *new_names]))
-        answer = self._query(transaction, names)
-        if answer == self._answer and not new_names:
+    def _read(self, transaction: Transaction) -> None:
+        if not self._parts:
+            dialect = transaction.database.engine.dialect
+            parts = [part for each in self._dto_classes for part in layout_of(each).tables]
+            self._parts = [(name_of(part.table, dialect), part) for part in parts]
+        used_names = list(self._used_names)
+        other_names = [name for name, _ in self._parts if name not in self._used_names]
+        answer = self._query(transaction, used_names, other_names)
+        if (used_names, answer) == self._last_read:
             return
-        old_facts = self._facts
-        self._answer = answer
-        self._facts = _parse(answer, names)
-        self._aggregate_tables = {}
-        for name, part in zip(part_names, parts, strict=True):
-            self._aggregate_tables.setdefault(self._full_name(name), []).append(part)
-        self._tables = {name: self._summarize(name) for name in names}
-        if any(self._facts[name] != facts for name, facts in old_facts.items()):
+        has_changed = self._keep(_parse(answer, used_names + other_names))
+        self._last_read = used_names, answer
+        if has_changed:
             raise errors.CatalogueChanged("A table has got or lost a trigger, a key or the like.")
 
-    def _query(self, transaction: Transaction, names: list[Name]) -> str:
+    def _keep(self, facts: dict[Name, set[Fact]]) -> bool:
+        """Update the copy, and tell whether it was wrong."""
+        aggregate_tables: dict[Name, list[AggregateTable]] = {}
+        for name, part in self._parts:
+            aggregate_tables.setdefault(_full_name(name, facts[name]), []).append(part)
+        known_names = self._used_names.keys() & self._facts.keys()
+        has_changed = any(facts[name] != self._facts[name] for name in known_names)
+        if self._facts and aggregate_tables != self._aggregate_tables:
+            has_changed = True
+        if has_changed:  # The same migration has probably changed other tables, too.
+            self._facts = {}
+            self._tables = {}
+        self._aggregate_tables = aggregate_tables
+        self._facts |= {name: facts[name] for name in self._used_names}
+        return has_changed
+
+    def _query(self, transaction: Transaction, names: list[Name], other_names: list[Name]) -> str:
         sql = (
             catalogue_queries.POSTGRESQL if transaction.is_postgresql else catalogue_queries.SQLITE
         )
-        values = {"names": json.dumps(names)}
+        values = {"names": json.dumps(names + other_names), "count": len(names)}
         try:
             with errors.translate_driver_errors():
                 rows = transaction.connection.exec_driver_sql(
@@ -174,12 +198,8 @@ class Catalogue:
             self._is_readable = False
             raise errors.CatalogueChanged(f"The catalogue cannot be read: {error}") from None
 
-    def _full_name(self, name: Name) -> Name:
-        full_names = [fact.other for fact in self._facts[name] if fact.kind is Kind.TABLE]
-        return min(full_names, default=name)
-
     def _summarize(self, name: Name) -> TableFacts:
-        full_name = self._full_name(name)
+        full_name = _full_name(name, self._facts[name])
         table = TableFacts(full_name, name[1], self._aggregate_tables.get(full_name, []))
         for fact in self._facts[name]:
             if not (table.aggregates and self._is_known_from_mapping(table, fact)):
@@ -239,6 +259,10 @@ class Catalogue:
                 table.filled.update(fact.columns)
             case Kind.GENERATED:
                 table.generated.update(fact.columns)
+
+
+def _full_name(name: Name, facts: set[Fact]) -> Name:
+    return min((fact.other for fact in facts if fact.kind is Kind.TABLE), default=name)
 
 
 def _is_key_to_parent(child: AggregateTable, key: Iterable[str], parent: AggregateTable) -> bool:

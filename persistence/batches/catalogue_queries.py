@@ -3,6 +3,8 @@
 Each takes a JSON array of `[schema, name]`, and returns one JSON array of facts. A fact is the
 position of its name, its `Kind`, and the fields of `Fact`, as `catalogue.py` defines them. Among
 the operations, 1 is a read, 4 an insert, 8 a deletion and 16 an update.
+
+The first `count` names get all their facts. Of the others, only the full names are needed.
 """
 
 # Each look-up uses an index, and `OFFSET 0` keeps it so. `pg_get_triggerdef` and the like would
@@ -22,6 +24,7 @@ WITH RECURSIVE names AS (
     ) AS relation
 ), with_partitions AS (
     SELECT position, coalesce(pg_partition_root(oid)::oid, oid) AS oid FROM found
+    WHERE position < %(count)s
     UNION ALL
     SELECT position, unnest(ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = parent.oid))
     FROM with_partitions AS parent
@@ -116,9 +119,12 @@ WITH RECURSIVE names AS (
         OFFSET 0
     ) AS fact (kind, label, bits, columns, other_id, other_columns)
 
+    UNION ALL SELECT position, NULL, 'table', '', 0, NULL, oid, NULL
+    FROM found WHERE position >= %(count)s
+
     -- `table.name` calls a function that takes the table's row.
     UNION ALL SELECT position, NULL, 'function', name::text, 29, NULL, NULL, NULL
-    FROM names WHERE EXISTS (
+    FROM names WHERE position < %(count)s AND EXISTS (
         SELECT FROM pg_proc WHERE proname = name AND oid >= 16384 AND prolang > 13
             AND (schema IS NULL OR proargtypes[0] >= 16384)
         UNION ALL
@@ -159,7 +165,7 @@ WITH objects AS MATERIALIZED (
         AND coalesce(json_extract(given.value, '$[0]'), 'main') IN ('main', 'temp')
 ), tables AS MATERIALIZED (
     SELECT *, (SELECT json_group_array(c.name) FROM pragma_table_xinfo(table_name) AS c) AS columns
-    FROM found WHERE type = 'table'
+    FROM found WHERE type = 'table' AND position < :count
 ), foreign_keys AS MATERIALIZED (
     SELECT table_name AS source, lower(k."table") AS target,
         json_group_array(k."from") AS source_columns,
@@ -169,7 +175,7 @@ WITH objects AS MATERIALIZED (
     FROM objects, pragma_foreign_key_list(table_name) AS k
     WHERE type = 'table' AND instr(definition, 'REFERENCES') GROUP BY table_name, k.id
 ), facts (position, kind, label, bits, columns, other, other_columns) AS (
-    SELECT position, 'table', '', 0, '[]', table_name, '[]' FROM tables
+    SELECT position, 'table', '', 0, '[]', table_name, '[]' FROM found WHERE type = 'table'
 
     UNION SELECT position, 'not ordinary', '', 0, '[]', NULL, '[]' FROM found
     WHERE type = 'view' OR definition LIKE 'CREATEVIRTUAL%'

@@ -87,6 +87,7 @@ class Segment:
         self.saved_events: list[SavedEvent] = []
         self.follow_ups: list[FollowUp] = previous.follow_ups if previous else []
         self.build_context: Callable[[], CommandContext] | None = None
+        self._active_maps: dict[IdentityMap[Any], None] = {}
         self._variables = Context()
         self._preloaded: set[tuple[str, AggregateId]] = set()
         self._is_discarded = False
@@ -125,7 +126,7 @@ class Segment:
         removed_versions = None
         if removable:
             removed_versions = RemovedVersions(self._transaction, self._component_name, name)
-        arguments = (dto_class, name, removed_versions, self.saved_events)
+        arguments = (dto_class, name, removed_versions, self.saved_events, self._active_maps)
         if is_mapped_to_plain_columns_only(dto_class):
             return ColumnsMap(self._transaction, *arguments)
         self._orm_classes |= dto_class_and_child_classes(dto_class)
@@ -165,8 +166,9 @@ class Segment:
         self._is_discarded = False
         self.saved_events.clear()
         self.follow_ups.clear()
-        for identity_map in self._identity_maps:
+        for identity_map in self._active_maps:
             identity_map.begin_command()
+        self._active_maps.clear()
         if self.savepoints is not Savepoints.NONE:
             return self._run_command_in_savepoint()
         if self._session:
@@ -180,7 +182,7 @@ class Segment:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
         if self._proof is None:
             return
-        self.doubt = self._proof.examine(self._identity_maps, self._session, self._variables)
+        self.doubt = self._proof.examine(self._active_maps, self._session, self._variables)
         for each in self._identity_maps if self.doubt else ():
             self._preloaded.update((each.aggregate_type, key) for key in each.preloaded_ids())
 
@@ -188,7 +190,7 @@ class Segment:
         """Keep the changes of a command that has succeeded, so that no later one can alter them."""
         self._examine_command()
         may_be_followed = self._proof is not None and self.doubt is None
-        for identity_map in self._identity_maps:
+        for identity_map in self._active_maps:
             if may_be_followed:
                 identity_map.keep_command()
             else:
@@ -317,9 +319,10 @@ class Segment:
 
     def _write_aggregates(self) -> None:
         for identity_map in self._identity_maps:
-            self._alive()
-            with translate_write_errors():
-                identity_map.write()
+            if identity_map.needs_write:
+                self._alive()
+                with translate_write_errors():
+                    identity_map.write()
 
     def check_versions(
         self, error_class: type[errors.PersistenceError] = errors.SavepointsRequired
@@ -353,6 +356,7 @@ class Segment:
         self.build_context = None
         self.saved_events.clear()
         self.follow_ups.clear()
+        self._active_maps.clear()
         for identity_map in self._identity_maps:
             identity_map.clear()
         if self._session:

@@ -209,8 +209,7 @@ class Aggregate:
         Returns:
             The repository.
         """
-        self.mapping.apply()
-        dtos = unit_of_work.identity_map(self.mapping.dto, self.name, removable=self.removable)
+        dtos = unit_of_work.identity_map(self._mapped_dto, self.name, removable=self.removable)
         return ORMRepository(
             dtos,
             self.aggregate,
@@ -219,6 +218,11 @@ class Aggregate:
             unit_of_work.batch_time,
             unit_of_work.command_context,
         )
+
+    @cached_property
+    def _mapped_dto(self) -> type[Any]:
+        self.mapping.apply()
+        return self.mapping.dto
 
     def views(self, database: Database) -> SQLViews[Any]:
         """Create a reader for the committed state of this kind of aggregate.
