@@ -37,7 +37,8 @@ def command_digest(
     Raises:
         Undecodable: The content is nested too deeply.
     """
-    content = {name: value for name, value in content.items() if name != "timestamp"}
+    content = dict(content)
+    content.pop("timestamp", None)
     try:
         text = _fast_canonical_json(content) or _encode_canonical_json(content)
         if not skip_normalization and ":null" in text:
@@ -106,7 +107,7 @@ def _fast_canonical_json(content: Mapping[str, Any]) -> str | None:
 
     Return None if the text could differ from that of `json`.
     """
-    if not set(map(type, content.values())) <= _ORJSON_SAFE_VALUE_TYPES:
+    if not _ORJSON_SAFE_VALUE_TYPES.issuperset(map(type, content.values())):
         return None
     try:
         text = orjson.dumps(content, option=orjson.OPT_SORT_KEYS).decode()

@@ -101,7 +101,9 @@ class ColumnsMap(IdentityMap[D]):
         operations = [Operation.DELETE]
         if entry.dto is not None or not old:  # The command has also created it.
             operations += [Operation.INSERT, Operation.UPDATE]
-        return [RowChange(self._table, each, self._fields.by_column, old, new) for each in operations]
+        return [
+            RowChange(self._table, each, self._fields.by_column, old, new) for each in operations
+        ]
 
     def needs_load(self, entry: TrackedAggregate[D]) -> bool:
         if entry.dto is None or entry.removed is not None:

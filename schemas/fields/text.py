@@ -7,6 +7,8 @@ from datetime import UTC, date, datetime, time, timedelta
 from typing import Any, TypeVar
 from uuid import NAMESPACE_OID, UUID, uuid5
 
+import orjson
+
 from schemas.fields.base import Field
 
 E = TypeVar("E", bound=enum.Enum)
@@ -116,6 +118,11 @@ class Text(Field[str]):
                 f"Has {length} characters: {self._min_length} {upper_limit} are allowed."
             )
         return value
+
+
+def format_id(value: object) -> str:
+    """Do as `str` does, but twice as fast for a UUID."""
+    return orjson.dumps(value)[1:-1].decode() if type(value) is UUID else str(value)
 
 
 class Uuid(Field[UUID]):
@@ -280,8 +287,8 @@ class Timestamp(Field[datetime]):
         """Format a `datetime` with its offset. One without a time zone is refused."""
         if not isinstance(value, datetime):
             raise self.unwritable()
-        if value.tzinfo is UTC:
-            return value.isoformat()
+        if value.tzinfo is UTC and type(value) is datetime:
+            return orjson.dumps(value)[1:-1].decode()  # as `isoformat`, and several times as fast
         offset = value.utcoffset()
         if offset is None:
             raise self.unwritable()

@@ -332,7 +332,8 @@ def _decide_to_run_or_fail(item: DecodedMessage, context: BatchContext) -> Decis
         return FailAttempt(item.error)
     if isinstance(item.command, Task):
         return Wait(Reason.TASK, context.now)
-    version = read_expected_version(item.message.headers)
+    headers = item.message.headers
+    version = read_expected_version(headers) if headers else None
     return _RUN_HANDLER_DECISION if version is None else Run(version)
 
 

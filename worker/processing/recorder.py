@@ -43,6 +43,7 @@ from persistence.waiting.kinds import (
 )
 from schemas.codec import EncodedEvent
 from schemas.errors import Undecodable
+from schemas.fields.text import format_id
 from worker.amqp import wire
 from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_declaration
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
@@ -255,9 +256,9 @@ class Recorder:
     def record_events(self, encoded: EncodedEvents) -> list[OutgoingMessage]:
         """Add encoded events to the outbox, and return their messages besides the outcome."""
         further = []
-        for saved, messages in zip(encoded.events, encoded.messages, strict=True):
+        for position, saved in enumerate(encoded.events):
             ordering_key = aggregate_uuid(saved.aggregate_type, saved.aggregate_id)
-            for outgoing in messages:
+            for outgoing in encoded.messages[position]:
                 self._unit.outbox.add(outgoing, aggregate_id=ordering_key)
                 if outgoing is not encoded.outcome:
                     further.append(outgoing)
@@ -267,15 +268,17 @@ class Recorder:
         """Return an event for the history alone: in its newest version, and without a trace."""
         event = saved.event
         type_, schema_version, body = self._component.codec.encode_versions(event)[-1]
-        correlation_id = cause.correlation_id or str(event.command_id)
+        correlation_id = cause.correlation_id or format_id(event.command_id)
         timestamp = int(event.timestamp.timestamp())
         headers = {
             wire.SCHEMA_VERSION_HEADER: schema_version,
             AGGREGATE_TYPE_HEADER: saved.aggregate_type,
-            AGGREGATE_ID_HEADER: str(saved.aggregate_id),
+            AGGREGATE_ID_HEADER: format_id(saved.aggregate_id),
             AGGREGATE_VERSION_HEADER: saved.aggregate_version,
         }
-        return OutgoingMessage(type_, body, str(event.event_id), correlation_id, timestamp, headers)
+        return OutgoingMessage(
+            type_, body, format_id(event.event_id), correlation_id, timestamp, headers
+        )
 
     def record_acceptance(
         self, command: Command, message: ReceivedMessage, version: int | None
@@ -298,14 +301,14 @@ class Recorder:
         """
         aggregate_headers = {
             "aggregate-type": saved.aggregate_type,
-            "aggregate-id": str(saved.aggregate_id),
+            "aggregate-id": format_id(saved.aggregate_id),
             "aggregate-version": saved.aggregate_version,
         }
-        versions = self._component.codec.encode_versions(saved.event)
-        return [
-            self._build_message(encoded, saved.event, cause, aggregate_headers)
-            for encoded in versions
-        ]
+        messages = []
+        for encoded in self._component.codec.encode_versions(saved.event):
+            message = self._build_message(encoded, saved.event, cause, aggregate_headers)
+            messages.append(message)
+        return messages
 
     def encode_outcome(
         self, event: Event, cause: ReceivedMessage, version: int | None = None
@@ -336,8 +339,8 @@ class Recorder:
         type_, schema_version, body = encoded
         # The AMQP property cannot hold a time before 1970. The body has the exact one.
         timestamp = max(0, int(event.timestamp.timestamp()))
-        event_id = str(event.event_id)
-        command_id = str(event.command_id) if event.command_id else None
+        event_id = format_id(event.event_id)
+        command_id = format_id(event.command_id) if event.command_id else None
         correlation_id = cause.correlation_id or command_id or cause.message_id or event_id
         headers = select_correlation_headers(cause.headers, self._settings.correlation_headers)
         if command_id:

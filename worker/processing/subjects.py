@@ -17,6 +17,7 @@ from schemas.errors import Undecodable
 from schemas.fields import Nested
 from schemas.fields.containers import ContainerField
 from schemas.fields.fast_schema import FastSchema
+from schemas.fields.text import format_id
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
@@ -33,7 +34,7 @@ def subject_of_command(component: Component, command: Command) -> Subject | None
     # A project's own schema may let any value pass, which the database might refuse.
     if type(aggregate_id) is not UUID and why_id_is_invalid(aggregate_id, aggregate.id_type):
         return None
-    return Subject(aggregate.name, str(aggregate_id))
+    return Subject(aggregate.name, format_id(aggregate_id))
 
 
 def subject_in_body(component: Component, message: ReceivedMessage) -> Subject | None:
