@@ -13,7 +13,7 @@ from benchmarks.results import Results
 from benchmarks.screen import Screen
 from benchmarks.servers import servers
 from benchmarks.settings import PARTS, Settings, read_settings
-from benchmarks.systems import DRAMATIQ_WITH_SQLALCHEMY, FASTEST_PEERS, SYSTEMS, System
+from benchmarks.systems import FASTEST_PEERS, SYSTEMS, System
 from benchmarks.verify import NotDone
 from worker.tooling.dev.processes import ServerFailed
 
@@ -64,7 +64,7 @@ def _needed_peers(settings: Settings) -> set[str]:
     if {"throughput", "latency", "startup"}.intersection(settings.parts):
         systems += [SYSTEMS[name] for name in (*chosen(settings), *FASTEST_PEERS)]
     if "handlers" in settings.parts:
-        systems.append(DRAMATIQ_WITH_SQLALCHEMY)
+        systems.append(SYSTEMS["dramatiq"])
     if "orders" in settings.parts:
         systems += ORDER_SYSTEMS
     return {system.peer for system in systems if system.peer}

@@ -5,6 +5,7 @@ That process does not import them, which would define the table `entities` a sec
 
 from enum import StrEnum
 
+AGGREGATE_COUNT = 30
 THREAD_COUNT = 64
 COROUTINE_COUNT = 1000
 MEAN_COROUTINE_SECONDS = 1.0

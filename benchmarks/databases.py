@@ -35,7 +35,7 @@ class PostgreSQLRun:
     def __init__(self, servers: Servers, name: str, template: str) -> None:
         self._servers = servers
         self._name = name
-        self.url = servers.url(name)
+        self.url = servers.for_systems(servers.url(name))
         # File by file: the other way would write a large template to the log as well.
         servers.administer(f"CREATE DATABASE {name} TEMPLATE {template} STRATEGY file_copy")
 

@@ -9,14 +9,16 @@ from benchmarks.constants import CoroutineKind
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.handlers import measure as handlers
-from benchmarks.handlers.cases import HANDLER_CASES, HandlerCase
+from benchmarks.handlers.cases import HandlerCase, Rejections
+from benchmarks.handlers.project import SMALL_PROJECT, large_project
+from benchmarks.handlers.workload import command_count
 from benchmarks.latency import LOADS, latency
 from benchmarks.orders.measure import OrderMeasurement, measure_backlog, measure_latency
 from benchmarks.orders.systems import ORDER_SYSTEMS
 from benchmarks.results import Results
 from benchmarks.scaling import COUNTS, MEASURE_BY_UNIT
 from benchmarks.screen import Screen
-from benchmarks.servers import Servers
+from benchmarks.servers import Servers, delayed
 from benchmarks.settings import Settings
 from benchmarks.startup import startup
 from benchmarks.systems import (
@@ -72,23 +74,56 @@ class Parts:
         self.throughput(ON_SQLITE, self.settings.rounds)
 
     def handlers(self) -> None:
-        """Compare the handlers that the manual teaches with the plain one, and with dramatiq."""
-        runs = list(product(range(1, self.settings.rounds + 1), HANDLER_CASES))
-        with self.screen.part("handlers", len(runs)):
-            for number, case in runs:
-                self._handler_case(f"{number}: {case.handler}, rejections: {case.rejections}", case)
+        """Compare the handlers that the manual teaches with dramatiq, without and with a delay."""
+        rounds = range(1, self.settings.rounds + 1)
+        without_rejections = [
+            each for each in self.settings.cases if each.rejections is Rejections.NONE
+        ]
+        for delay_ms in self.settings.delays_ms:
+            runs = list(product(rounds, without_rejections if delay_ms else self.settings.cases))
+            with (
+                delayed(self.servers, delay_ms) as servers,
+                self.screen.part(f"handlers, delay of {delay_ms:g} ms", 1 + len(runs)),
+            ):
+                comparison = self.results.handlers[delay_ms] = self._begin_comparison(servers)
+                for number, case in runs:
+                    self._compare(number, case, servers, comparison)
 
-    def _handler_case(self, label: str, case: HandlerCase) -> None:
-        figures = self.results.handlers.setdefault(case, handlers.CaseMeasurements())
-        with self.screen.run(label, handlers.COMMAND_COUNT) as progress:
-            figures.cpu_seconds.append(handlers.measure_cpu(case, self.servers, progress))
-            figures.rates.append(handlers.measure_rate(case, self.servers, progress))
-            if case == case.for_peer or case.for_peer not in HANDLER_CASES:
-                figures.peer_rates.append(handlers.measure_peer_rate(case, self.servers, progress))
-        microseconds = figures.cpu_seconds[-1] * 1e6
-        self.screen.say(
-            f"{label}: {figures.rates[-1]:,.0f} commands/s, {microseconds:.0f} µs of CPU"
-        )
+    def _begin_comparison(self, servers: Servers) -> handlers.Comparison:
+        round_trip_seconds = servers.measure_round_trip()
+        self.screen.say(f"A round trip to PostgreSQL takes {round_trip_seconds * 1e3:.2f} ms")
+        with self.screen.run("dramatiq's best number of threads"):
+            rates = handlers.try_thread_counts(servers, self.settings.commands)
+        for count, rate in rates.items():
+            self.screen.say(f"dramatiq with 2 x {count} threads: {rate:,.0f} commands/s")
+        return handlers.Comparison(round_trip_seconds, max(rates, key=lambda count: rates[count]))
+
+    def _compare(
+        self, number: int, case: HandlerCase, servers: Servers, comparison: handlers.Comparison
+    ) -> None:
+        commands, thread_count = self.settings.commands, comparison.thread_count
+        ours = comparison.ours.setdefault(case, [])
+        peer = comparison.peer.setdefault(case.for_peer, [])
+        label = f"{number}: {case.handler}, rejections: {case.rejections}"
+        with self.screen.run(label, command_count(case, commands)) as progress:
+            ours.append(handlers.measure_speed(case, servers, progress, commands))
+            # Cases that are the same work for dramatiq share its run of this round.
+            if len(peer) < number:
+                peer.append(handlers.measure_peer_speed(case, servers, thread_count, commands))
+        self.screen.say(f"{label}: {ours[-1].rate:,.0f}/s, dramatiq {peer[-1].rate:,.0f}/s")
+
+    def cpu(self) -> None:
+        """Measure the CPU time of each handler, in a small project and in a large one."""
+        commands = self.settings.commands
+        runs = list(product(range(1, self.settings.rounds + 1), self.settings.cases))
+        with self.screen.part("CPU", len(runs)), large_project(self.servers) as project:
+            projects = (SMALL_PROJECT, project)
+            for number, case in runs:
+                label = f"{number}: {case.handler}, rejections: {case.rejections}"
+                with self.screen.run(label):
+                    small, large = handlers.compare_cpu(case, self.servers, projects, commands)
+                self.screen.say(f"{label}: {small * 1e6:,.0f} µs, large {large * 1e6:,.0f} µs")
+                self.results.handler_cpu.setdefault(case, []).append((small, large))
 
     def deadlines(self) -> None:
         """Compare commands that each set a deadline with the same commands without one."""

@@ -7,8 +7,15 @@ from statistics import median
 from rich.box import SIMPLE
 from rich.table import Table
 
-from benchmarks.constants import COROUTINE_COUNT, MEAN_COROUTINE_SECONDS, THREAD_COUNT
-from benchmarks.handlers.cases import Handler, HandlerCase, Rejections
+from benchmarks.constants import (
+    AGGREGATE_COUNT,
+    COROUTINE_COUNT,
+    MEAN_COROUTINE_SECONDS,
+    THREAD_COUNT,
+)
+from benchmarks.handlers.cases import PLAIN_CASE
+from benchmarks.handlers.measure import Comparison
+from benchmarks.handlers.project import FURTHER_TABLE_COUNT
 from benchmarks.latency import LOADS
 from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.orders.systems import PGQUEUER
@@ -50,8 +57,10 @@ def sheets(results: Results) -> Iterator[Sheet]:
     if measured := [name for name in DEADLINE_SYSTEMS if name in results.throughput]:
         title = "Commands that each set a deadline; ratios to the same without one"
         yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
-    if results.handlers:
-        yield _handlers(results)
+    for delay_ms, comparison in results.handlers.items():
+        yield _handlers(delay_ms, comparison)
+    if results.handler_cpu:
+        yield _handler_cpu(results)
     if results.tasks:
         yield _tasks(results)
     if results.coroutines:
@@ -85,17 +94,37 @@ def _system(results: Results, name: str, base: float | None) -> list[str]:
     ]
 
 
-def _handlers(results: Results) -> Sheet:
-    plain_cpu = median(results.handlers[HandlerCase(Handler.PLAIN, Rejections.NONE)].cpu_seconds)
+def _handlers(delay_ms: float, comparison: Comparison) -> Sheet:
     lines = []
-    for case, figures in results.handlers.items():
-        rate = median(figures.rates)
-        peer_rate = median(figures.peer_rates or results.handlers[case.for_peer].peer_rates)
-        cpu = median(figures.cpu_seconds)
-        rate_cells = f"{rate:,.0f}", f"{peer_rate:,.0f}", f"{rate / peer_rate:.1f}"
-        lines.append([*case, *rate_cells, f"{cpu * 1e6:.0f}", f"{cpu / plain_cpu:.2f}"])
-    header = ["handler", "rejections", "commands/s", "dramatiq", "ratio", "CPU µs", "to plain"]
-    return Sheet("Handlers, with the CPU of consumer and PostgreSQL for a command", header, lines)
+    for case, ours in comparison.ours.items():
+        systems = ours, comparison.peer[case.for_peer]
+        rate, peer_rate = (median(each.rate for each in speeds) for speeds in systems)
+        trips = (median(each.round_trips for each in speeds) for speeds in systems)
+        rate_cells = f"{rate:,.0f}", f"{peer_rate:,.0f}", f"{rate / peer_rate:.2f}"
+        lines.append([*case, *rate_cells, *(f"{each:.2f}" if delay_ms else "-" for each in trips)])
+    title = (
+        f"Handlers with a delay of {delay_ms:g} ms:"
+        f" a round trip of {comparison.round_trip_seconds * 1e3:.2f} ms,"
+        f" dramatiq with 2 x {comparison.thread_count} threads"
+    )
+    header = ["handler", "rejections", "commands/s", "dramatiq", "ratio"]
+    return Sheet(title, [*header, "trips a command", "dramatiq's"], lines)
+
+
+def _handler_cpu(results: Results) -> Sheet:
+    plain = [small for small, _ in results.handler_cpu.get(PLAIN_CASE, [])]
+    lines = []
+    for case, rounds in results.handler_cpu.items():
+        cpu, large_cpu = (median(each) for each in zip(*rounds, strict=True))
+        ratio = median(large / small for small, large in rounds)
+        small_cells = f"{cpu * 1e6:,.0f}", f"{cpu / median(plain):.2f}" if plain else "-"
+        lines.append([*case, *small_cells, f"{large_cpu * 1e6:,.0f}", f"{ratio:.2f}"])
+    title = (
+        "The CPU of consumer and PostgreSQL for a command; a large project has"
+        f" {AGGREGATE_COUNT} aggregates and {FURTHER_TABLE_COUNT:,} further tables"
+    )
+    header = ["handler", "rejections", "CPU µs", "to plain", "in a large project", "ratio"]
+    return Sheet(title, header, lines)
 
 
 def _tasks(results: Results) -> Sheet:

@@ -115,8 +115,6 @@ _ALL = (
     ),
 )
 SYSTEMS = {system.name: system for system in _ALL}
-# With SQLAlchemy, it was slower with 2, 12 and 32 threads.
-DRAMATIQ_WITH_SQLALCHEMY = _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", threads=4)
 
 OURS = ("ours-1", "ours-2")
 """As it is by default: one consumer, in order. Then two in parallel, without order."""
@@ -128,6 +126,11 @@ PEERS = (*FASTEST_PEERS, PLAIN, "celery", "faststream", "nameko")
 ON_SQLITE = ("ours on SQLite", "plain on SQLite")
 DEADLINE_SYSTEMS = ("a deadline each", "no deadline")
 """The second is the same as `ours-1`, but is measured in turn with the first."""
+
+
+def dramatiq_with_sqlalchemy(thread_count: int) -> System:
+    """Return dramatiq with the handlers' work, and this many threads in each of two processes."""
+    return _dramatiq("benchmarks.peers.dramatiq_sqlalchemy_app", thread_count)
 
 
 def system_with_tasks(

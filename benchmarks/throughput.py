@@ -18,12 +18,16 @@ Progress = Callable[[int], None]
 
 @dataclass(frozen=True)
 class Measurement:
-    """`cpu`: seconds by role, both servers' too. `memory`: bytes by role, after the work."""
+    """`cpu`: seconds by role, both servers' too. `memory`: bytes by role, after the work.
+
+    `round_trip_count`: of all processes to PostgreSQL, counted only with a delay.
+    """
 
     seconds: float
     commands: int
     cpu: dict[str, float]
     memory: dict[str, int]
+    round_trip_count: int = 0
 
     @property
     def rate(self) -> float:
@@ -52,14 +56,16 @@ def run_to_last_event(here: Stage, progress: Progress) -> Measurement:
         with here.database.gate():
             hold_back(here, processes)
             before = cpu_by_role(processes, here.servers)
+            earlier_trip_count = here.servers.count_round_trips()
         seconds = until(lambda: here.broker.count(here.broker.events), len(here.workload), progress)
         wait_until(lambda: _is_settled(here), "the end of the work", 30)
         after = cpu_by_role(processes, here.servers)
+        trip_count = here.servers.count_round_trips() - earlier_trip_count
         resident = Counter[str]()
         for process in processes:
             resident[process.role] += memory(process.pid)
     cpu = {role: after[role] - before[role] for role in after}
-    return Measurement(seconds, len(here.workload), cpu, dict(resident))
+    return Measurement(seconds, len(here.workload), cpu, dict(resident), trip_count)
 
 
 def hold_back(here: Stage, processes: Sequence[Process]) -> None:
@@ -70,11 +76,13 @@ def hold_back(here: Stage, processes: Sequence[Process]) -> None:
     wait_until(lambda: all(process.is_ready for process in others), "the relay", 60)
     consumers = sum(process.role == "consumer" for process in processes)
     most = len(here.workload) - consumers
-    wait_until(
-        lambda: here.broker.count(here.broker.commands) <= most,
-        "a first delivery to every consumer",
-        60,
-    )
+
+    def is_delivered() -> bool:
+        if any(process.has_ended for process in processes):
+            raise RuntimeError("a process ended at once")
+        return here.broker.count(here.broker.commands) <= most
+
+    wait_until(is_delivered, "a first delivery to every consumer", 60)
 
 
 def until(

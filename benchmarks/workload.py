@@ -17,6 +17,8 @@ class Update:
     command_id: str
     entity_id: str
     value: str
+    type: str = "entity.UpdateValue"
+    further_fields: tuple[tuple[str, str], ...] = ()
 
     @property
     def routing_key(self) -> str:
@@ -29,13 +31,14 @@ class Update:
             "timestamp": "2026-01-01T12:00:00+00:00",
             "entity_id": self.entity_id,
             "value": self.value,
+            **dict(self.further_fields),
         }
         return json.dumps(content).encode()
 
     @property
     def properties(self) -> pika.BasicProperties:
         return pika.BasicProperties(
-            type="entity.UpdateValue",
+            type=self.type,
             content_type="application/json",
             message_id=self.command_id,
             delivery_mode=pika.DeliveryMode.Persistent,

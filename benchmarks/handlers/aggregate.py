@@ -17,10 +17,19 @@ from sqlalchemy import (
     bindparam,
     insert,
     select,
+    text,
 )
 from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column, relationship
 
-from benchmarks.handlers.cases import Handler, HandlerCase, Rejections, number_of, product_of
+from benchmarks.handlers.cases import (
+    ADD_TO_TOTAL_SQL,
+    WITH_CHILD_ROWS,
+    Handler,
+    HandlerCase,
+    Rejections,
+    number_of,
+    product_of,
+)
 from domain import (
     AggregateRoot,
     Change,
@@ -32,7 +41,7 @@ from domain import (
     Repository,
     handles,
 )
-from persistence import Mapping, UnitOfWork, metadata
+from persistence import ExactDecimal, Mapping, UnitOfWork, metadata
 from worker import Aggregate
 
 CASE = HandlerCase(Handler(os.environ["BENCH_HANDLER"]), Rejections(os.environ["BENCH_REJECTIONS"]))
@@ -40,6 +49,16 @@ CASE = HandlerCase(Handler(os.environ["BENCH_HANDLER"]), Rejections(os.environ["
 
 @dataclass(frozen=True, kw_only=True)
 class UpdateValue(Command):
+    entity_id: UUID
+    value: str
+    if CASE.handler is Handler.LEDGER_AGGREGATE:
+        entry_id: UUID
+
+
+@dataclass(frozen=True, kw_only=True)
+class AddValue(Command):
+    """Update the value, and add its number to the entity's total."""
+
     entity_id: UUID
     value: str
 
@@ -62,7 +81,7 @@ class DTOWithLines(PlainDTO):
     lines: list[Line] = field(default_factory=list)
 
 
-HAS_LINES = CASE.handler in (Handler.LIST, Handler.CHILD_ROWS)
+HAS_LINES = CASE.handler in (Handler.LIST, *WITH_CHILD_ROWS)
 EntityDTO: Any = DTOWithLines if HAS_LINES else PlainDTO
 
 
@@ -84,6 +103,10 @@ class Entity(AggregateRoot[EntityDTO]):
         product = product_of(quantity)
         self.dto.lines = [line for line in self.dto.lines if line.product != product]
         self.dto.lines.append(Line(product, quantity))
+
+
+entities = Table("entities", metadata, Column("value", Text))
+FIND_VALUE = select(entities.c.value).where(entities.c.value == bindparam("value"))
 
 
 class Base(DeclarativeBase):
@@ -125,13 +148,50 @@ class LedgerBySession(Ledger):
         self._unit.session.execute(statement)
 
 
+class Total(Base):
+    __tablename__ = "totals"
+    entity_id: Mapped[UUID] = mapped_column(primary_key=True)
+    amount: Mapped[int] = mapped_column(BigInteger)
+
+
+ADD_TO_TOTAL = text(ADD_TO_TOTAL_SQL)
+
+
+class Totals:
+    def __init__(self, unit_of_work: UnitOfWork) -> None:
+        self._unit = unit_of_work
+
+    def add(self, entity_id: UUID, amount: int) -> None:
+        self._unit.session.execute(ADD_TO_TOTAL, {"id": entity_id, "amount": amount})
+
+
+class TotalsByORM(Totals):
+    def add(self, entity_id: UUID, amount: int) -> None:
+        total = self._unit.session.get_one(Total, entity_id)
+        total.amount += amount
+
+
 class EntityHandler(CommandHandler[Entity]):
-    def __init__(self, repository: Repository[Entity], ledger: Ledger | None = None) -> None:
+    def __init__(
+        self,
+        repository: Repository[Entity],
+        ledger: Ledger | None = None,
+        totals: Totals | None = None,
+    ) -> None:
         super().__init__(repository)
         self._ledger = ledger
+        self._totals = totals
+
+    @handles(AddValue)
+    def add_value(self, command: AddValue) -> Change:
+        assert self._totals is not None
+        entity = self.repository.get(command.entity_id)
+        updated = entity.update(command.value)
+        self._totals.add(command.entity_id, number_of(command.value))
+        return self.saved(entity, updated)
 
     @handles(UpdateValue)
-    def update_value(self, command: UpdateValue) -> Change:
+    def update_value(self, command: UpdateValue) -> Change | list[Change]:
         entity = self.repository.get(command.entity_id)
         if self._ledger is None:
             return self.saved(entity, entity.update(command.value))
@@ -143,6 +203,65 @@ class EntityHandler(CommandHandler[Entity]):
         updated = entity.update(command.value)
         self._ledger.add(command)
         return self.saved(entity, updated)
+
+
+@dataclass
+class EntryDTO:
+    id: UUID
+    entity_id: UUID
+    amount: Decimal
+    version: int = 0
+
+
+class Entry(AggregateRoot[EntryDTO]):
+    @dataclass(frozen=True, kw_only=True)
+    class Booked:
+        pass
+
+
+class EntryHandler(CommandHandler[Entry]):
+    pass
+
+
+class HandlerWithEntries(EntityHandler):
+    events = EntryHandler.events
+
+    def __init__(self, repository: Repository[Entity], entries: Repository[Entry]) -> None:
+        super().__init__(repository)
+        self._entries = entries
+
+    @handles(UpdateValue)
+    def update_value(self, command: UpdateValue) -> list[Change]:
+        entity = self.repository.get(command.entity_id)
+        if self._entries.find(command.entry_id) is not None:
+            return [self.unchanged()]
+        amount = Decimal(number_of(command.value))
+        entry = Entry(EntryDTO(command.entry_id, command.entity_id, amount))
+        return [
+            self.saved(entity, entity.update(command.value)),
+            self.saved(entry, Entry.Booked(), repository=self._entries),
+        ]
+
+
+class TakenValues:
+    def __init__(self, unit_of_work: UnitOfWork) -> None:
+        self._unit = unit_of_work
+
+    def has(self, value: str) -> bool:
+        return self._unit.session.scalar(FIND_VALUE, {"value": value}) is not None
+
+
+class HandlerWithRule(EntityHandler):
+    def __init__(self, repository: Repository[Entity], taken: TakenValues) -> None:
+        super().__init__(repository)
+        self._taken = taken
+
+    @handles(UpdateValue)
+    def update_value(self, command: UpdateValue) -> Change:
+        entity = self.repository.get(command.entity_id)
+        if self._taken.has(command.value):
+            raise DomainError("This value is taken.")
+        return self.saved(entity, entity.update(command.value))
 
 
 past_values = Table(
@@ -183,24 +302,43 @@ def _mapping_with_child_rows() -> Mapping:
         Column("quantity", BigInteger, nullable=False),
     )
     children = relationship(Line, cascade="all, delete-orphan", order_by=lines.c.product)
-    entities = Table("entities", metadata)
     parts = (Mapping(Line, lines),)
     return Mapping(EntityDTO, entities, properties={"lines": children}, parts=parts)
 
 
-def _options(handler: Handler) -> dict[str, Any]:
-    if handler is Handler.CHILD_ROWS:
-        return {"mapping": _mapping_with_child_rows()}
-    options: dict[str, Any] = {"mapping": Mapping(EntityDTO, Table("entities", metadata))}
-    if handler is Handler.PROJECTION:
-        options["listeners"] = (record_by_insert,)
-    elif handler is Handler.PROJECTION_BY_SESSION:
-        options["listeners"] = (record_by_session,)
-    elif handler is Handler.LEDGER:
-        options["dependencies"] = lambda unit, _: {"ledger": Ledger(unit)}
-    elif handler is Handler.LEDGER_BY_SESSION:
-        options["dependencies"] = lambda unit, _: {"ledger": LedgerBySession(unit)}
-    return options
+def _entity(handler: type[EntityHandler] = EntityHandler, **options: Any) -> Aggregate:
+    has_child_rows = CASE.handler in WITH_CHILD_ROWS
+    mapping = _mapping_with_child_rows() if has_child_rows else Mapping(EntityDTO, entities)
+    return Aggregate(name="entity", handler=handler, mapping=mapping, **options)
 
 
-AGGREGATES = (Aggregate(name="entity", handler=EntityHandler, **_options(CASE.handler)),)
+def _entity_and_entry() -> tuple[Aggregate, ...]:
+    table = Table("entries", metadata, Column("amount", ExactDecimal(14, 2), nullable=False))
+    mapping = Mapping(EntryDTO, table)
+    entry = Aggregate(name="entry", handler=EntryHandler, mapping=mapping, publish=False)
+    entity = _entity(
+        HandlerWithEntries,
+        others={"entry_id": "entry"},
+        dependencies=lambda unit, _: {"entries": entry.repository(unit)},
+    )
+    return entity, entry
+
+
+_OPTIONS: dict[Handler, dict[str, Any]] = {
+    Handler.PROJECTION: {"listeners": (record_by_insert,)},
+    Handler.PROJECTION_BY_SESSION: {"listeners": (record_by_session,)},
+    Handler.LEDGER: {"dependencies": lambda unit, _: {"ledger": Ledger(unit)}},
+    Handler.LEDGER_BY_SESSION: {"dependencies": lambda unit, _: {"ledger": LedgerBySession(unit)}},
+    Handler.RULE: {
+        "handler": HandlerWithRule,
+        "dependencies": lambda unit, _: {"taken": TakenValues(unit)},
+    },
+    Handler.SQL_TEXT: {"dependencies": lambda unit, _: {"totals": Totals(unit)}},
+    Handler.RARE_SQL_TEXT: {"dependencies": lambda unit, _: {"totals": Totals(unit)}},
+    Handler.ORM_OBJECTS: {"dependencies": lambda unit, _: {"totals": TotalsByORM(unit)}},
+}
+
+if CASE.handler is Handler.LEDGER_AGGREGATE:
+    AGGREGATES = _entity_and_entry()
+else:
+    AGGREGATES = (_entity(**_OPTIONS.get(CASE.handler, {})),)

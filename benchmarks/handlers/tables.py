@@ -7,7 +7,15 @@ from typing import Any
 
 from benchmarks.broker import Delivered
 from benchmarks.databases import RunDatabase
-from benchmarks.handlers.cases import LINE_COUNT, Handler, HandlerCase, number_of, product_of
+from benchmarks.handlers.cases import (
+    LINE_COUNT,
+    TAKEN_VALUE,
+    WITH_CHILD_ROWS,
+    Handler,
+    HandlerCase,
+    number_of,
+    product_of,
+)
 from benchmarks.verify import NotDone
 from benchmarks.workload import Update, Workload
 
@@ -27,23 +35,51 @@ _CREATE_TABLES = """
         amount numeric(14, 2) NOT NULL
     );
 """
-_ADD_LINES = {
+_CREATE_CHILD_ROWS = f"""
+    CREATE TABLE entity_lines (
+        entity_id uuid REFERENCES entities,
+        product text,
+        quantity bigint NOT NULL,
+        PRIMARY KEY (entity_id, product)
+    );
+    INSERT INTO entity_lines SELECT id, product, quantity
+    FROM entities, json_to_recordset('{_FIRST_LINES}') AS line (product text, quantity bigint);
+    ANALYZE entity_lines
+"""
+_CREATE_TOTALS = """
+    CREATE TABLE totals (entity_id uuid PRIMARY KEY, amount bigint NOT NULL);
+    INSERT INTO totals SELECT id, 0 FROM entities;
+    ANALYZE totals
+"""
+_WITH_TOTALS = (Handler.SQL_TEXT, Handler.ORM_OBJECTS, Handler.RARE_SQL_TEXT)
+_ENTITY_WITH_TAKEN_VALUE = ("00000000-0000-4000-8000-000000000000", TAKEN_VALUE, 1)
+_FURTHER_SQL = {
     Handler.LIST: f"""
         ALTER TABLE entities ADD lines text;
         UPDATE entities SET lines = '{_FIRST_LINES}';
         ALTER TABLE entities ALTER lines SET NOT NULL;
         ANALYZE entities
     """,
-    Handler.CHILD_ROWS: f"""
-        CREATE TABLE entity_lines (
-            entity_id uuid REFERENCES entities,
-            product text,
-            quantity bigint NOT NULL,
-            PRIMARY KEY (entity_id, product)
-        );
-        INSERT INTO entity_lines SELECT id, product, quantity
-        FROM entities, json_to_recordset('{_FIRST_LINES}') AS line (product text, quantity bigint);
-        ANALYZE entity_lines
+    **dict.fromkeys(WITH_CHILD_ROWS, _CREATE_CHILD_ROWS),
+    **dict.fromkeys(_WITH_TOTALS, _CREATE_TOTALS),
+    Handler.LEDGER_AGGREGATE: """
+        CREATE TABLE entries (
+            id uuid PRIMARY KEY,
+            entity_id uuid NOT NULL REFERENCES entities,
+            amount numeric(14, 2) NOT NULL,
+            version integer NOT NULL
+        )
+    """,
+    Handler.RULE: f"""
+        INSERT INTO entities (id, value, version) VALUES {_ENTITY_WITH_TAKEN_VALUE};
+        CREATE INDEX ON entities (value)
+    """,
+    Handler.TRIGGER: """
+        CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            INSERT INTO past_values VALUES (gen_random_uuid(), NEW.id, NEW.value);
+            RETURN NULL;
+        END $$;
+        CREATE TRIGGER audit AFTER UPDATE ON entities FOR EACH ROW EXECUTE FUNCTION audit()
     """,
 }
 _SELECT_LINES = {
@@ -51,13 +87,24 @@ _SELECT_LINES = {
         SELECT id::text, product, quantity
         FROM entities, json_to_recordset(lines::json) AS line (product text, quantity bigint)
     """,
-    Handler.CHILD_ROWS: "SELECT entity_id::text, product, quantity FROM entity_lines",
+    **dict.fromkeys(WITH_CHILD_ROWS, "SELECT entity_id::text, product, quantity FROM entity_lines"),
+}
+_SELECT_BOOKINGS = "SELECT command_id::text, entity_id::text, amount FROM bookings"
+_SELECT_LEDGER = {
+    Handler.LEDGER: _SELECT_BOOKINGS,
+    Handler.LEDGER_BY_SESSION: _SELECT_BOOKINGS,
+    Handler.LEDGER_AGGREGATE: "SELECT id::text, entity_id::text, amount FROM entries",
+}
+_LONE_TYPES = {
+    Handler.RULE: ["entity.UpdateValue"],
+    Handler.TRIGGER: ["entity.UpdateValue"],
+    **{handler: ["entity.AddValue"] for handler in _WITH_TOTALS},
 }
 
 
 def create_tables_sql(handler: Handler) -> str:
     """Return the statements that add a handler's tables to those of the entities."""
-    return _CREATE_TABLES + _ADD_LINES.get(handler, "")
+    return _CREATE_TABLES + _FURTHER_SQL.get(handler, "")
 
 
 def verify_case(
@@ -70,7 +117,7 @@ def verify_case(
 ) -> None:
     """Raise `NotDone` unless each command had its outcome once, and only an applied one effects."""
     statuses = [
-        (update.command_id, "rejected" if case.rejects(update.value) else "applied")
+        (update.command_id, "rejected" if _is_rejected(case, update) else "applied")
         for update in workload.updates
     ]
     _compare("the inbox", database.rows("SELECT command_id::text, status FROM inbox"), statuses)
@@ -86,19 +133,42 @@ def verify_case(
         (entity, updates[-1].value if updates else None, 1 + len(updates))
         for entity, updates in applied.items()
     ]
+    if case.handler is Handler.RULE:
+        entities.append(_ENTITY_WITH_TAKEN_VALUE)
     rows = database.rows("SELECT id::text, value, version FROM entities")
     _compare("the entities", rows, entities)
 
     updates = [update for each in applied.values() for update in each]
     if case.handler in _SELECT_LINES:
         _compare("the lines", database.rows(_SELECT_LINES[case.handler]), _lines(workload, updates))
-    elif case.for_peer.handler is Handler.LEDGER:
-        rows = database.rows("SELECT command_id::text, entity_id::text, amount FROM bookings")
+    elif case.handler in _SELECT_LEDGER:
+        rows = database.rows(_SELECT_LEDGER[case.handler])
         bookings = [(each.command_id, each.entity_id, number_of(each.value)) for each in updates]
         _compare("the ledger", rows, bookings)
-    elif case.handler is not Handler.PLAIN:
+    elif case.handler in _WITH_TOTALS:
+        rows = database.rows("SELECT entity_id::text, amount FROM totals")
+        totals = [(entity, _total(case, each)) for entity, each in applied.items()]
+        _compare("the totals", rows, totals)
+    elif case.handler not in (Handler.PLAIN, Handler.RULE):
         rows = database.rows("SELECT entity_id::text, value FROM past_values")
         _compare("the projection", rows, [(each.entity_id, each.value) for each in updates])
+
+
+def verify_lone_types(case: HandlerCase, consumer_log: str) -> None:
+    """Raise `NotDone` unless just those commands ran alone that the case is meant to measure."""
+    lines = [
+        each for each in consumer_log.splitlines() if "commands of this type run alone" in each
+    ]
+    types = [json.loads(line)["command_type"] for line in lines]
+    _compare("the types that ran alone", types, _LONE_TYPES.get(case.handler, []))
+
+
+def _is_rejected(case: HandlerCase, update: Update) -> bool:
+    return case.rejects(update.value) or update.value == TAKEN_VALUE
+
+
+def _total(case: HandlerCase, updates: Sequence[Update]) -> int:
+    return sum(number_of(each.value) for each in updates if case.adds_to_total(each.value))
 
 
 def _applied_in_order(
@@ -114,7 +184,7 @@ def _applied_in_order(
             versions[body["command_id"]] = properties.headers["aggregate-version"]
     outcomes = [
         (update.command_id, "CommandRejected", None)
-        if case.rejects(update.value)
+        if _is_rejected(case, update)
         else (update.command_id, "entity.Updated", update.value)
         for update in workload.updates
     ]

@@ -12,11 +12,18 @@ from uuid import UUID
 
 import dramatiq
 from dramatiq.brokers.rabbitmq import RabbitmqBroker
-from sqlalchemy import ForeignKey, create_engine, insert, select
+from sqlalchemy import ForeignKey, bindparam, create_engine, insert, select, text
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column, relationship
 
 from benchmarks.baselines import job
-from benchmarks.handlers.cases import Handler, HandlerCase, Rejections, number_of, product_of
+from benchmarks.handlers.cases import (
+    ADD_TO_TOTAL_SQL,
+    Handler,
+    HandlerCase,
+    Rejections,
+    number_of,
+    product_of,
+)
 from benchmarks.peers.publishing import commands, publish_and_delete
 
 CASE = HandlerCase(Handler(os.environ["BENCH_HANDLER"]), Rejections(os.environ["BENCH_REJECTIONS"]))
@@ -71,6 +78,19 @@ class Booking(Base):
     amount: Mapped[Decimal]
 
 
+class Total(Base):
+    __tablename__ = "totals"
+    entity_id: Mapped[UUID] = mapped_column(primary_key=True)
+    amount: Mapped[int]
+
+
+FIND_BOOKING = select(Booking.command_id).where(Booking.command_id == bindparam("id"))
+FIND_VALUE = select(Entity.value).where(Entity.value == bindparam("value"))
+ADD_BOOKING = insert(Base.metadata.tables["bookings"])
+ADD_PAST_VALUE = insert(Base.metadata.tables["past_values"])
+ADD_TO_TOTAL = text(ADD_TO_TOTAL_SQL)
+
+
 @dramatiq.actor(queue_name=f"{os.environ['COMPONENT_NAME']}.commands")
 def update_value(body: str) -> None:
     command = json.loads(body)
@@ -108,14 +128,22 @@ def _apply(session: Session, command_id: UUID, entity_id: UUID, value: str) -> j
             lines = [Line(**stored) for stored in json.loads(entity.lines)]
             lines = [line for line in lines if line.product != product]
             entity.lines = json.dumps([asdict(line) for line in (*lines, Line(product, number))])
-        case Handler.CHILD_ROWS:
+        case Handler.CHILD_ROWS | Handler.CHILD_ROWS_OF_ONE:
             rows = [row for row in entity.rows if row.product != product]
             entity.rows = [*rows, LineRow(product=product, quantity=number)]
         case Handler.PROJECTION:
             row = {"event_id": UUID(event.message_id), "entity_id": entity_id, "value": value}
-            session.execute(insert(PastValue).values(row))
+            session.execute(ADD_PAST_VALUE, row)
         case Handler.LEDGER:
             _book(session, command_id, entity_id, value)
+        case Handler.RULE:
+            if session.scalar(FIND_VALUE, {"value": value}) is not None:
+                raise Rejected
+        case Handler.SQL_TEXT | Handler.RARE_SQL_TEXT if CASE.adds_to_total(value):
+            session.execute(ADD_TO_TOTAL, {"id": entity_id, "amount": number})
+        case Handler.ORM_OBJECTS:
+            total = session.get_one(Total, entity_id)
+            total.amount += number
     entity.value = value
     entity.version += 1
     session.flush()
@@ -123,12 +151,12 @@ def _apply(session: Session, command_id: UUID, entity_id: UUID, value: str) -> j
 
 
 def _book(session: Session, command_id: UUID, entity_id: UUID, value: str) -> None:
-    if session.scalar(select(Booking.command_id).where(Booking.command_id == command_id)):
+    if session.scalar(FIND_BOOKING, {"id": command_id}):
         raise RuntimeError("The inbox does not know a booked command.")
     if CASE.rejections is Rejections.AFTER_READ:
         _check(value)
     row = {"command_id": command_id, "entity_id": entity_id, "amount": Decimal(number_of(value))}
-    session.execute(insert(Booking).values(row))
+    session.execute(ADD_BOOKING, row)
     _check(value)
 
 
