@@ -97,7 +97,8 @@ class Proof:
         doubt = self._find_doubt(command)
         if doubt is None:
             self._remember(command)
-            self._precedents.add(command)
+            if not self.stale:  # Otherwise no precedent counts.
+                self._precedents.add(command)
         return doubt
 
     # The conditions

@@ -47,6 +47,8 @@ def _may_be_filled(table: TableFacts, change: RowChange, column: str) -> bool:
 
 def _as_text(value: object) -> str | None:
     """Return one text for all values that a database may find equal, or None if that is unclear."""
-    if type(value) not in (int, str, UUID):
+    if type(value) is UUID:
+        return value.bytes.hex()
+    if type(value) not in (int, str):
         return None
     return str(value).casefold().replace("-", "").strip()

@@ -532,10 +532,12 @@ def _with_outcome_first(
 ) -> list[Event]:
     """Put a command's first published event, or else `CommandAccepted`, before the others."""
     saved_events = [saved.event for saved in published]
+    if not saved_events:
+        accepted = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
+        return [accepted, *returned]
     of_handler = [event for event in returned if event in saved_events]
-    accepted = CommandAccepted(command_id=command.command_id, command_type=message.type or "")
     # If the handler has returned none of the saved events, they are those of listeners.
-    outcome = (of_handler or saved_events or [accepted])[0]
+    outcome = (of_handler or saved_events)[0]
     return [outcome, *(event for event in returned if event is not outcome)]
 
 
