@@ -81,6 +81,7 @@ class Program:
         factory: The steps of the factory of the kiosk's listener.
         earlier: A batch that comes first.
         migration: SQL that runs between the two batches.
+        later: A batch that comes last.
     """
 
     batch: Sequence[Plan]
@@ -90,10 +91,11 @@ class Program:
     earlier: Sequence[Plan] = ()
     migration: Sequence[Any] = ()
     harmless_triggers: tuple[str, ...] = ()
+    later: Sequence[Plan] = ()
 
     def __str__(self):
         lines = [f"mapping: {self.mapping}"]
-        for name in ("schema", "factory", "earlier", "migration", "batch"):
+        for name in ("schema", "factory", "earlier", "migration", "batch", "later"):
             lines += [f"{name}: {each}" for each in getattr(self, name)]
         return "\n".join(lines)
 
@@ -338,14 +340,16 @@ class Runner:
             program.mapping, program.harmless_triggers
         )
         _RUNNER.set(self)
-        self.plans = [*program.earlier, *program.batch]
+        self.plans = [*program.earlier, *program.batch, *program.later]
         self.factory, self.scopes, self.kept = program.factory, {}, {}
         self.schema.reset_rows()
         self._start_consumer()
         deliveries = list(_deliveries(self.plans))
         apply(deliveries[: len(program.earlier)])
         self.schema.change(program.migration)
-        apply(deliveries[len(program.earlier) :])
+        later_start = len(deliveries) - len(program.later)
+        apply(deliveries[len(program.earlier) : later_start])
+        apply(deliveries[later_start:])
         failures = [row["reason"] for row in rows(self.database, dead_letters)]
         return Result(list(self._outcomes()), list(self._events()), self.schema.read(), failures)
 
@@ -394,7 +398,7 @@ def check(database, program, outcomes=None, stored=None):
         outcomes: The expected `Result.outcomes`. By default, each command is applied.
         stored: The expected values by the names of columns, such as `carts.total`.
     """
-    outcomes = outcomes or [OK] * (len(program.earlier) + len(program.batch))
+    outcomes = outcomes or [OK] * (len(program.earlier) + len(program.batch) + len(program.later))
     stored = stored or {}
     results = []
     with closing(Runner(database)) as runner:

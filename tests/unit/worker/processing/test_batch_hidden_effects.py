@@ -510,6 +510,14 @@ def test_a_trigger_that_is_added_between_batches_is_noticed(database):
     check(database, program, stored={"carts.total": [7, 0]})
 
 
+def test_a_trigger_is_noticed_after_a_batch_that_has_not_used_its_table(database):
+    earlier = [kiosk(ENTRY), cart(id=2)]
+    program = Program(
+        [kiosk()] * 2, earlier=earlier, migration=[CARTS_ARE_AUDITED], later=[cart()] * 2
+    )
+    check(database, program, stored={"trail.amount": [1, 2]})
+
+
 def test_a_trigger_that_is_enabled_between_batches_is_noticed(postgresql):
     schema = [CARTS_ARE_AUDITED, "ALTER TABLE carts DISABLE TRIGGER USER"]
     migration = ["ALTER TABLE carts ENABLE TRIGGER USER"]

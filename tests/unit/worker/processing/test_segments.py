@@ -228,6 +228,11 @@ def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements
     assert len(more.statements) - len(few.statements) == 3
 
 
+def test_a_batch_confirms_only_the_tables_that_it_has_used(database):
+    program = Program([kiosk()] * 2, earlier=[cart(), kiosk()], migration=[CARTS_ARE_AUDITED])
+    assert observe(database, program).repetition_count == 0
+
+
 def test_a_batch_of_one_reads_no_catalogue(postgresql):
     one, two = (observe(postgresql, Program([cart()] * count)) for count in (1, 2))
     assert ["pg_trigger" in str(each.statements) for each in (one, two)] == [False, True]
