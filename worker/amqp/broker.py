@@ -144,8 +144,11 @@ class Broker(AbstractContextManager["Broker"]):
         self._loop.remove_timeout(timer)
 
     def flush(self) -> None:
-        """Write the buffered AMQP frames to the socket now, instead of at the next I/O poll."""
-        self._connection.flush()
+        """Write as many buffered frames as the socket takes now. The next `step` reports a loss.
+
+        pika writes only in its I/O loop. So this may run callbacks, and no callback may call it.
+        """
+        self._run_io_loop_once(0)
 
     def watch(self, fileno: int, on_readable: Callable[[], None]) -> None:
         """Register a file descriptor with the I/O loop, and a callback for when it is readable."""
