@@ -39,6 +39,7 @@ class RelaySession(LockSession):
     def __init__(self, database: Database, component_name: str) -> None:
         super().__init__(database, relay_lock_and_channel_name(component_name))
         self._component_name = component_name
+        self._exchange_missing_at: datetime | None = None
         self._outbox_marks = {
             kind: LowWaterMark(self._find_uncommitted_outbox_writers)
             for kind in SELECT_OLDEST_OUTBOX_ROWS_BY_KIND
@@ -65,7 +66,9 @@ class RelaySession(LockSession):
         rows = self._outbox_marks[kind].read_and_advance(
             lambda mark: self._query(query, limit=limit, mark=mark)
         )
-        return [OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:])) for row in rows]
+        if rows:
+            self._exchange_missing_at = rows[0].exchange_missing_at
+        return [OutboxRow(row[0], row[1], row[2], OutgoingMessage._make(row[3:-1])) for row in rows]
 
     def _query(self, query: sa.Executable, **values: object) -> Sequence[Any]:
         parameters = {"component": self._component_name, **values}
@@ -96,9 +99,12 @@ class RelaySession(LockSession):
             check_all_deleted(ids, result.rowcount)
 
     def seconds_since_exchange_was_missing(self) -> float | None:
-        """Return how long ago a process has last found the event exchange missing, if ever."""
-        rows = self._query(routes.SELECT_EXCHANGE_MISSING_AT)
-        return (self._database.now() - rows[0].missing_at).total_seconds() if rows else None
+        """Return how long ago a process has last found the event exchange missing, if ever.
+
+        This makes no query: the answer has come with the latest rows of `read_oldest`.
+        """
+        missing_at = self._exchange_missing_at
+        return (self._database.now() - missing_at).total_seconds() if missing_at else None
 
     def record_routed(self, event_type: str) -> None:
         """Record that the latest event of a type has reached a queue."""

@@ -14,6 +14,7 @@ from persistence.engine.queries import (
     select_filtered_by_component,
     select_size_limited_first_page,
 )
+from persistence.outbox.routes import SELECT_EXCHANGE_MISSING_AT
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 
@@ -84,12 +85,16 @@ class OutboxRow(NamedTuple):
 
 
 def _select_oldest_outbox_rows(is_of_kind: sa.ColumnElement[bool]) -> sa.Select[Any]:
-    """Build a SELECT of the oldest outbox events or replies with an id above the `mark` value."""
+    """Build a SELECT of the oldest outbox events or replies with an id above the `mark` value.
+
+    The last column tells when the event exchange was missing, which saves the relay a round trip.
+    """
     query = select_size_limited_first_page(
         outbox, outbox.c.id, is_of_kind, outbox.c.id > sa.bindparam("mark")
     )
     names = "id", "reply_to", "aggregate_id", *OutgoingMessage._fields
-    return query.with_only_columns(*(query.selected_columns[name] for name in names))
+    missing_at = SELECT_EXCHANGE_MISSING_AT.label("exchange_missing_at")
+    return query.with_only_columns(*(query.selected_columns[name] for name in names), missing_at)
 
 
 SELECT_OLDEST_OUTBOX_ROWS_BY_KIND = {

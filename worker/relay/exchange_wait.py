@@ -12,7 +12,6 @@ from worker.runtime.logger import log
 CHECK_INTERVAL_SECONDS = 1.0
 # An exchange that was declared again has no bindings, and would drop every event.
 WAIT_FOR_BINDINGS_SECONDS = RENEW_BINDINGS_INTERVAL_SECONDS + 2.0
-READ_RECORD_INTERVAL_SECONDS = 0.2
 
 
 class ExchangeWait:
@@ -26,30 +25,31 @@ class ExchangeWait:
         self._may_be_missing = False
         self._is_logged = False
         self._ends_at = 0.0
-        self._read_record_at = 0.0
 
     def begin(self) -> None:
         """Begin to wait, because the exchange is missing, or may have been until a moment ago."""
         self._may_be_missing = True
 
-    def seconds_left(self, broker: Broker, session: RelaySession) -> float:
-        """Return the seconds after which to ask again, or 0 if events may be published now."""
+    def seconds_left(self, broker: Broker) -> float:
+        """Return the seconds after which to ask again, or 0 if events may be read now."""
         if self._may_be_missing:
             if self._is_missing(broker):
                 return CHECK_INTERVAL_SECONDS
             self._may_be_missing = False
             self._ends_at = monotonic() + WAIT_FOR_BINDINGS_SECONDS
-        if monotonic() >= self._read_record_at:
-            self._read_record(session)
         return max(0.0, self._ends_at - monotonic())
 
-    def _read_record(self, session: RelaySession) -> None:
-        """Wait also if another process has created the exchange, or this one before a restart."""
-        self._read_record_at = monotonic() + READ_RECORD_INTERVAL_SECONDS
+    def holds_back(self, session: RelaySession) -> bool:
+        """Tell whether the events that the session has just read must wait, and begin that wait.
+
+        They must if another process has created the exchange, or this one before a restart.
+        """
         age = session.seconds_since_exchange_was_missing()
-        if age is not None:
-            seconds_left = WAIT_FOR_BINDINGS_SECONDS - abs(age)  # A clock may step back.
-            self._ends_at = max(self._ends_at, monotonic() + seconds_left)
+        if age is None:
+            return False
+        seconds_left = WAIT_FOR_BINDINGS_SECONDS - abs(age)  # A clock may step back.
+        self._ends_at = monotonic() + seconds_left
+        return seconds_left > 0
 
     def _is_missing(self, broker: Broker) -> bool:
         # If the broker forbids this check, the relay publishes. A failure restarts the wait.

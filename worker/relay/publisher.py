@@ -291,11 +291,14 @@ class BatchPublisher(Generic[Item]):
 
     def _publish_next_batch(self, session: RelaySession) -> None:
         wait = self._exchange_wait
-        if wait and (seconds := wait.seconds_left(self._main, session)):
+        if wait and (seconds := wait.seconds_left(self._main)):
             self._resume_at = monotonic() + seconds
             return
         items = self._source.read(session, self._batch_size)
         if not items:
+            return
+        if wait and wait.holds_back(session):
+            self._source.request_read()
             return
         if self._broker is None or self._channel is None:
             self._source.request_read()
@@ -308,7 +311,7 @@ class BatchPublisher(Generic[Item]):
         )
         with self._tracing.publish_span(destination, (item.headers for item in items)):
             self._publish_until_unsendable(self._channel, items)
-        self._broker.flush()
+        self._broker.flush()  # The messages would else wait for the next publisher's query.
 
     def _publish_until_unsendable(self, channel: Publisher, items: Sequence[Item]) -> None:
         """Publish messages up to the first that cannot be sent; the rest go with the next batch."""

@@ -15,7 +15,7 @@ from persistence.stored_messages import OutgoingMessage
 from tests.support.component import settings
 from worker.amqp.publisher import PublishStatus
 from worker.amqp.reply_codes import OUTAGE_REPLY_CODES
-from worker.relay import outbox_source
+from worker.relay import exchange_wait, outbox_source
 from worker.relay import publisher as module
 from worker.relay.publisher import (
     EVENT_PUBLISHING_POLICY,
@@ -617,3 +617,18 @@ def test_connections_that_are_lost_before_anything_is_sent_are_opened_slowly(any
             any_kind.session, BrokerUnavailable("INTERNAL_ERROR", 541)
         )
     assert any_kind.pause > 0 or any_kind.main.lost
+
+
+def test_events_for_a_new_exchange_are_read_again_only_after_the_wait(events, monkeypatch):
+    missing_at = events.clock.now
+    monkeypatch.setattr(exchange_wait, "monotonic", lambda: events.clock.now)
+    events.session.seconds_since_exchange_was_missing = lambda: events.clock.now - missing_at
+    events.publisher._exchange_wait = exchange_wait.ExchangeWait("events")
+    for number in (1, 2):
+        events.store(event(number))
+        events.send()
+    assert (events.session.left, len(events.session.asked)) == ([1, 2], 1)
+
+    events.pass_by(exchange_wait.WAIT_FOR_BINDINGS_SECONDS)
+    events.send()
+    assert events.session.left == []
