@@ -9,7 +9,7 @@ from functools import partial
 from math import inf
 from pathlib import Path
 from time import monotonic, time
-from typing import Any
+from typing import Any, cast
 
 import psycopg
 import sqlalchemy as sa
@@ -432,17 +432,30 @@ class Transaction(AbstractContextManager["Transaction"]):
         with translate_driver_errors():
             return self.connection.execute(query, values).all()
 
+    def begin_and_read(self, query: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
+        """Do as `read` does, in one round trip with BEGIN if this is the first statement.
+
+        PostgreSQL then plans the query each time, so it should be a simple one.
+        """
+        if not self.is_postgresql:
+            return self.read(query, values)
+        with translate_driver_errors(), self._session.joining_begin():
+            return self.connection.execute(query, values).all()
+
     def set_lock_timeout(self, seconds: float) -> None:
         """Limit each further wait for a row or a table. Do nothing on SQLite."""
         if self.is_postgresql:
-            with translate_driver_errors():
+            with translate_driver_errors(), self._session.joining_begin():
                 self.connection.exec_driver_sql(f"SET LOCAL lock_timeout = {int(seconds * 1000)}")
             self.note_lock_timeout()
 
     def note_lock_timeout(self) -> None:
         """Record that a statement has set a lock timeout for the rest of this transaction."""
-        session: Any = self.connection.connection.driver_connection
-        session.note_short_lock_timeout()
+        self._session.note_short_lock_timeout()
+
+    @property
+    def _session(self) -> sessions.PostgresConnection:
+        return cast(sessions.PostgresConnection, self.connection.connection.driver_connection)
 
     def commit(self) -> None:
         try:

@@ -9,12 +9,12 @@ import json
 import os
 import re
 import sqlite3
-from collections.abc import Generator
-from contextlib import ExitStack, suppress
+from collections.abc import Generator, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from math import inf
 from pathlib import Path
 from time import monotonic
-from typing import Any, LiteralString
+from typing import Any, LiteralString, Self
 from weakref import WeakValueDictionary
 
 import psycopg
@@ -197,6 +197,8 @@ class PostgresConnection(psycopg.Connection[Any]):
     is_shared = False
     _has_short_lock_timeout = False  # in the current transaction
     _discard_plans_at = inf
+    _joins_begin = False  # to the next statement
+    _has_own_begin = False  # The driver is in autocommit mode only so that it sends no BEGIN.
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
@@ -227,12 +229,24 @@ class PostgresConnection(psycopg.Connection[Any]):
         """Keep this transaction's lock timeout, which is for rows and tables, from its commit."""
         self._has_short_lock_timeout = True
 
+    @contextmanager
+    def joining_begin(self) -> Iterator[None]:
+        """Send BEGIN in one round trip with the block's statement, if that begins a transaction."""
+        self._joins_begin = not self.is_shared  # There, the settings have to come between them.
+        try:
+            yield
+        finally:
+            self._joins_begin = False
+
     def commit(self) -> None:
         is_open = self.info.transaction_status == pq.TransactionStatus.INTRANS
-        if self._has_short_lock_timeout and is_open:
-            self._commit_with_long_lock_timeout()
-        else:
-            super().commit()
+        try:
+            if self._has_short_lock_timeout and is_open:
+                self._commit_with_long_lock_timeout()
+            else:
+                super().commit()
+        finally:
+            self._leave_autocommit_if_ended()
 
     def _commit_with_long_lock_timeout(self) -> None:
         self._has_short_lock_timeout = False
@@ -253,23 +267,46 @@ class PostgresConnection(psycopg.Connection[Any]):
     def rollback(self) -> None:
         self._has_short_lock_timeout = False
         super().rollback()
+        self._leave_autocommit_if_ended()
+
+    def _leave_autocommit_if_ended(self) -> None:
+        """Have the driver begin transactions again. It refuses that change during one."""
+        if self._has_own_begin and self.info.transaction_status == pq.TransactionStatus.IDLE:
+            self.autocommit = False
+            self._has_own_begin = False
 
     def close(self) -> None:
         if self._process_id == os.getpid():  # A forked process would end its parent's session.
             super().close()
 
     def cursor(self, *arguments: Any, **options: Any) -> Any:
+        self._leave_autocommit_if_ended()  # SQL text, too, can end a transaction.
+        if self._joins_begin and self._begins_transaction():
+            return self._beginning_cursor()
         if self._transaction_settings and self._begins_transaction():
             for query, values in self._transaction_settings:
                 super().cursor().execute(query, values)
+        if self._take_turn_to_discard_plans():
+            super().cursor().execute("DISCARD PLANS", prepare=False)
+        return super().cursor(*arguments, **options)
+
+    def _beginning_cursor(self) -> "_PrefixingCursor":
+        prefix = "BEGIN ISOLATION LEVEL READ COMMITTED; "
+        if self._take_turn_to_discard_plans():
+            prefix += "DISCARD PLANS; "
+        self._has_own_begin = True
+        self.autocommit = True
+        return _PrefixingCursor(self, prefix)
+
+    def _take_turn_to_discard_plans(self) -> bool:
         # The server caches plans. One made for an empty table would scan it after it has grown.
-        if (
+        is_due = (
             monotonic() > self._discard_plans_at
             and self.info.transaction_status in _USABLE_TRANSACTION_STATUSES
-        ):
+        )
+        if is_due:
             self._discard_plans_at = monotonic() + PLAN_LIFETIME_SECONDS
-            super().cursor().execute("DISCARD PLANS")
-        return super().cursor(*arguments, **options)
+        return is_due
 
     def _begins_transaction(self) -> bool:
         return not self.autocommit and self.info.transaction_status == pq.TransactionStatus.IDLE
@@ -298,6 +335,20 @@ class PostgresConnection(psycopg.Connection[Any]):
         except _WaitTimeout as error:
             self.pgconn.finish()  # A late answer would be taken for that of the next query.
             raise NoAnswer(f"no answer within {self.deadline:g} s") from error
+
+
+class _PrefixingCursor(psycopg.ClientCursor[Any]):
+    """Sends other statements ahead of a query, in one text, and has the result of the query."""
+
+    def __init__(self, connection: PostgresConnection, prefix: str) -> None:
+        super().__init__(connection)
+        self._prefix = prefix
+
+    def execute(self, query: Any, params: Any = None, **options: Any) -> Self:
+        super().execute(self._prefix + query, params, **options)
+        while self.nextset():
+            pass
+        return self
 
 
 def _with_timeout(steps: Generator[Any, Any, Any], seconds: float) -> Generator[Any, Any, Any]:

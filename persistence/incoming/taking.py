@@ -109,7 +109,7 @@ class IncomingStore:
         if lock_timeout and self._transaction.is_postgresql:
             parameters["milliseconds"] = str(int(lock_timeout * 1000))
             query = _SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT
-        first_id = self._transaction.read(query, parameters)[0][0]
+        first_id = self._transaction.begin_and_read(query, parameters)[0][0]
         if query is _SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT:
             self._transaction.note_lock_timeout()
         return first_id is not None

@@ -206,7 +206,7 @@ class TaskRows:
             task whose row is gone is in neither.
         """
         parameters = {"own": self._component_name, "ids": list(command_ids)}
-        rows = self._transaction.read(_LOCK_TASKS, parameters)
+        rows = self._transaction.begin_and_read(_LOCK_TASKS, parameters)
         locked = {row.command_id: decode_row(row) for row in rows}
         missing = [command_id for command_id in command_ids if command_id not in locked]
         if not missing:

@@ -13,7 +13,7 @@ from psycopg import pq
 from sqlalchemy import Connection, text
 
 from persistence.engine import sessions
-from persistence.engine.database import Database
+from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import TransactionConflict
 from persistence.relay_session import RelaySession
 from persistence.waiting.task_pauses import read_paused_types
@@ -64,7 +64,7 @@ def created_thing(processor: Processor) -> UUID:
     return thing_id
 
 
-def test_the_consumer_updates_an_aggregate_in_six_round_trips(postgresql: Database):
+def test_the_consumer_updates_an_aggregate_in_five_round_trips(postgresql: Database):
     processor = Processor(component(postgresql))
     thing_id = created_thing(processor)
     with postgresql.engine.connect() as connection:
@@ -74,8 +74,18 @@ def test_the_consumer_updates_an_aggregate_in_six_round_trips(postgresql: Databa
         policy = ActiveConsumerLocks().policy()
         processor.apply([read(UPDATE, update(thing_id, "blue"))], policy)
 
-    assert verbs == ["BEGIN", "SET", "SELECT", "SELECT", "WITH", "DECLARE"]  # the last one commits
+    assert verbs == ["BEGIN", "SELECT", "SELECT", "WITH", "DECLARE"]  # the last one commits
     assert postgresql.read(text("SELECT value, version FROM sample_things")) == [("blue", 2)]
+
+
+def test_plans_are_discarded_in_the_round_trip_of_begin(postgresql: Database, monkeypatch):
+    monkeypatch.setattr(sessions, "PLAN_LIFETIME_SECONDS", 0)
+    with Transaction(postgresql) as transaction:
+        with round_trips(driver_of(transaction.connection)) as verbs:
+            ((sent,),) = transaction.begin_and_read(text("SELECT current_query()"), {})
+
+        assert verbs == ["BEGIN"]
+        assert "DISCARD PLANS" in sent
 
 
 def test_a_new_aggregate_and_its_follow_up_take_five_and_seven_round_trips(postgresql: Database):
