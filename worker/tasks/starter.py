@@ -115,14 +115,17 @@ class TaskStarter:
 
     def _start_due_tasks_of(self, types: Sequence[str]) -> float:
         """Claim the tasks that are known to be due. Then look for more, if that can be of use."""
-        is_busy = all(
-            monotonic() - self._looked_at[each] < BUSY_LOOK_AHEAD_SECONDS for each in types
-        )
+        seconds_since_look = monotonic() - min(self._looked_at[each] for each in types)
+        is_busy = seconds_since_look < BUSY_LOOK_AHEAD_SECONDS
+        was_idle = not self._runs_tasks()
         # Older due times still show that a type has tasks, but not which type has the oldest.
         if is_busy or len(self._due_times.keys() & types) == 1:
             self._claim_by_due_times(types)
         if is_busy and not any(map(self._can_claim, types)):
             return inf
+        has_started_all = was_idle and self._runs_tasks() and not self._due_times
+        if has_started_all and seconds_since_look < LOOK_AHEAD_SECONDS:
+            return BUSY_LOOK_AHEAD_SECONDS  # A look now would delay the result of a short task.
         seconds_ahead = BUSY_LOOK_AHEAD_SECONDS if is_busy else LOOK_AHEAD_SECONDS
         self._read_due_times(types, timedelta(seconds=seconds_ahead))
         return min(seconds_ahead, self._claim_by_due_times(types))
@@ -179,6 +182,9 @@ class TaskStarter:
         if self._unanswered_lease_ids:
             self._claimer.release(self._unanswered_lease_ids)
             self._unanswered_lease_ids.clear()
+
+    def _runs_tasks(self) -> bool:
+        return any(pool.busy_places for pool in self._pools)
 
     def _runs_suspect(self) -> bool:
         """Tell whether a suspect would be counted as crashed if the process died now."""

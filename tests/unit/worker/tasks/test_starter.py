@@ -9,16 +9,20 @@ from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import NewWaitingCommand
 from tests.support.component import component
 from worker.tasks import starter
-from worker.tasks.starter import BUSY_LOOK_AHEAD_SECONDS, TaskStarter
+from worker.tasks.starter import BUSY_LOOK_AHEAD_SECONDS, LOOK_AHEAD_SECONDS, TaskStarter
 
 
-class OneThread:
+class Threads:
     timeout = timedelta(seconds=30)
     runs_suspect = False
 
-    def __init__(self):
-        self.free_places = 1
+    def __init__(self, size):
+        self.size = self.free_places = size
         self.started_types = []
+
+    @property
+    def busy_places(self):
+        return self.size - self.free_places
 
     def start(self, task):
         self.free_places -= 1
@@ -34,7 +38,7 @@ def test_a_busy_class_does_not_disturb_the_order_of_another(database, monkeypatc
         unit.commit()
     clock = SimpleNamespace(now=0.0)
     monkeypatch.setattr(starter, "monotonic", lambda: clock.now)
-    fast, slow = OneThread(), OneThread()
+    fast, slow = Threads(1), Threads(1)
     tasks = TaskStarter(parts, {"fast": fast, "a": slow, "b": slow}, SimpleNamespace(tasks=[]))
 
     tasks.start_due_tasks(inf)
@@ -45,3 +49,28 @@ def test_a_busy_class_does_not_disturb_the_order_of_another(database, monkeypatc
             tasks.start_due_tasks(inf)
 
     assert slow.started_types == ["a", "b"] * 3
+
+
+def test_announced_tasks_put_off_the_look_for_others_only_until_it_is_due(database, monkeypatch):
+    parts = component(database)
+    clock = SimpleNamespace(now=0.0)
+    monkeypatch.setattr(starter, "monotonic", lambda: clock.now)
+    pool = Threads(4)
+    tasks = TaskStarter(parts, {"announced": pool, "silent": pool}, SimpleNamespace(tasks=[]))
+    tasks.start_due_tasks(inf)
+
+    def store(task_type):
+        with parts.unit_of_work() as unit:
+            task = NewWaitingCommand(StoredCommand(b"{}", {"type": task_type}), uuid4(), 1)
+            unit.waiting.schedule_task(task, unit.now())
+            unit.commit()
+
+    store("silent")
+    for _ in range(2):
+        clock.now += LOOK_AHEAD_SECONDS / 2
+        pool.free_places = pool.size
+        store("announced")
+        tasks.expect(["announced"])
+        assert tasks.start_due_tasks(inf) <= BUSY_LOOK_AHEAD_SECONDS
+
+    assert pool.started_types == ["announced", "announced", "silent"]
