@@ -178,9 +178,12 @@ class Proxy:
                 if self._mode == "slow":
                     self.slowed += 1
                     sleep(0.01)
-                self._pairs[source].sendall(data)
+                self._pass_on(source, data)
         except OSError:
             self._close(source)
+
+    def _pass_on(self, source: socket.socket, data: bytes) -> None:
+        self._pairs[source].sendall(data)
 
     def _cut_all(self, *, reset: bool = False) -> None:
         for source in list(self._pairs):
