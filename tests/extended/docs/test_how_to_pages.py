@@ -36,6 +36,7 @@ JOINED_PAGES = (
     "projection",
     "report",
     "second-aggregate",
+    "sizing",
     "two-aggregates",
 )
 # tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
