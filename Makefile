@@ -125,7 +125,7 @@ reference: setup ## write the pages that come from the code: command line, setti
 docs: setup ## the docs as a site, on http://127.0.0.1:8000 until Ctrl-C
 	@$(MKDOCS) serve $(ARGS)
 
-bench: setup ## ours next to other consumers (FULL=1: latency and more)
+bench: setup ## ours next to other consumers (PARTS, HANDLERS, DELAY_MS; FULL=1: latency and more)
 	@$(PYTHON) -m benchmarks $(ARGS)
 
 chaos: setup ## kill, cut off and fill up things for MINUTES (3), then count

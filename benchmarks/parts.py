@@ -10,11 +10,12 @@ from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.handlers import measure as handlers
 from benchmarks.handlers.cases import HandlerCase, Rejections
+from benchmarks.handlers.measure import Comparison
 from benchmarks.handlers.project import SMALL_PROJECT, large_project
 from benchmarks.handlers.workload import command_count
 from benchmarks.latency import LOADS, latency
 from benchmarks.orders.measure import OrderMeasurement, measure_backlog, measure_latency
-from benchmarks.orders.systems import ORDER_SYSTEMS
+from benchmarks.orders.systems import ORDER_SYSTEMS, OrderSystem
 from benchmarks.results import Results
 from benchmarks.scaling import COUNTS, MEASURE_BY_UNIT
 from benchmarks.screen import Screen
@@ -89,17 +90,17 @@ class Parts:
                 for number, case in runs:
                     self._compare(number, case, servers, comparison)
 
-    def _begin_comparison(self, servers: Servers) -> handlers.Comparison:
+    def _begin_comparison(self, servers: Servers) -> Comparison:
         round_trip_seconds = servers.measure_round_trip()
         self.screen.say(f"A round trip to PostgreSQL takes {round_trip_seconds * 1e3:.2f} ms")
         with self.screen.run("dramatiq's best number of threads"):
             rates = handlers.try_thread_counts(servers, self.settings.commands)
         for count, rate in rates.items():
             self.screen.say(f"dramatiq with 2 x {count} threads: {rate:,.0f} commands/s")
-        return handlers.Comparison(round_trip_seconds, max(rates, key=lambda count: rates[count]))
+        return Comparison(round_trip_seconds, max(rates, key=lambda count: rates[count]))
 
     def _compare(
-        self, number: int, case: HandlerCase, servers: Servers, comparison: handlers.Comparison
+        self, number: int, case: HandlerCase, servers: Servers, comparison: Comparison
     ) -> None:
         commands, thread_count = self.settings.commands, comparison.thread_count
         ours = comparison.ours.setdefault(case, [])
@@ -159,12 +160,18 @@ class Parts:
                 label = f"{number}: {system.name}"
                 with self.screen.run(label):
                     full = measure_backlog(system, self.settings.orders, self.servers)
-                    wait = measure_latency(system, self.settings.seconds, self.servers)
+                    waits = {ms: self._order_latency(system, ms) for ms in self.settings.delays_ms}
                 self.screen.say(
                     f"{label}: {full.rate:,.0f} orders/s, {sum(full.cpu.values()):.1f} s of CPU,"
-                    f" {wait * 1e3:.1f} ms"
+                    f" {waits[0] * 1e3:.1f} ms"
                 )
-                self.results.orders.setdefault(system.name, []).append(OrderMeasurement(full, wait))
+                self.results.orders.setdefault(system.name, []).append(
+                    OrderMeasurement(full, waits)
+                )
+
+    def _order_latency(self, system: OrderSystem, delay_ms: float) -> float:
+        with delayed(self.servers, delay_ms) as servers:
+            return measure_latency(system, self.settings.seconds, servers)
 
     def scaling(self) -> None:
         """Measure how the rate of work that waits grows with shards and with processes."""

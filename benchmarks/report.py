@@ -162,20 +162,26 @@ def _coroutines(results: Results) -> Sheet:
 
 
 def _orders(results: Results) -> Sheet:
-    def medians(rounds: list[OrderMeasurement]) -> tuple[float, float, float]:
+    def cpu(rounds: list[OrderMeasurement]) -> float:
         backlogs = [each.backlog for each in rounds]
-        rate = median(each.rate for each in backlogs)
-        cpu = median(1000 * sum(each.cpu.values()) / each.commands for each in backlogs)
-        return rate, cpu, median(1000 * each.median_seconds for each in rounds)
+        return median(1000 * sum(each.cpu.values()) / each.commands for each in backlogs)
 
-    _, base_cpu, base_wait = medians(results.orders[PGQUEUER.name])
+    def wait_cells(rounds: list[OrderMeasurement]) -> Iterator[str]:
+        for delay_ms in delays_ms:
+            wait = median(each.median_seconds[delay_ms] for each in rounds)
+            base_wait = median(each.median_seconds[delay_ms] for each in base)
+            yield from (f"{wait * 1e3:.1f}", f"{wait / base_wait:.2f}")
+
+    base = results.orders[PGQUEUER.name]
+    delays_ms = list(base[0].median_seconds)
     lines = []
     for name, rounds in results.orders.items():
-        rate, cpu, wait = medians(rounds)
-        cpu_cells = f"{cpu:.2f}", f"{cpu / base_cpu:.2f}"
-        wait_cells = f"{wait:.1f}", f"{wait / base_wait:.2f}"
-        lines.append([name, f"{rate:,.0f}", *cpu_cells, *wait_cells])
-    header = ["system", "orders/s", "CPU s for 1,000", "ratio", "ms to payment", "ratio"]
+        rate = median(each.backlog.rate for each in rounds)
+        cpu_cells = f"{cpu(rounds):.2f}", f"{cpu(rounds) / cpu(base):.2f}"
+        lines.append([name, f"{rate:,.0f}", *cpu_cells, *wait_cells(rounds)])
+    header = ["system", "orders/s", "CPU s for 1,000", "ratio"]
+    for delay_ms in delays_ms:
+        header += [f"with a delay of {delay_ms:g} ms" if delay_ms else "ms to payment", "ratio"]
     return Sheet(f"A whole order, with the servers' CPU; ratios to {PGQUEUER.name}", header, lines)
 
 

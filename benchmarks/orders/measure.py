@@ -39,10 +39,13 @@ _NOTIFY_OF_PAYMENTS = """
 
 @dataclass(frozen=True)
 class OrderMeasurement:
-    """The figures of one system in one round: with a backlog, and from sending to payment."""
+    """The figures of one system in one round: with a backlog, and from sending to payment.
+
+    `median_seconds`: by the delay to PostgreSQL in milliseconds.
+    """
 
     backlog: Measurement
-    median_seconds: float
+    median_seconds: dict[float, float]
 
 
 class _Run(NamedTuple):

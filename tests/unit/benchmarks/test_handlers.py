@@ -7,7 +7,10 @@ import pytest
 from pika import BasicProperties
 
 from benchmarks.handlers.cases import Handler, HandlerCase, Rejections
-from benchmarks.handlers.tables import verify_case
+from benchmarks.handlers.measure import steady_rate
+from benchmarks.handlers.tables import verify_case, verify_lone_types
+from benchmarks.handlers.workload import workload_of
+from benchmarks.settings import read_settings
 from benchmarks.verify import NotDone
 from benchmarks.workload import Workload
 
@@ -37,3 +40,59 @@ def test_a_booking_that_is_lost_doubled_or_of_a_rejected_command_is_refused(wron
     verify([APPLIED])
     with pytest.raises(NotDone, match="the ledger"):
         verify(wrong)
+
+
+def verify_all_applied(case, **further_rows):
+    """Verify a run that has applied 200 commands to one entity."""
+    workload = Workload(commands=200, entities=1)
+    (entity,) = workload.entities
+    tables = {
+        "inbox": [(each.command_id, "applied") for each in workload.updates],
+        "outbox": [],
+        "entities": [(entity, workload.updates[-1].value, 201)],
+        **{name: [(entity, value) for value in values] for name, values in further_rows.items()},
+    }
+    events = [
+        (BasicProperties(type="entity.Updated", headers={"aggregate-version": version}), each.body)
+        for version, each in enumerate(workload.updates, 2)
+    ]
+    database = SimpleNamespace(rows=lambda query: tables[query.split()[-1]])
+    verify_case(case, workload, database, events, keeps_order=True)
+
+
+@pytest.mark.parametrize(
+    ("handler", "total"),
+    [(Handler.SQL_TEXT, 19_900), (Handler.ORM_OBJECTS, 19_900), (Handler.RARE_SQL_TEXT, 50 + 150)],
+)
+def test_a_total_that_lacks_a_command_is_refused(handler, total):
+    verify_all_applied(HandlerCase(handler), totals=[total])
+    with pytest.raises(NotDone, match="the totals"):
+        verify_all_applied(HandlerCase(handler), totals=[total - 50])
+
+
+def test_one_command_in_a_hundred_is_of_another_type():
+    updates = workload_of(HandlerCase(Handler.RARE_SQL_TEXT), 300).updates
+    assert [each.properties.type for each in updates].count("entity.AddValue") == 3
+
+
+def test_just_the_intended_commands_must_have_run_alone():
+    entry = {"event": "commands of this type run alone", "command_type": "entity.UpdateValue"}
+    log = json.dumps(entry)
+    verify_lone_types(HandlerCase(Handler.TRIGGER), log)
+    wrong = {Handler.TRIGGER: "", Handler.LEDGER_AGGREGATE: log, Handler.RARE_SQL_TEXT: log}
+    for handler, wrong_log in wrong.items():
+        with pytest.raises(NotDone, match="ran alone"):
+            verify_lone_types(HandlerCase(handler), wrong_log)
+
+
+def test_a_slow_start_and_end_do_not_count_against_the_peer():
+    assert steady_rate([(0, 0), (5, 20), (6, 55), (7, 90), (20, 100)]) == 35
+
+
+def test_settings_select_the_cases(monkeypatch):
+    monkeypatch.setenv("HANDLERS", "trigger, plain")
+    monkeypatch.setenv("REJECTIONS", "none")
+    assert read_settings().cases == [HandlerCase(Handler.PLAIN), HandlerCase(Handler.TRIGGER)]
+    monkeypatch.setenv("HANDLERS", "plane")
+    with pytest.raises(SystemExit, match="There are plain, list"):
+        read_settings()

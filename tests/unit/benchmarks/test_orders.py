@@ -40,6 +40,9 @@ def test_a_repeated_event_is_refused():
 def test_the_cpu_time_includes_the_servers_and_is_compared_with_pgqueuer():
     ours = Measurement(4, 2000, {"consumer": 1, "broker": 1, "database": 1}, {})
     peer = Measurement(5, 2000, {"worker": 2, "database": 2}, {})
-    rounds = {"ours": [OrderMeasurement(ours, 0.045)], "pgqueuer": [OrderMeasurement(peer, 0.03)]}
+    rounds = {
+        "ours": [OrderMeasurement(ours, {0: 0.045, 1: 0.08})],
+        "pgqueuer": [OrderMeasurement(peer, {0: 0.03, 1: 0.04})],
+    }
     (sheet,) = sheets(Results(orders=rounds))
-    assert sheet.lines[0] == ["ours", "500", "1.50", "0.75", "45.0", "1.50"]
+    assert sheet.lines[0] == ["ours", "500", "1.50", "0.75", "45.0", "1.50", "80.0", "2.00"]

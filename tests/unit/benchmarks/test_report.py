@@ -6,6 +6,8 @@ import pytest
 
 from benchmarks.chart import chart
 from benchmarks.constants import CoroutineKind
+from benchmarks.handlers.cases import Handler, HandlerCase
+from benchmarks.handlers.measure import Comparison, Speed
 from benchmarks.report import sheets
 from benchmarks.results import Results
 from benchmarks.settings import read_settings
@@ -64,6 +66,20 @@ def test_each_kind_of_coroutine_is_reported_with_its_share_and_its_costs() -> No
         ["AsyncTaskHandler", "950", "400 to 990", "0.95", "400", "100", "14"],
         ["coroutines in threads", "800", "800 to 800", "0.80", "1,200", "200", "3,010"],
     ]
+
+
+def test_a_handler_is_reported_beside_the_same_work_of_dramatiq() -> None:
+    ours = {HandlerCase(Handler.LEDGER_AGGREGATE): [Speed(2_000, 0.02)]}
+    peer = {HandlerCase(Handler.LEDGER): [Speed(400, 10)]}
+    (sheet,) = sheets(Results(handlers={1: Comparison(0.0012, 8, ours, peer)}))
+    assert "a round trip of 1.20 ms, dramatiq with 2 x 8 threads" in sheet.title
+    assert sheet.lines[0][2:] == ["2,000", "400", "5.00", "0.02", "10.00"]
+
+
+def test_the_large_project_is_compared_with_the_small_one_of_the_same_round() -> None:
+    rounds = [(100e-6, 110e-6), (200e-6, 300e-6), (400e-6, 440e-6)]
+    (sheet,) = sheets(Results(handler_cpu={HandlerCase(Handler.TRIGGER): rounds}))
+    assert sheet.lines[0][2:] == ["200", "-", "300", "1.10"]
 
 
 def test_the_chart_is_xml_with_a_bar_for_each_system() -> None:
