@@ -12,7 +12,7 @@ import sys
 from collections import deque
 from dataclasses import dataclass, field
 from functools import partial
-from selectors import EVENT_READ, EVENT_WRITE, EpollSelector
+from selectors import EVENT_READ, EVENT_WRITE, DefaultSelector
 from time import monotonic
 
 CHUNK_BYTES = 65_536
@@ -45,7 +45,7 @@ class Proxy:
         self._server_address = server_address
         self._delay_seconds = delay_seconds
         self._listener = socket.create_server(("127.0.0.1", 0))
-        self._selector = EpollSelector()
+        self._selector = DefaultSelector()
         self._answers: deque[tuple[float, Connection, bytes]] = deque()
         self._round_trip_count = 0
         self._has_input = True

@@ -43,7 +43,7 @@ _MAX_BULK_UPDATES = 16
 class _Fields:
     """What the mapping of a DTO's class says about its fields."""
 
-    def __init__(self, dto_class: type[Any], dialect_name: str) -> None:
+    def __init__(self, dto_class: Any, dialect_name: str) -> None:
         mapper: Mapper[Any] = sa.inspect(dto_class)
         columns = {attribute.key: attribute.columns[0] for attribute in mapper.column_attrs}
         self.table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
