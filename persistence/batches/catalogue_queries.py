@@ -33,9 +33,7 @@ WITH RECURSIVE names AS (
     FROM with_partitions,
     LATERAL (SELECT * FROM pg_class WHERE oid = with_partitions.oid OFFSET 0) AS t,
     LATERAL (
-        SELECT 'table', '', 0, NULL::int2[], t.oid, NULL::int2[]
-
-        UNION ALL SELECT 'not ordinary', '', 0, NULL, NULL, NULL
+        SELECT 'not ordinary', '', 0, NULL::int2[], NULL::oid, NULL::int2[]
         WHERE relkind NOT IN ('r', 'p') OR t.oid < 16384 OR NOT relispartition AND EXISTS (
             SELECT FROM pg_inherits WHERE inhrelid = t.oid OFFSET 0
         )
@@ -119,8 +117,7 @@ WITH RECURSIVE names AS (
         OFFSET 0
     ) AS fact (kind, label, bits, columns, other_id, other_columns)
 
-    UNION ALL SELECT position, NULL, 'table', '', 0, NULL, oid, NULL
-    FROM found WHERE position >= %(count)s
+    UNION ALL SELECT position, NULL, 'table', '', 0, NULL, oid, NULL FROM found
 
     -- `table.name` calls a function that takes the table's row.
     UNION ALL SELECT position, NULL, 'function', name::text, 29, NULL, NULL, NULL

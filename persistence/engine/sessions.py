@@ -9,7 +9,7 @@ import json
 import os
 import re
 import sqlite3
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from math import inf
 from pathlib import Path
@@ -282,7 +282,7 @@ class PostgresConnection(psycopg.Connection[Any]):
     def cursor(self, *arguments: Any, **options: Any) -> Any:
         self._leave_autocommit_if_ended()  # SQL text, too, can end a transaction.
         if self._joins_begin and self._begins_transaction():
-            return self._beginning_cursor()
+            return _PrefixingCursor(self, self._take_over_begin)
         if self._transaction_settings and self._begins_transaction():
             for query, values in self._transaction_settings:
                 super().cursor().execute(query, values)
@@ -290,13 +290,16 @@ class PostgresConnection(psycopg.Connection[Any]):
             super().cursor().execute("DISCARD PLANS", prepare=False)
         return super().cursor(*arguments, **options)
 
-    def _beginning_cursor(self) -> "_PrefixingCursor":
+    def _take_over_begin(self) -> str:
+        """Return the SQL that begins a transaction, and keep the driver from sending its own."""
+        if not self._begins_transaction():  # A project's hook has run a statement first.
+            return ""
         prefix = "BEGIN ISOLATION LEVEL READ COMMITTED; "
         if self._take_turn_to_discard_plans():
             prefix += "DISCARD PLANS; "
         self._has_own_begin = True
         self.autocommit = True
-        return _PrefixingCursor(self, prefix)
+        return prefix
 
     def _take_turn_to_discard_plans(self) -> bool:
         # The server caches plans. One made for an empty table would scan it after it has grown.
@@ -340,12 +343,13 @@ class PostgresConnection(psycopg.Connection[Any]):
 class _PrefixingCursor(psycopg.ClientCursor[Any]):
     """Sends other statements ahead of a query, in one text, and has the result of the query."""
 
-    def __init__(self, connection: PostgresConnection, prefix: str) -> None:
+    def __init__(self, connection: PostgresConnection, get_prefix: Callable[[], str]) -> None:
         super().__init__(connection)
-        self._prefix = prefix
+        self._get_prefix = get_prefix
 
     def execute(self, query: Any, params: Any = None, **options: Any) -> Self:
-        super().execute(self._prefix + query, params, **options)
+        sql = self.mogrify(query, params)
+        super().execute(self._get_prefix() + sql, **options)
         while self.nextset():
             pass
         return self

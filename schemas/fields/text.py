@@ -287,8 +287,10 @@ class Timestamp(Field[datetime]):
         """Format a `datetime` with its offset. One without a time zone is refused."""
         if not isinstance(value, datetime):
             raise self.unwritable()
-        if value.tzinfo is UTC and type(value) is datetime:
-            return orjson.dumps(value)[1:-1].decode()  # as `isoformat`, and several times as fast
+        if value.tzinfo is UTC:
+            # orjson is several times as fast as `isoformat`, but writes no subclass.
+            quoted = orjson.dumps(value, default=type(value).isoformat)
+            return quoted[1:-1].decode()
         offset = value.utcoffset()
         if offset is None:
             raise self.unwritable()

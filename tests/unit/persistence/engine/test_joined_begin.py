@@ -1,7 +1,8 @@
 """A transaction whose BEGIN is sent together with its first statement is like any other."""
 
 import pytest
-from sqlalchemy import text
+from psycopg.sql import SQL
+from sqlalchemy import event, text
 
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import DatabaseUnavailable, PersistenceError
@@ -60,3 +61,19 @@ def test_a_session_that_has_ended_is_an_outage(postgresql):
         transaction.set_lock_timeout(0.2)
     with Transaction(postgresql) as transaction:
         assert is_in_one_transaction(transaction)
+
+
+@pytest.mark.parametrize("opens_cursor", [False, True])
+def test_a_hook_may_run_a_statement_before_the_first(postgresql, opens_cursor):
+    def set_tenant(_connection, cursor, *_):
+        sender = cursor.connection if opens_cursor else cursor
+        sender.execute(SQL("SET LOCAL app.tenant = {}").format("100%"))
+
+    warnings = []
+    with Transaction(postgresql) as transaction:
+        connection = transaction.connection
+        connection.connection.driver_connection.add_notice_handler(warnings.append)
+        event.listen(connection, "before_cursor_execute", set_tenant)
+        assert transaction.begin_and_read(text("SHOW app.tenant"), {}) == [("100%",)]
+        assert is_in_one_transaction(transaction)
+    assert warnings == []

@@ -233,6 +233,12 @@ def test_a_batch_confirms_only_the_tables_that_it_has_used(database):
     assert observe(database, program).repetition_count == 0
 
 
+def test_a_table_with_an_heir_repeats_no_batch_of_other_aggregates(postgresql):
+    schema = ["CREATE TABLE archived_carts () INHERITS (carts)"]
+    program = Program([kiosk()] * 2, schema, earlier=[cart()] * 2)
+    assert observe(postgresql, program).repetition_count == 0
+
+
 def test_a_batch_of_one_reads_no_catalogue(postgresql):
     one, two = (observe(postgresql, Program([cart()] * count)) for count in (1, 2))
     assert ["pg_trigger" in str(each.statements) for each in (one, two)] == [False, True]
