@@ -32,7 +32,7 @@ from persistence.columns.copies import copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine import bulk
 from persistence.engine.errors import SavepointsRequired
-from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.queries import ColumnInListCondition, ColumnIsOnlyItem
 from persistence.engine.statements import Operation
 from persistence.engine.value_checks import check_rows_before_storing
 
@@ -127,10 +127,12 @@ class ColumnsMap(IdentityMap[D]):
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
-        query = build_aggregate_locking_select(self.dto_class, wait=wait)
+        ids = list(ids)
+        condition = ColumnIsOnlyItem if len(ids) == 1 else ColumnInListCondition
+        query = build_aggregate_locking_select(self.dto_class, wait=wait, condition=condition)
         dtos: dict[AggregateId, D] = {}
         with recording_original_json_on_load() as recorded:
-            rows = self._transaction.execute(query, {"ids": list(ids)}).all()
+            rows = self._transaction.execute(query, {"ids": ids}).all()
         for row in rows:
             dto = self._fields.new_instance()  # without calling `__init__`, as the ORM does
             vars(dto).update(zip(self._column_keys, row, strict=True))
@@ -360,7 +362,11 @@ def _fields_of(dto_class: type[Any], dialect_name: str) -> _Fields:
 
 @cache
 def build_aggregate_locking_select(
-    dto_class: type[Any], *, wait: bool, keys_only: bool = False
+    dto_class: type[Any],
+    *,
+    wait: bool,
+    keys_only: bool = False,
+    condition: type[ColumnInListCondition] = ColumnInListCondition,
 ) -> sa.Select[Any]:
     """Build the query that locks aggregates by id. It does not block foreign keys to them."""
     key = aggregate_id_column(dto_class)
@@ -368,7 +374,7 @@ def build_aggregate_locking_select(
     columns = [as_declared(dto_class, each.key, each.columns[0]) for each in attributes]
     return (
         sa.select(*([key] if keys_only else columns))
-        .where(ColumnInListCondition(key))
+        .where(condition(key))
         .order_by(in_id_order(key))
         .with_for_update(key_share=True, skip_locked=not wait)
         .execution_options(of_unit_of_work=True)

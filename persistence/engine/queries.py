@@ -66,6 +66,13 @@ class ColumnInListCondition(FunctionElement[bool]):
         super().__init__(column, as_array, as_list)
 
 
+class ColumnIsOnlyItem(ColumnInListCondition):
+    """The same condition for a list of one value, whose plan is also reused for a small table."""
+
+    inherit_cache = True
+
+
+@compiles(ColumnIsOnlyItem)
 @compiles(ColumnInListCondition)
 def _compile_as_in_list(
     condition: ColumnInListCondition, compiler: SQLCompiler, **options: Any
@@ -83,6 +90,16 @@ def _compile_as_any_array(
     column, as_array, _ = condition.clauses
     array = sa.cast(as_array, sa.ARRAY(_widest_type_like(column.type)))
     return compiler.process(column == sa.any_(array), **options)
+
+
+@compiles(ColumnIsOnlyItem, "postgresql")
+def _compile_as_first_item(
+    condition: ColumnIsOnlyItem, compiler: SQLCompiler, **options: Any
+) -> str:
+    column, as_array, _ = condition.clauses
+    array = sa.cast(as_array, sa.ARRAY(_widest_type_like(column.type)))
+    first_item = sa.Grouping(array)[sa.literal_column("1")]
+    return compiler.process(column == first_item, **options)
 
 
 def _widest_type_like(column_type: TypeEngine[Any]) -> TypeEngine[Any]:
