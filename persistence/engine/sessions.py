@@ -255,7 +255,7 @@ class PostgresConnection(psycopg.Connection[Any]):
         statements = _COMMIT_WITH_LONG_LOCK_TIMEOUT_SQL.format(milliseconds)
         timeout_at = monotonic() + int(milliseconds) / 1000
         try:
-            super().cursor().execute(statements.encode(), prepare=False)
+            super().cursor().execute(statements, prepare=False)
         except errors.LockNotAvailable as error:
             # Both timeouts give the same error. An early one is that of a deferred constraint.
             if monotonic() < timeout_at:

@@ -1,6 +1,7 @@
 """A transaction whose BEGIN is sent together with its first statement is like any other."""
 
 import pytest
+from psycopg import Cursor
 from psycopg.sql import SQL
 from sqlalchemy import event, text
 
@@ -77,3 +78,16 @@ def test_a_hook_may_run_a_statement_before_the_first(postgresql, opens_cursor):
         assert transaction.begin_and_read(text("SHOW app.tenant"), {}) == [("100%",)]
         assert is_in_one_transaction(transaction)
     assert warnings == []
+
+
+def test_it_commits_through_a_cursor_that_adds_comments(postgresql):
+    class CommentingCursor(Cursor):
+        def execute(self, query, *arguments, **options):
+            return super().execute(f"{query} /* traced */", *arguments, **options)
+
+    with Transaction(postgresql) as transaction:
+        transaction.connection.connection.driver_connection.cursor_factory = CommentingCursor
+        transaction.set_lock_timeout(0.2)
+        ((number,),) = transaction.read(TRANSACTION_ID, {})
+        transaction.commit()
+    assert postgresql.read(text("SELECT txid_status(:id)"), {"id": number}) == [("committed",)]
