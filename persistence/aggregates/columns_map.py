@@ -11,7 +11,7 @@ from sqlalchemy.orm import InstanceState, Mapper
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId
-from persistence.aggregates.foreign_rows import has_foreign_table, is_same_value
+from persistence.aggregates.foreign_rows import is_same_value
 from persistence.aggregates.id_columns import id_sort_key, in_id_order
 from persistence.aggregates.identity_map import (
     IdentityMap,
@@ -43,7 +43,7 @@ _MAX_BULK_UPDATES = 16
 class _Fields:
     """What the mapping of a DTO's class says about its fields."""
 
-    def __init__(self, dto_class: Any, dialect_name: str) -> None:
+    def __init__(self, dto_class: Any, dialect_name: str, is_foreign: bool) -> None:
         mapper: Mapper[Any] = sa.inspect(dto_class)
         columns = {attribute.key: attribute.columns[0] for attribute in mapper.column_attrs}
         self.table: sa.Table = mapper.local_table  # type: ignore[assignment]  # no join is mapped
@@ -58,7 +58,7 @@ class _Fields:
         }
         self.texts = text_fields(mapper)
         # These are written only if they have changed. A converted text may not come back the same.
-        compared = columns if has_foreign_table(dto_class) else self.texts
+        compared = columns if is_foreign else self.texts
         self.compared = compared.keys() - {"id", "version"}
         self.stored_forms = stored_forms(dto_class, dialect_name)
         self.opaque = columns.keys() - {"id", "version", *self.stored_forms}
@@ -73,7 +73,8 @@ class ColumnsMap(IdentityMap[D]):
 
     def __post_init__(self) -> None:
         super().__post_init__()
-        self._fields = _fields_of(self.dto_class, self._transaction.database.engine.name)
+        dialect_name = self._transaction.database.engine.name
+        self._fields = _fields_of(self.dto_class, dialect_name, self._is_foreign)
         self._table = self._fields.table
         self._column_keys = self._fields.column_keys
         self._originals: dict[AggregateId, OriginalJsonByField] = {}
@@ -356,8 +357,9 @@ def _is_plain_column(column: sa.ColumnElement[Any]) -> bool:
 
 
 @cache
-def _fields_of(dto_class: type[Any], dialect_name: str) -> _Fields:
-    return _Fields(dto_class, dialect_name)  # Cached, because each segment has new identity maps.
+def _fields_of(dto_class: type[Any], dialect_name: str, is_foreign: bool) -> _Fields:
+    # Cached, because each segment has new identity maps.
+    return _Fields(dto_class, dialect_name, is_foreign)
 
 
 @cache
