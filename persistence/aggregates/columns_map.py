@@ -41,7 +41,7 @@ _MAX_BULK_UPDATES = 16
 
 
 class _Fields:
-    """What the mapping of a DTO's class says about its fields."""
+    """The mapped fields of a DTO class, grouped by how they are copied, compared and stored."""
 
     def __init__(self, dto_class: Any, dialect_name: str, is_foreign: bool) -> None:
         mapper: Mapper[Any] = sa.inspect(dto_class)

@@ -67,7 +67,10 @@ class ColumnInListCondition(FunctionElement[bool]):
 
 
 class ColumnIsOnlyItem(ColumnInListCondition):
-    """The same condition for a list of one value, whose plan is also reused for a small table."""
+    """The SQL condition that a column's value equals the only item of a list.
+
+    PostgreSQL reuses the plan of this condition even for a small table.
+    """
 
     inherit_cache = True
 
