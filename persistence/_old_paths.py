@@ -30,6 +30,10 @@ OLD_PATHS: dict[str, OldModule] = {
     "persistence.dead_letters.purging": moved_to(
         bites="persistence.dead_letters.purge:purge_in_batches"
     ),
+    "persistence.engine.person_search": moved_to("persistence.search.person_search"),
+    "persistence.engine.personal_data": moved_to("persistence.search.personal_data"),
+    "persistence.engine.sandbox": moved_to("persistence.sandbox"),
+    "persistence.engine.text_search": moved_to("persistence.search.text_search"),
     "persistence.entity": dict,
     "persistence.entity.table": _sample_table,
     "persistence.messages": dict,

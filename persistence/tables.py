@@ -19,7 +19,7 @@ from sqlalchemy.sql.functions import FunctionElement
 from persistence.columns import SerialKey, Timestamp, metadata
 from persistence.columns.scalars import OrjsonColumnType, exact_text_type
 from persistence.engine.own_schema import worker_table_names
-from persistence.engine.personal_data import PERSONAL_DATA_COLUMN_MARKER
+from persistence.search.personal_data import PERSONAL_DATA_COLUMN_MARKER
 
 # Marks a table that large batches fill with a binary COPY. That needs the exact column types: after
 # one has changed, only small batches work.

@@ -9,9 +9,9 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import PersonalData
 from persistence.mapping import Mapping, foreign_mappings
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import PersonalData
 from persistence.tables import WORKER_TABLES, removed
 
 

@@ -9,15 +9,15 @@ import sqlalchemy as sa
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.engine.database import Database
 from persistence.engine.paging import build_id_in_list_condition, read_query_in_pages, without_index
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import (
+from persistence.engine.queries import ColumnInListCondition
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import (
     SEARCHED_ROWS_PER_PAGE,
     DeletableData,
     changed_columns,
     parse_column,
     read_by_ids,
 )
-from persistence.engine.queries import ColumnInListCondition
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import RetryHeaders
 from persistence.waiting.erasure import redact_error_headers

@@ -18,7 +18,7 @@ from persistence.dead_letters.selection import (
     SelectedDeadLetters,
 )
 from persistence.engine.database import Database
-from persistence.engine.personal_data import RedactableData
+from persistence.search.personal_data import RedactableData
 from persistence.tables import dead_letter_groups, dead_letters
 from persistence.waiting.encoding import holds_foreign_event
 

@@ -15,7 +15,7 @@ from persistence.aggregates.reference import DeadMessage, has_id_in_field_or_hea
 from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.text_search import ColumnTextSearch
+from persistence.search.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letter_groups, dead_letters
 

@@ -10,8 +10,12 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import (
+from persistence.inbox.encoding import Subject, decode_details
+from persistence.inbox.reader import is_outcome_of
+from persistence.inbox.results import FAILED
+from persistence.inbox.store import IS_LISTED_ENTRY
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import (
     DeletableData,
     ErasableData,
     FoundRows,
@@ -20,10 +24,6 @@ from persistence.engine.personal_data import (
     parse_column,
     read_by_ids,
 )
-from persistence.inbox.encoding import Subject, decode_details
-from persistence.inbox.reader import is_outcome_of
-from persistence.inbox.results import FAILED
-from persistence.inbox.store import IS_LISTED_ENTRY
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import further_subjects, inbox
 

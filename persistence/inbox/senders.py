@@ -8,9 +8,9 @@ from sqlalchemy import Row, select
 from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import DeletableData
 from persistence.engine.purge_rules import small_table_purge_rule
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import DeletableData
 from persistence.tables import senders
 
 OVERFLOW_SENDERS_LABEL = "(others)"

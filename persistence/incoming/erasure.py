@@ -5,8 +5,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from persistence.engine.database import Database
-from persistence.engine.person_search import PersonSearch
 from persistence.incoming.rows import IncomingRow
+from persistence.search.person_search import PersonSearch
 from persistence.tables import incoming_commands
 from persistence.waiting.encoding import without_origin
 

@@ -16,10 +16,10 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.own_schema import OwnFunction, qualify
 from persistence.engine.paging import read_query_in_pages
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import PurgeRule, select_expired_ids
-from persistence.engine.text_search import REDACTION_PLACEHOLDER
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import RedactableData
+from persistence.search.text_search import REDACTION_PLACEHOLDER
 from persistence.tables import audit
 
 AUDIT_ACTION_READ = "read"  # the audit action for viewing message bodies or other text from senders

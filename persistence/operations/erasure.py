@@ -23,9 +23,6 @@ from persistence.dead_letters.grouping import GROUP_PERSONAL_DATA
 from persistence.dead_letters.selection import DeadLetterSelection, SelectedDeadLetters
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import ErasableData, FoundRows, Pages, PersonalData
-from persistence.engine.text_search import REDACTION_PLACEHOLDER
 from persistence.inbox.encoding import Subject
 from persistence.inbox.erasure import (
     FURTHER_SUBJECT_PERSONAL_DATA,
@@ -46,6 +43,9 @@ from persistence.operations.replays import OPERATION_PERSONAL_DATA
 from persistence.outbox.reader import OUTBOX_PERSONAL_DATA, is_unsent_message_of
 from persistence.processes.reports import PROCESS_PERSONAL_DATA
 from persistence.schema.inspection import has_table
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import ErasableData, FoundRows, Pages, PersonalData
+from persistence.search.text_search import REDACTION_PLACEHOLDER
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.erasure import (
     WAITING_PERSONAL_DATA,

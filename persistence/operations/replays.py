@@ -14,12 +14,12 @@ from persistence.dead_letters.reader import select_latest_cause
 from persistence.engine.bulk import RowValues
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError, translate_driver_errors
-from persistence.engine.personal_data import RedactableData
 from persistence.inbox.joins import INBOX_STATUS, join_ended
 from persistence.inbox.results import APPLIED, FAILED, REJECTED
 from persistence.operations import states
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
+from persistence.search.personal_data import RedactableData
 from persistence.tables import operation_commands, operations
 from persistence.waiting.reader import task_types_among
 

@@ -9,8 +9,6 @@ from persistence.aggregates.reference import AGGREGATE_TYPE_HEADER, AggregateRef
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.locks import create_inter_process_lock
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import PersonalData, parse_column
 from persistence.engine.queries import (
     count_parameters,
     select_counted_rows,
@@ -18,6 +16,8 @@ from persistence.engine.queries import (
     select_in_one_row,
 )
 from persistence.outbox.store import MESSAGE_KIND_EVENT, OutboxRow, relay_lock_and_channel_name
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import PersonalData, parse_column
 from persistence.stored_messages import OutgoingMessage
 from persistence.tables import outbox
 

@@ -20,7 +20,6 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.personal_data import RedactableData
 from persistence.engine.purge_rules import small_table_purge_rule
 from persistence.engine.queries import select_filtered_by_component
 from persistence.processes.states import ProcessState, StatePeriod
@@ -31,6 +30,7 @@ from persistence.processes.task_reports import (
     decode_reports,
     encode_reports,
 )
+from persistence.search.personal_data import RedactableData
 from persistence.tables import processes as process_table
 
 ROLE_CONSUMER = "consumer"

@@ -21,7 +21,7 @@ import sqlalchemy as sa
 
 from persistence.config.masking import mask_secrets
 from persistence.engine.bulk import RowValues
-from persistence.engine.person_search import HeaderRole
+from persistence.search.person_search import HeaderRole
 from persistence.tables import (
     DEADLINE_SQL,
     SAMPLED_ROW_SQL,

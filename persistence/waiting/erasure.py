@@ -9,8 +9,10 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
 from persistence.engine.paging import IDS_PER_PAGE, batch_ids_by_body_size
-from persistence.engine.person_search import PersonSearch
-from persistence.engine.personal_data import (
+from persistence.engine.queries import ColumnInListCondition
+from persistence.inbox.erasure import HistoryIds
+from persistence.search.person_search import PersonSearch
+from persistence.search.personal_data import (
     FoundRows,
     Pages,
     PersonalData,
@@ -19,9 +21,7 @@ from persistence.engine.personal_data import (
     parse_column,
     read_by_ids,
 )
-from persistence.engine.queries import ColumnInListCondition
-from persistence.engine.text_search import ColumnTextSearch, PersonalDataSearch, TextSearch
-from persistence.inbox.erasure import HistoryIds
+from persistence.search.text_search import ColumnTextSearch, PersonalDataSearch, TextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.agendas import part_of_rows

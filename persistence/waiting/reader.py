@@ -14,9 +14,9 @@ from persistence.aggregates.reference import AggregateReference
 from persistence.engine import paging
 from persistence.engine.database import Database
 from persistence.engine.queries import limit_hidden_from_planner
-from persistence.engine.text_search import ColumnTextSearch
 from persistence.inbox.joins import awaited_since, is_awaited
 from persistence.inbox.status import read_ids_waiting_since
+from persistence.search.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists

@@ -20,12 +20,12 @@ from persistence.dead_letters.selection import MAX_IDS_IN_AUDIT_ENTRY, DeadLette
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
 from persistence.engine.errors import ConcurrentWrite, PersistenceError, TransactionConflict
-from persistence.engine.person_search import PersonSearch
 from persistence.operations.audit import add_audit_entry, os_user_name
 from persistence.operations.erasure import AggregateDataEraser, Findings, PersonalDataEraser
 from persistence.operations.replays import SnapshotRequest, insert_replay_or_snapshot_row
 from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.search.person_search import PersonSearch
 from persistence.waiting.reader import WaitingCommands
 from persistence.waiting.rescheduling import reschedule
 from persistence.waiting.task_pauses import pause_type, read_paused_types, resume_type

@@ -11,9 +11,9 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.engine.database import Database
-from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.reader import MAX_SEARCHED_ROWS, CommandReader, HistoryRow
 from persistence.inbox.results import FAILED
+from persistence.search.text_search import PersonalDataSearch
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup

@@ -6,9 +6,9 @@ from functools import cache, partial
 from typing import Any
 from uuid import UUID
 
-from persistence.engine.person_search import Declarations, Outline
 from persistence.inbox.encoding import Subject
 from persistence.inbox.erasure import read_subjects
+from persistence.search.person_search import Declarations, Outline
 from persistence.waiting.encoding import RetryHeaders, decode_origin, role_in_search
 from persistence.waiting.kinds import FromEvent
 from persistence.waiting.reader import WaitingCommands

@@ -11,7 +11,7 @@ import pytest
 
 from domain.exceptions import DomainError
 from domain.messages import Command
-from persistence.engine.sandbox import Sandbox, open_sandbox
+from persistence.sandbox import Sandbox, open_sandbox
 from worker.testing.backends import reading_settings_once
 from worker.testing.lifespans import keeping_lifespans
 from worker.testing.process_steps import (

@@ -14,7 +14,6 @@ from sqlalchemy import make_url, text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.person_search import PersonSearch
 from persistence.incoming.search import IncomingSearch
 from persistence.operations.audit import (
     AUDIT_PURGE_RULE,
@@ -25,6 +24,7 @@ from persistence.operations.audit import (
 from persistence.operations.erasure import PersonalDataEraser
 from persistence.relay_session import RelaySession
 from persistence.schema.migrating import migrate
+from persistence.search.person_search import PersonSearch
 from tests.support.component import settings
 from tests.support.doctor import only_finding
 from tests.support.project import ROOT

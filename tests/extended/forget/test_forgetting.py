@@ -13,7 +13,6 @@ from sqlalchemy import Column, Table, Text, Uuid, delete, inspect
 from domain.messages import Command
 from persistence.columns import metadata
 from persistence.engine.database import Database
-from persistence.engine.text_search import PersonalDataSearch
 from persistence.inbox.senders import SenderCountKey, add_sender_counts
 from persistence.operations import erasure
 from persistence.operations.audit import (
@@ -24,6 +23,7 @@ from persistence.operations.audit import (
     audit,
 )
 from persistence.operations.replays import OperationStore
+from persistence.search.text_search import PersonalDataSearch
 from persistence.tables import (
     dead_letter_groups,
     dead_letters,

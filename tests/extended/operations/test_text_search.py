@@ -13,7 +13,7 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.engine import paging
 from persistence.engine.database import Database
-from persistence.engine.text_search import PersonalDataSearch
+from persistence.search.text_search import PersonalDataSearch
 from persistence.tables import dead_letters
 
 SAME_TEXTS = [

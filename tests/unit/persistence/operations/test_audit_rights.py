@@ -9,7 +9,6 @@ from sqlalchemy.exc import DBAPIError
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.person_search import PersonSearch
 from persistence.incoming.search import IncomingSearch
 from persistence.operations.audit import (
     AUDIT_PURGE_RULE,
@@ -20,6 +19,7 @@ from persistence.operations.audit import (
 from persistence.operations.erasure import PersonalDataEraser
 from persistence.relay_session import RelaySession
 from persistence.schema.migrating import migrate
+from persistence.search.person_search import PersonSearch
 from worker.processing.error_texts import masked_error_class_and_message
 
 WORKER = "audit_worker"

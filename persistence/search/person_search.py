@@ -23,7 +23,7 @@ from typing import Any, NamedTuple
 
 from domain import messages
 from persistence.config.masking import map_json_strings
-from persistence.engine.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch, Reading
+from persistence.search.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch, Reading
 
 # A JSON Schema with only `properties`, for the fields of an object, or `additionalProperties`, for
 # the values of a mapping. That of a list describes its items, and an empty one tells nothing.

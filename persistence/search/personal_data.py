@@ -14,7 +14,7 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages
-from persistence.engine.person_search import PersonSearch
+from persistence.search.person_search import PersonSearch
 
 # Marks a column that may hold personal data. Erasure searches these columns.
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
