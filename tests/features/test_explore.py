@@ -1,4 +1,4 @@
-"""`world.explore` tries exactly the sequences that production allows, and shows one that fails."""
+"""`world.explore` tries each possible sequence once, and shows one that fails."""
 
 import sys
 from contextlib import suppress
@@ -15,94 +15,26 @@ from sqlalchemy.orm import Session
 
 from domain import DomainError
 from domain.follow_ups import FollowUp
-from tests.sample import scripted, with_races
-from tests.sample.scripted import NOTE, SCRIPTS, Part, Remind, Write, journal
+from tests.sample.scripted import SCRIPTS, Part, Remind, Write, journal
 from tests.sample.with_races import DIARY_ID, Ask, Told
-from worker.testing import GIVE_UP, World
-from worker.testing.backends import MemoryBackend
-from worker.testing.facade import Facade
+from tests.support import races
+from tests.support.races import (
+    HOUR,
+    MINUTE,
+    causes,
+    failure,
+    new_world,
+    orders,
+    raises,
+    remind,
+    start,
+    steps_in,
+    write,
+)
+from worker.testing import GIVE_UP, Causes
 from worker.testing.source import SourceWriter
 
-MINUTE = timedelta(minutes=1)
-HOUR = timedelta(hours=1)
-
-
-@pytest.fixture(autouse=True)
-def project(monkeypatch):
-    monkeypatch.setenv("AGGREGATES", with_races.__name__)
-    yield
-    SCRIPTS.clear()
-    scripted.HEARD.clear()
-
-
-@pytest.fixture
-def kind(backend):
-    scripted.metadata.create_all(backend.database.engine)
-    return NOTE
-
-
-def new_world():
-    return World(Facade(NOTE, MemoryBackend()))
-
-
-@pytest.fixture
-def memory():
-    return new_world()
-
-
-def write(world, text):
-    return Write(note_id=world.id, text=text)
-
-
-def remind(world, text):
-    return Remind(note_id=world.id, text=text)
-
-
-def causes(text, *follow_ups):
-    """Let the command with this text have follow-ups. Each is a command, or one with a delay."""
-
-    def script(handler, command):
-        change = handler.append(command)
-        for each in follow_ups:
-            follow_up, after = each if isinstance(each, tuple) else (each, None)
-            change = change.then(follow_up, after=after)
-        return change
-
-    SCRIPTS[text] = script
-
-
-def raises(text, error, *, after=""):
-    """Let the command with this text raise, if its note has the text `after`."""
-
-    def script(handler, command):
-        if after in handler.repository.get(command.note_id).dto.text:
-            raise error
-        return handler.append(command)
-
-    SCRIPTS[text] = script
-
-
-def start(world, *follow_ups):
-    causes("start", *follow_ups)
-    world.handle(write(world, "start"))
-
-
-def orders(world, **options):
-    """Return the texts of the note after each sequence, in the order of the alphabet."""
-    texts = []
-    sequence_count = world.explore(lambda: texts.append(world.view().text), **options)
-    assert sequence_count == len(texts)
-    return sorted(text.removeprefix("start ") for text in texts)
-
-
-def failure(world, check=lambda: None, **options):
-    with pytest.raises(AssertionError) as raised:
-        world.explore(check, **options)
-    return str(raised.value)
-
-
-def steps_in(text):
-    return [line.strip() for line in text.split("\n\n")[1].splitlines()]
+project, kind, memory = races.project, races.kind, races.memory
 
 
 # Which sequences are tried
@@ -267,7 +199,7 @@ def test_a_connection_that_would_miss_the_steps_or_outlast_them_is_refused(world
         session.execute(query).all()
         assert "was opened before `explore`" in failure(world, lambda: session.execute(query))
         session.close()
-        assert world.explore(lambda: session.execute(query).all()) == 1
+        assert world.explore(lambda: session.execute(query).all() == []) == 1
         with pytest.raises(sa.exc.StatementError, match="was opened during `explore`"):
             session.execute(query)
 
@@ -278,6 +210,66 @@ def test_a_search_goes_on_from_a_moved_clock(memory):
     assert orders(memory, commands=[write(memory, "a")]) == ["late a"]
     with pytest.raises(LookupError, match="due at a later time"):
         memory.move_clock()
+
+
+# Tasks that other systems answer, and completed tasks
+
+
+def test_an_answer_comes_only_after_its_task_but_may_overtake_the_result(world):
+    causes("ask", Ask(note_id=world.id))
+    answers = Told(note_id=world.id, text="a"), write(world, "b")
+    results = {Ask: lambda task: [Causes(*answers, result=remind(world, "c"))]}
+    found = orders(world, commands=[write(world, "ask")], results=results)
+    assert found == [" ".join(("ask", *order)) for order in permutations("abc")]
+
+
+def test_each_task_has_its_own_answer_also_if_it_is_given_up(memory):
+    start(memory, Ask(note_id=memory.id), Ask(note_id=memory.id))
+    lost = Causes(("rumour.Told", {"note_id": memory.id, "text": "yes"}), result=GIVE_UP)
+    found = orders(memory, results={Ask: lambda task: [lost]})
+    assert {(text.count("yes"), text.count("given-up")) for text in found} == {(2, 2)}
+
+
+def test_no_answer_has_waited_since_before_its_task_ended(memory):
+    causes("now", remind(memory, "next"))
+    ask = Ask(note_id=memory.id)
+    start(memory, remind(memory, "now"), (remind(memory, "late"), HOUR), (ask, HOUR))
+    found = orders(memory, results={Ask: lambda task: [Causes(write(memory, "yes"))]})
+    assert {text.index("late") < text.index("yes") for text in found} == {True}
+
+
+@pytest.mark.parametrize("result", [None, GIVE_UP])
+def test_an_answer_with_the_id_of_its_task_can_be_pasted(memory, result):
+    def answer(task):
+        return [Causes(Told(note_id=memory.id, text=str(task.command_id)), result=result)]
+
+    start(memory, Ask(note_id=memory.id))
+    text = failure(memory, lambda: False, results={Ask: answer})
+    world = new_world()
+    start(world, Ask(note_id=world.id))
+    (ask,) = world.tasks
+    exec("\n".join(steps_in(text)))
+    assert str(ask.command_id) in world.view().text
+
+
+@pytest.mark.parametrize("message", [[], GIVE_UP, Ask(note_id=DIARY_ID), Part("a")])
+def test_only_commands_and_foreign_events_can_be_caused(memory, message):
+    start(memory, Ask(note_id=memory.id))
+    with pytest.raises((TypeError, LookupError), match="`Causes` takes commands and foreign"):
+        memory.explore(lambda: None, results={Ask: lambda task: [Causes(message)]})
+    assert (len(memory.tasks), memory.completed_tasks) == (1, [])
+
+
+def test_the_check_sees_the_completed_tasks_of_its_sequence_in_their_order(memory):
+    start(memory, *(Ask(note_id=memory.id) for _ in range(3)))
+    earlier, welcome, receipt = memory.tasks
+    memory.complete_task(earlier)
+    seen = set()
+    results = {Ask: lambda task: [None, GIVE_UP]}
+    memory.explore(lambda: seen.add(tuple(memory.completed_tasks)), results=results)
+    endings = [(), (welcome,), (receipt,), (welcome, receipt), (receipt, welcome)]
+    assert seen == {(earlier, *each) for each in endings}
+    assert memory.completed_tasks == [earlier]
 
 
 # What fails
@@ -326,6 +318,11 @@ def test_a_handler_that_raises_fails_the_search_at_that_step(world, error):
 @pytest.mark.parametrize("check", [lambda: False, pytest.fail, sys.exit])
 def test_a_check_can_fail_in_other_ways(memory, check):
     assert "After them, `check` r" in failure(memory, check)
+
+
+@pytest.mark.parametrize("verdict", [0, Decimal(0), "", [], set(), timedelta(0)])
+def test_a_check_that_returns_a_false_value_fails(memory, verdict):
+    assert f"`check` returns {verdict!r}." in failure(memory, lambda: verdict)
 
 
 def test_only_a_public_command_may_be_rejected(memory):
@@ -401,6 +398,18 @@ def test_a_check_that_would_not_run_is_refused(memory):
         memory.explore(check)
 
 
+def test_a_generator_is_no_check(memory):
+    def check():
+        yield False
+
+    async def async_check():
+        yield False
+
+    for each in (check, async_check, lambda: (False for _ in "a")):
+        with pytest.raises(TypeError, match="no generator"):
+            memory.explore(each)
+
+
 def test_a_search_inside_a_search_is_refused(memory):
     assert "cannot be nested" in failure(memory, lambda: memory.explore(lambda: None))
 
@@ -424,6 +433,12 @@ def test_within_bounds_the_clock(memory):
     start(memory, (remind(memory, "start"), HOUR))
     assert orders(memory, within=2 * HOUR) == ["start start"]
     assert "shorten `within`" in failure(memory, within=51 * HOUR)
+
+
+def test_max_steps_is_exact_and_may_exceed_the_limit_of_recursion(memory):
+    start(memory, (remind(memory, "start"), HOUR))
+    assert memory.explore(lambda: None, within=520 * HOUR, max_steps=1040) == 1
+    assert "more than 3 steps" in failure(memory, within=2 * HOUR, max_steps=3)
 
 
 def test_the_limit_is_exact(memory):

@@ -16,6 +16,7 @@ from worker.package_clashes import import_packages_or_report_conflict
 
 __all__ = [
     "GIVE_UP",
+    "Causes",
     "MemoryRepository",
     "Published",
     "Saved",
@@ -29,7 +30,8 @@ __all__ = [
 ]
 
 _MODULE_BY_LAZY_EXPORT = {
-    "GIVE_UP": "worker.testing.process_steps",
+    "GIVE_UP": "worker.testing.task_results",
+    "Causes": "worker.testing.task_results",
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
@@ -47,9 +49,9 @@ if TYPE_CHECKING:
     from worker.client.transport import SentCommand
     from worker.testing.follow_ups import WaitingFollowUp
     from worker.testing.memory import MemoryRepository, Saved
-    from worker.testing.process_steps import GIVE_UP
     from worker.testing.recording import record_commands
     from worker.testing.scenarios import World, aggregate_named
+    from worker.testing.task_results import GIVE_UP, Causes
     from worker.testing.wire import Published, Wire
 else:
 

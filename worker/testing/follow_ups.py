@@ -26,12 +26,12 @@ class WaitingFollowUp:
     cause_id: UUID
 
 
-def time_after_advance(now: datetime, by: timedelta) -> datetime:
-    """Return the time at which `advance(by)` ends, or refuse an argument that is no duration."""
+def time_after(now: datetime, by: timedelta, method: str) -> datetime:
+    """Return the time to which a method moves the clock, or refuse a `by` that is no duration."""
     if not isinstance(by, timedelta):
-        raise TypeError(f"`advance` needs a timedelta, not {type(by).__name__}.")
+        raise TypeError(f"`{method}` needs a timedelta, not {type(by).__name__}.")
     if by < timedelta(0):
-        raise ValueError("`advance` cannot move the clock back. Pass a timedelta of 0 or more.")
+        raise ValueError(f"`{method}` cannot move the clock back. Pass a timedelta of 0 or more.")
     return now + by
 
 

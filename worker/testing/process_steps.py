@@ -1,89 +1,93 @@
-"""Lists the steps that production could take next in a scenario, for `World.explore`."""
+"""Lists the steps that production could take next, for the full search and for a sample."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime
-from enum import Enum
+from datetime import datetime, timedelta
 from functools import partial
 from itertools import pairwise
 from math import factorial
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import NamedTuple, Protocol
 from uuid import UUID
 
-from domain.messages import Command, InternalCommand, Task
+from domain.messages import Command, Event, InternalCommand, Task
+from worker.testing.facade import Facade
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.source import SourceWriter
+from worker.testing.task_results import GIVE_UP, Causes, TaskResults, results_of
 from worker.testing.tasks import TaskResult, due_tasks
-
-if TYPE_CHECKING:
-    from worker.testing.scenarios import World
+from worker.testing.transcript import Snapshot, Transcript
 
 
-class GiveUp(Enum):
-    GIVE_UP = "give up"
+class Scenario(Protocol):
+    """What a search needs of `World`."""
 
+    facade: Facade
+    commands: list[Command]
+    outcomes: list[Event]
+    error: Exception | None
 
-GIVE_UP: Final = GiveUp.GIVE_UP
-"""A result of a task for `World.explore`: the task is given up, as by `World.give_up`."""
-
-TaskResults = Mapping[type[Task], Callable[[Any], Iterable[TaskResult | GiveUp]] | None]
-
-
-class UnlistedTask(Exception):
-    """A task is due, and the test has not said how it can end."""
+    def handle(self, command: Command) -> None: ...
+    def deliver(self, event: object, body: object = None) -> None: ...
+    def complete_task(self, task: Task, result: TaskResult) -> None: ...
+    def give_up(self, task: Task) -> None: ...
+    def run_schedule(self, name: str) -> None: ...
+    def move_clock(self, by: timedelta | None = None) -> None: ...
 
 
 @dataclass(frozen=True, eq=False)
 class Message:
-    """A command or a foreign event that arrives once in each sequence.
+    """A command or a foreign event that arrives once in a sequence.
 
     Attributes:
         method: The name of the method of `World` that takes it.
         arguments: The arguments of that method.
         command: The command that it is or becomes, if any.
+        sent_at: The time from which it may arrive.
     """
 
     method: str
     arguments: tuple[object, ...]
     command: Command | None
+    sent_at: datetime
 
 
-Messages = tuple[Message, ...]
+def read_command(facade: Facade, command: Command) -> Message:
+    """Return the message of a command. A wrong argument raises as in `handle`."""
+    return Message("handle", (command,), facade.encode(command).command, facade.timeline.now)
+
+
+def read_event(facade: Facade, given: object) -> Message:
+    """Return the message of a foreign event. A wrong argument raises as in `deliver`."""
+    event, body = given if isinstance(given, tuple) else (given, None)
+    item = facade.timeline.event_source.publish(event, body, None, None, None)
+    arguments = (event,) if body is None else (event, body)
+    return Message("deliver", arguments, item.command, facade.timeline.now)
+
+
+Subject = Message | UUID
 
 
 class Step(NamedTuple):
     """One call of `world`.
 
     Attributes:
-        source: The call as a line of Python.
         take: Makes the call.
-        messages: Those that have not arrived after it.
+        write: Returns the call as a line of Python. That is slow, and only a failure needs it.
+        subject: The message, or the id of the follow-up, task or run. None stands for the clock.
+        task: The task that it ends. A task has one step for each of its results.
+        causes: The commands and foreign events that are on their way after it.
         may_be_rejected: Whether a sender would hear of a rejection.
         min_sequences: At least so many sequences go on with this step.
         has_waited: It applies a message that has arrived before the clock moved.
     """
 
-    source: str
     take: Callable[[], None]
-    messages: Messages
+    write: Callable[[Transcript], str]
+    subject: Subject | None = None
+    task: Task | None = None
+    causes: tuple[object, ...] = ()
     may_be_rejected: bool = False
     min_sequences: int = 1
     has_waited: bool = False
-
-
-def read_messages(
-    world: "World", commands: Iterable[Command], events: Iterable[object]
-) -> Messages:
-    """Find the command of each message. A wrong argument raises as in `handle` or `deliver`."""
-    messages = [Message("handle", (each,), world.facade.encode(each).command) for each in commands]
-    for given in events:
-        event, body = given if isinstance(given, tuple) else (given, None)
-        item = world.facade.timeline.event_source.publish(event, body, None, None, None)
-        messages.append(
-            Message("deliver", (event,) if body is None else (event, body), item.command)
-        )
-    return tuple(messages)
 
 
 class NextSteps:
@@ -91,60 +95,62 @@ class NextSteps:
 
     Args:
         world: The scenario.
-        messages: Those that have not arrived yet.
-        began_at: The time from which they may arrive.
+        messages: Those that are on their way.
+        results: How tasks can end.
+        until: The clock does not move beyond this time.
+
+    Attributes:
+        now: The time of the scenario.
+        waiting: Its follow-ups.
+        next_due_at: The time to which the clock can move, if any.
+        steps: The steps. That of the clock comes last.
+
+    Raises:
+        UnlistedTask: `results` lacks the class of a due task.
     """
 
-    def __init__(self, world: "World", messages: Messages, began_at: datetime) -> None:
-        self._began_at = began_at
+    def __init__(
+        self, world: Scenario, messages: Sequence[Message], results: TaskResults, until: datetime
+    ) -> None:
         self._world = world
         self._messages = messages
         self._timeline = world.facade.timeline
-        self._waiting = world.follow_ups
-        self._tasks = due_tasks(self._waiting, world.now)
+        self.now = self._timeline.now
+        self.waiting = self._timeline.waiting
+        self._tasks = due_tasks(self.waiting, self.now)
         self._older_ids = {each.command.command_id for each in self._timeline.older}
-        known = _ids_of(world)
-        self._comment_writer = SourceWriter(world.now, known)
-        self._writer = SourceWriter(world.now, known | self._known_commands())
+        completed_tasks = tuple(self._timeline.completed_tasks)
+        self._state = Snapshot(self.now, self.waiting, tuple(world.commands), completed_tasks)
+        due_at = self._timeline.next_due_time(self.waiting)
+        self.next_due_at = due_at if due_at and due_at <= until else None
+        self.steps = self._find(results)
 
     @property
     def has_new_follow_ups(self) -> bool:
         """Whether a command, not a task, waits that was caused since the clock last moved."""
-        commands = (each.command for each in self._waiting if not isinstance(each.command, Task))
+        commands = (each.command for each in self.waiting if not isinstance(each.command, Task))
         return any(command.command_id not in self._older_ids for command in commands)
 
-    def find(self, results: TaskResults, until: datetime) -> list[Step]:
-        """Return the steps. The clock comes last, and does not move beyond `until`.
+    def stop_clock(self, after: timedelta) -> Step:
+        """Return a step that moves the clock only a part of the way to `next_due_at`."""
+        take = partial(self._world.move_clock, by=after)
+        return Step(take, partial(Transcript.stop_clock, state=self._state, by=after))
 
-        Raises:
-            UnlistedTask: `results` lacks the class of a due task.
-        """
+    def _find(self, results: TaskResults) -> list[Step]:
         heads = self._first_follow_up_of_each_aggregate()
         steps = [*map(self._apply, heads.values()), *self._runs(), *self._arrivals(heads)]
         choice_count = len(steps) + len(self._tasks)
         for index, task in enumerate(self._tasks):
-            steps += (self._end(index, result) for result in _results_of(task, results))
+            steps += (self._end(index, ending) for ending in results_of(task, results))
         # No step makes another impossible, so the remaining choices can follow in every order.
         min_sequences = factorial(max(choice_count - 1, 0))
         steps = [step._replace(min_sequences=min_sequences) for step in steps]
-        return [*steps, *self._waiting_messages(heads), *self._clock_moves(until)]
-
-    def _known_commands(self) -> dict[str, object]:
-        commands_by_pattern: dict[str, Sequence[Command]] = {
-            "world.tasks[{}]": self._tasks,
-            "world.commands[{}]": self._world.commands,
-            "world.follow_ups[{}].command": [each.command for each in self._waiting],
-        }
-        return {
-            pattern.format(index): command
-            for pattern, commands in commands_by_pattern.items()
-            for index, command in enumerate(commands)
-        }
+        return [*steps, *self._waiting_messages(heads), *self._clock_moves()]
 
     def _first_follow_up_of_each_aggregate(self) -> dict[UUID, WaitingFollowUp]:
         heads: dict[UUID, WaitingFollowUp] = {}
-        for each in self._waiting:
-            if each.due_at <= self._world.now and not isinstance(each.command, Task):
+        for each in self.waiting:
+            if each.due_at <= self.now and not isinstance(each.command, Task):
                 heads.setdefault(self._aggregate_of(each.command), each)
         return heads
 
@@ -154,18 +160,16 @@ class NextSteps:
 
     def _apply(self, follow_up: WaitingFollowUp) -> Step:
         command = follow_up.command
-        index = self._waiting.index(follow_up)
-        comment = self._comment_writer.write(command)
-        source = f"world.handle(world.follow_ups[{index}].command)  # {comment}"
-        return Step(
-            source, partial(self._world.handle, command), self._messages, _is_public(command)
-        )
+        take = partial(self._world.handle, command)
+        write = partial(Transcript.apply, state=self._state, follow_up=follow_up)
+        return Step(take, write, command.command_id, may_be_rejected=_is_public(command))
 
     def _runs(self) -> Iterator[Step]:
         for run in self._timeline.next_runs:
-            if run.planned_at <= self._world.now:
+            if run.planned_at <= self.now:
                 take = partial(self._world.run_schedule, run.schedule)
-                yield Step(f"world.run_schedule({run.schedule!r})", take, self._messages)
+                write = partial(Transcript.run_schedule, name=run.schedule)
+                yield Step(take, write, run.command_id)
 
     def _arrivals(self, heads: Mapping[UUID, WaitingFollowUp]) -> Iterator[Step]:
         # A message waits behind the due follow-ups of its aggregate. But it overtakes one that a
@@ -178,7 +182,7 @@ class NextSteps:
         # A message that has waited behind one follow-up is ahead of one that became due later.
         for message in self._messages:
             head = self._older_head(message, heads)
-            if head and head.due_at > self._began_at and self._follows_earlier_follow_up(head):
+            if head and head.due_at > message.sent_at and self._follows_earlier_follow_up(head):
                 yield self._arrive(message)._replace(has_waited=True, min_sequences=0)
 
     def _older_head(
@@ -198,55 +202,31 @@ class NextSteps:
         )
 
     def _arrive(self, message: Message) -> Step:
-        source = f"world.{message.method}({self._writer.write_all(message.arguments)})"
         take = partial(getattr(self._world, message.method), *message.arguments)
-        others = tuple(each for each in self._messages if each is not message)
-        return Step(source, take, others, _is_public(message.command))
+        write = partial(
+            Transcript.call, state=self._state, method=message.method, arguments=message.arguments
+        )
+        return Step(take, write, message, may_be_rejected=_is_public(message.command))
 
-    def _end(self, index: int, result: TaskResult | GiveUp) -> Step:
+    def _end(self, index: int, ending: Causes) -> Step:
         task = self._tasks[index]
-        comment = type(task).__name__
-        if result is GIVE_UP:
-            source = f"world.give_up(world.tasks[{index}])  # {comment}"
-            return Step(source, partial(self._world.give_up, task), self._messages)
-        arguments = f"world.tasks[{index}], {self._writer.write(result)}"
-        source = f"world.complete_task({arguments})  # {comment}"
-        return Step(source, partial(self._world.complete_task, task, result), self._messages)
+        if ending.result is GIVE_UP:
+            take = partial(self._world.give_up, task)
+            write = partial(
+                Transcript.give_up, state=self._state, index=index, causes=ending.messages
+            )
+        else:
+            take = partial(self._world.complete_task, task, ending.result)
+            write = partial(
+                Transcript.complete_task, state=self._state, index=index, result=ending.result
+            )
+        return Step(take, write, task.command_id, task, ending.messages)
 
-    def _clock_moves(self, until: datetime) -> Iterator[Step]:
-        due_at = self._timeline.next_due_time(self._waiting)
-        if due_at and due_at <= until:
-            source = f"world.move_clock()  # by {due_at - self._world.now}"
-            yield Step(source, self._world.move_clock, self._messages)
+    def _clock_moves(self) -> Iterator[Step]:
+        if self.next_due_at:
+            write = partial(Transcript.move_clock, state=self._state, to=self.next_due_at)
+            yield Step(self._world.move_clock, write)
 
 
 def _is_public(command: Command | None) -> bool:
     return command is not None and not isinstance(command, InternalCommand)
-
-
-def _results_of(task: Task, results: TaskResults) -> list[TaskResult | GiveUp]:
-    name = type(task).__name__
-    if type(task) not in results:
-        raise UnlistedTask(
-            f"the task {name} is due, but `results` does not list it. Add `{name}: lambda task:"
-            f" [...]` with its possible results, or `{name}: None` if it has no result."
-        )
-    list_results = results[type(task)]
-    if list_results is None:
-        return [None]
-    returned = list_results(task) if callable(list_results) else None
-    listed = list(returned) if isinstance(returned, Iterable) else []
-    if not listed:
-        raise TypeError(
-            f"For {name}, `results` needs a function that returns a list of at least one result,"
-            " as in `lambda task: [Pay(order_id=task.order_id), None, GIVE_UP]`."
-        )
-    return listed
-
-
-def _ids_of(world: "World") -> dict[str, object]:
-    known: dict[str, object] = {}
-    for name in ("id", "other_id"):
-        with suppress(LookupError):  # There is no fixture `kind`.
-            known[f"world.{name}"] = getattr(world, name)
-    return known

@@ -25,11 +25,13 @@ from worker.processing.schedule_planner import encode_run
 from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient, ScenarioTransport
-from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, explore
+from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, FullSearch
 from worker.testing.facade import Ending, Facade
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.process_steps import TaskResults
 from worker.testing.recording import Receiver
+from worker.testing.sampling import Sample
+from worker.testing.sequences import open_runner
+from worker.testing.task_results import TaskResults
 from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult, create_query_handler
 from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
@@ -159,6 +161,14 @@ class World:
     def tasks(self) -> list[Any]:
         """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
         return self._timeline.tasks
+
+    @property
+    def completed_tasks(self) -> list[Any]:
+        """A new list of the tasks that have succeeded, in the order of their ends.
+
+        A task that was rejected or given up is not among them.
+        """
+        return list(self._timeline.completed_tasks)
 
     @property
     def published(self) -> list[Published]:
@@ -295,15 +305,19 @@ class World:
         """
         self._timeline.advance(by, self._apply, self._apply_run)
 
-    def move_clock(self) -> None:
-        """Move the clock to the next time at which something is due, and apply nothing.
+    def move_clock(self, by: timedelta | None = None) -> None:
+        """Move the clock, and apply nothing.
 
         It is a step of the sequences that `explore` prints. Other tests use `advance`.
 
+        Args:
+            by: The time that passes. By default, the clock moves to the next due time.
+
         Raises:
-            LookupError: No follow-up, task or started schedule is due at a later time.
+            LookupError: Without `by`: no follow-up, task or started schedule is due later.
+            ValueError: `by` is negative.
         """
-        self._timeline.move_clock()
+        self._timeline.move_clock(by)
 
     def explore(
         self,
@@ -314,15 +328,18 @@ class World:
         results: TaskResults | None = None,
         limit: int = DEFAULT_SEQUENCE_LIMIT,
         within: timedelta | None = None,
+        sample: int | None = None,
+        seed: int = 0,
+        max_steps: int | None = None,
     ) -> int:
-        """Try every order of steps that production allows from here, and check the end of each.
+        """Try every order of the next steps, or a sample of them, and check the end of each.
 
         Afterwards, the scenario is as it was before. A sequence consists of these steps, and ends
         when none is left:
 
-        - One of `commands` or `events` arrives. It waits behind a due follow-up of its aggregate,
-            unless that was caused since the clock last moved. While it waits, it stays ahead of
-            follow-ups that become due.
+        - A message of `commands`, `events` or `Causes` arrives. It waits behind a due follow-up of
+            its aggregate, unless that was caused since the clock last moved. While it waits, it
+            stays ahead of follow-ups that become due.
         - A due follow-up is applied. Those of one aggregate keep the order of their due times.
         - A due task ends with one of its `results`, at any point. Its method is not called, but
             `GIVE_UP` calls the one under `@on_give_up`.
@@ -330,10 +347,16 @@ class World:
             follow-ups are due, as in an outage.
         - After `start_schedule`, a schedule runs at any point from its planned time on.
 
-        **Time moves only from one due time to the next.** If it matters that a command comes after
-        20 of 30 minutes, call `advance` before `explore`. A schedule misses a run only if something
-        else moves the clock past it. If a message can come only after some step, take that step
-        before `explore` too.
+        **The full search moves time only from one due time to the next.** If it matters that a
+        command comes after 20 of 30 minutes, take a sample too, or call `advance` first. A schedule
+        misses a run only if something else moves the clock past it. If a message can come only
+        after some step, use `Causes`, or take that step before `explore`.
+
+        **A sample also stops the clock between due times, but proves nothing.** It spreads the
+        messages over the whole process, whose length it measures by a few further runs without
+        `check`. List the usual result of a task first. `now` starts at the real time, so if
+        schedules or the calendar matter, `advance` to a fixed time first. Otherwise the sample and
+        its printed steps depend on when they run.
 
         **No command is delayed by a lock or a failed attempt.** In production, these can hold a
         command while a deadline becomes due. It still comes before the deadline, but its follow-ups
@@ -354,25 +377,32 @@ class World:
         not matter.
 
         Args:
-            check: Called at the end of each sequence. It reads `world`, and asserts.
+            check: Called at the end of each sequence. It reads `world`, and asserts. It also
+                fails by returning a false value other than None, such as 0 or an empty list.
             commands: Each arrives once, at any point. A public one may be rejected.
             events: Foreign events, likewise. Each is an instance of a subscription's dataclass, or
                 a tuple of a name and a body.
             results: For each class of task, a function that takes the task and lists its possible
-                results. Each is a value that its method could return, or `GIVE_UP`. None in place
-                of the function stands for a task without a result.
-            limit: The test fails if there are more sequences than this. Each further message, task
-                and deadline multiplies them. While you write a test, pass 100 for a quick answer.
+                results. Each is a value that its method could return, `GIVE_UP`, or a `Causes`.
+                None in place of the function stands for a task without a result.
+            limit: The full search fails if there are more sequences than this. Each further
+                message, task and deadline multiplies them. Pass 100 for a quick answer.
             within: The clock moves at most this far. What is due later keeps waiting. For a process
                 that never ends, choose one or two of its periods.
+            sample: Try so many random sequences instead of all. Some of them may be equal.
+            seed: Another number gives another sample.
+            max_steps: The test fails if a sequence is longer: by default 2,000 steps in a sample,
+                and else 100. Stops between due times do not count.
 
         Returns:
             The number of sequences.
 
         Raises:
-            AssertionError: `check` or a handler has raised, an internal command was rejected, a
-                message is invalid, or a task is not listed. It shows a shortest such sequence as
-                calls of `world`. Or there are too many sequences, or one has over 100 steps.
+            AssertionError: `check` has failed, a handler has raised, an internal command was
+                rejected, a message is invalid, or a task is not listed. It shows the sequence as
+                calls of `world`; the full search shows a shortest one. Or `limit` or `max_steps`
+                is exceeded.
+            TypeError: `check` is a generator function or `async`.
             ValueError: A command that a client has sent with a date or a connection is waiting.
 
         Example:
@@ -393,7 +423,11 @@ class World:
             ```
         """
         __tracebackhide__ = True
-        return explore(self, check, commands, events, results or {}, limit, within)
+        with open_runner(self, check, results or {}, within) as runner:
+            start = runner.start(commands, events)
+            if sample is None:
+                return FullSearch(runner, limit, max_steps).run(start)
+            return Sample(runner, start, seed, max_steps).run(sample)
 
     def complete_task(self, task: Task, result: TaskResult = None) -> None:
         """End a task with a result that the test gives. Its handler is not called.

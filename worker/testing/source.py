@@ -1,7 +1,7 @@
 """Writes the values of a scenario as Python source that another run of the test can evaluate."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import MISSING, Field, dataclass, fields, is_dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from enum import Enum
@@ -26,10 +26,12 @@ class SourceWriter:
     Attributes:
         now: The value of `world.now`.
         known: Ids and commands of the scenario, each by the expression that gives it.
+        earlier_microseconds: Those that the clock had before it moved.
     """
 
     now: datetime
     known: Mapping[str, object]
+    earlier_microseconds: Collection[int] = ()
 
     def write(self, value: Any) -> str:
         if isinstance(value, Enum):
@@ -65,11 +67,8 @@ class SourceWriter:
         if isinstance(value, timedelta):
             return repr(value).removeprefix("datetime.")
         # A time with the clock's microseconds was derived from the clock.
-        if (
-            isinstance(value, datetime)
-            and value.tzinfo
-            and value.microsecond == self.now.microsecond
-        ):
+        microseconds = {self.now.microsecond, *self.earlier_microseconds}
+        if isinstance(value, datetime) and value.tzinfo and value.microsecond in microseconds:
             offset = value - self.now
             return f"world.now + {self._write_time(offset)}" if offset else "world.now"
         return f"{type(value).__name__}.fromisoformat({value.isoformat()!r})"

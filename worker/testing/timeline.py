@@ -9,14 +9,17 @@ from unittest.mock import patch
 from uuid import UUID
 
 from domain.exceptions import DomainError
+from domain.follow_ups import FollowUp
 from domain.messages import RunSchedule, Task
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.incoming.taking import IncomingReader
 from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.reader import read_all_waiting
+from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
 from worker.definition.code_warnings import ignored_limit_warnings
+from worker.definition.give_up import is_give_up_type
 from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
@@ -27,7 +30,7 @@ from worker.settings import read_settings
 from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
 from worker.tasks.giving_up import give_up_task_id
 from worker.team import TeamSettings
-from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after_advance
+from worker.testing.follow_ups import EndlessFollowUpGuard, WaitingFollowUp, time_after
 from worker.testing.foreign_events import ForeignEventSource
 from worker.testing.restoring import restoring
 from worker.testing.schedules import ScheduleRunTracker, schedule_named
@@ -57,12 +60,14 @@ class Timeline:
     Attributes:
         now: The time of the test. Only `advance` and `move_clock` change it.
         older: The follow-ups that were waiting when `move_clock` was last called.
+        completed_tasks: The tasks that have succeeded, in order.
         incoming_ids: The ids of the incoming commands that were found committed.
     """
 
     def __init__(self, create_component: Callable[[], Component]) -> None:
         self.now = datetime.now(UTC)
         self.older: tuple[WaitingFollowUp, ...] = ()
+        self.completed_tasks: list[Task] = []
         self.incoming_ids: set[UUID | None] = set()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
@@ -125,20 +130,20 @@ class Timeline:
         times = [each.due_at for each in waiting] + [run.planned_at for run in self.next_runs]
         return min((each for each in times if each > self.now), default=None)
 
-    def move_clock(self) -> None:
-        """Move the clock to the next due time, and apply nothing."""
+    def move_clock(self, by: timedelta | None = None) -> None:
+        """Move the clock, by default to the next due time, and apply nothing."""
         waiting = self.waiting
-        due_at = self.next_due_time(waiting)
-        if due_at is None:
+        end = self.next_due_time(waiting) if by is None else time_after(self.now, by, "move_clock")
+        if end is None:
             raise LookupError("No follow-up, task or started schedule is due at a later time.")
-        self.now = due_at
+        self.now = end
         self.older = tuple(waiting)
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
-        """Restore the clock, the schedules and the last foreign event after a block."""
+        """Restore the clock, completed tasks, schedules and last foreign event after a block."""
         with (
-            restoring(self, "now", "older"),
+            restoring(self, "now", "older", "completed_tasks"),
             self._schedule_runs.restoring(),
             self.event_source.restoring(),
         ):
@@ -162,7 +167,7 @@ class Timeline:
         Incoming commands come first, and a command before a run with the same time. Tasks keep
         waiting.
         """
-        end = time_after_advance(self.now, by)
+        end = time_after(self.now, by, "advance")
         database = self.component.database
         name = self.component.settings.component_name
         scheduler = Scheduler(database, name, lambda: True)
@@ -203,8 +208,7 @@ class Timeline:
         follow_ups = follow_ups_of_given_result(task, result)
         with self.running():
             claimed = claim_task(self.component, task)
-            success = encode_success(self.component, task, claimed, follow_ups)
-            record_result(self.component, claimed, success)
+            self._record_success(task, claimed, follow_ups)
 
     def run_task(self, task: Task, settings: TeamSettings | None) -> None:
         """Make one attempt of a due task, and raise its exception, except for `RetryLater`."""
@@ -268,10 +272,15 @@ class Timeline:
             elif isinstance(ending, DomainError):
                 record_result(self.component, claimed, failure_from_rejection(ending))
             else:
-                success = encode_success(self.component, task, claimed, ending)
-                record_result(self.component, claimed, success)
+                self._record_success(task, claimed, ending)
                 return None
             return self._find_give_up_task(task)
+
+    def _record_success(self, task: Task, claimed: ClaimedTask, follow_ups: list[FollowUp]) -> None:
+        success = encode_success(self.component, task, claimed, follow_ups)
+        record_result(self.component, claimed, success)
+        if not is_give_up_type(claimed.type):
+            self.completed_tasks.append(task)
 
     def _find_give_up_task(self, task: Task) -> Task | None:
         stored = self.find_waiting(give_up_task_id(task.command_id))

@@ -1,0 +1,265 @@
+"""`world.explore(sample=…)` reaches all of a long process, and the times between due times."""
+
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+
+from domain.follow_ups import FollowUp
+from tests.sample.scripted import SCRIPTS, Remind, Write
+from tests.sample.with_races import Ask, Told
+from tests.support import races
+from tests.support.races import (
+    HOUR,
+    causes,
+    failure,
+    new_world,
+    orders,
+    raises,
+    remind,
+    start,
+    steps_in,
+    write,
+)
+from worker.testing import GIVE_UP, Causes
+
+project, kind, memory = races.project, races.kind, races.memory
+
+SECOND = timedelta(seconds=1)
+MONTH = timedelta(days=30)
+
+
+def paste(world, text):
+    names = {"Remind": Remind, "Write": Write, "FollowUp": FollowUp, "timedelta": timedelta}
+    exec("\n".join(steps_in(text)), names | {"world": world})
+
+
+def causes_while(condition, text, follow_up, after=None):
+    """Let the command with this text have a follow-up, if the note's text meets a condition."""
+
+    def script(handler, command):
+        change = handler.append(command)
+        note = handler.repository.get(command.note_id).dto
+        return change.then(follow_up, after=after) if condition(note.text) else change
+
+    SCRIPTS[text] = script
+
+
+def renew_monthly(world, period_count):
+    """Let each command "paid" plan the next charge."""
+    causes_while(
+        lambda text: text.count("paid") < period_count, "paid", Ask(note_id=world.id), MONTH
+    )
+    return {Ask: lambda task: [Causes(Told(note_id=world.id, text="paid"))]}
+
+
+# Small processes
+
+
+def three_messages(world):
+    causes("a", remind(world, "next"))
+    start(world, remind(world, "now"))
+    commands = [write(world, "a"), write(world, "b")]
+    return {"commands": commands, "events": [Told(note_id=world.id, text="c")]}
+
+
+def task_with_answers(world):
+    start(world, Ask(note_id=world.id))
+    answer = Causes(Told(note_id=world.id, text="yes"), result=remind(world, "sent"))
+    return {"commands": [write(world, "a")], "results": {Ask: lambda task: [answer, None, GIVE_UP]}}
+
+
+def two_aggregates(world):
+    causes("x", remind(world, "back"))
+    causes("one", remind(world, "two"))
+    start(world, Remind(note_id=world.other_id, text="x"), remind(world, "one"))
+    return {"commands": [write(world, "a")]}
+
+
+@pytest.mark.parametrize("process", [three_messages, task_with_answers, two_aggregates])
+def test_without_delays_a_sample_takes_the_steps_of_the_full_search_to_all_its_ends(
+    memory, process
+):
+    options = process(memory)
+
+    def record(name, method):
+        def call(*arguments, **keywords):
+            # The search resets this list with each step that it undoes.
+            memory.outcomes.append((name, *(getattr(each, "text", None) for each in arguments)))
+            method(*arguments, **keywords)
+
+        return call
+
+    for name in ("handle", "deliver", "complete_task", "give_up", "move_clock"):
+        setattr(memory, name, record(name, getattr(memory, name)))
+
+    def ends_by_sequence(**sample):
+        def check():
+            steps = tuple(each for each in memory.outcomes if isinstance(each, tuple))
+            ends[steps] = memory.view().text
+
+        ends = {}
+        memory.explore(check, **options, **sample)
+        return ends
+
+    full, sampled = ends_by_sequence(), ends_by_sequence(sample=600)
+    assert len(full) > 10
+    assert sampled.items() <= full.items()
+    assert set(sampled.values()) == set(full.values())
+
+
+def test_a_sample_depends_only_on_its_seed_and_leaves_the_scenario_as_it_was(world):
+    def begin(scenario):
+        options = task_with_answers(scenario)
+        start(scenario, (remind(scenario, "late"), HOUR))
+        return options
+
+    options = begin(world)
+    before = world.now, world.view(), world.follow_ups, world.completed_tasks
+    found = orders(world, sample=12, limit=1, **options)
+    assert len(found) == 12
+    assert orders(world, sample=12, seed=1, **options) != found
+    failure(world, lambda: False, sample=12, **options)
+    assert (world.now, world.view(), world.follow_ups, world.completed_tasks) == before
+    other = new_world()
+    assert orders(other, sample=12, **begin(other)) == found
+
+
+def test_a_handler_that_raises_fails_the_sample(memory):
+    start(memory)
+    raises("a", KeyError("k"), after="b")
+    text = failure(memory, commands=[write(memory, "a"), write(memory, "b")], sample=20)
+    assert ("The last one raises KeyError" in text, "shortest" in text) == (True, False)
+
+
+@pytest.mark.parametrize("name", ["sample", "max_steps"])
+@pytest.mark.parametrize("value", [0, -1, True, 2.5, "3"])
+def test_a_count_must_be_a_positive_integer(memory, name, value):
+    with pytest.raises((TypeError, ValueError), match=f"`{name}` must be"):
+        memory.explore(lambda: None, **{name: value})
+
+
+# Between due times
+
+
+def mail_after_deadline(world, deadline):
+    causes_while(lambda text: "end" not in text, "a", remind(world, "mail"), 5 * SECOND)
+    start(world, (remind(world, "end"), deadline))
+    return "end mail", {"commands": [write(world, "a")]}
+
+
+def mail_between_deadlines(world, deadline):
+    _, options = mail_after_deadline(world, deadline)
+    start(world, (remind(world, "close"), deadline + 2 * SECOND))
+    return "end mail close", options
+
+
+def follow_up_of_late_task(world, deadline):
+    def results(task):
+        is_in_time = world.now < ends_at
+        return [FollowUp(remind(world, "mail"), after=5 * SECOND) if is_in_time else None]
+
+    ends_at = world.now + deadline
+    start(world, Ask(note_id=world.id), (remind(world, "end"), deadline))
+    return "end mail", {"results": {Ask: results}}
+
+
+@pytest.mark.parametrize("deadline", [9 * SECOND, MONTH], ids=["seconds", "month"])
+@pytest.mark.parametrize(
+    "process", [mail_after_deadline, mail_between_deadlines, follow_up_of_late_task]
+)
+def test_only_a_sample_finds_a_race_between_due_times_and_it_can_be_pasted(
+    memory, process, deadline
+):
+    def check():
+        assert race not in memory.view().text
+
+    race, options = process(memory, deadline)
+    memory.explore(check, **options)
+    text = failure(memory, check, sample=200, **options)
+    assert "world.move_clock(by=timedelta(" in text
+
+    world = new_world()
+    process(world, deadline)
+    paste(world, text)
+    assert race in world.view().text
+
+
+def test_a_time_of_the_test_is_printed_by_the_clock_after_a_stop_within_a_second(memory):
+    def check():
+        assert not any(began_at < each < began_at + SECOND for each in times)
+
+    def note_time(handler, command):
+        times.append(handler.now)
+        return handler.append(command)
+
+    times, began_at = [], memory.now
+    SCRIPTS["a"] = note_time
+    start(memory, (remind(memory, "end"), SECOND))
+    command = Remind(note_id=memory.id, text="a", moment=began_at + HOUR)
+    assert "moment=world.now + " in failure(memory, check, commands=[command], sample=50)
+
+
+def test_the_clock_stays_within_its_bound(memory):
+    start(memory, (remind(memory, "start"), HOUR))
+    end = memory.now + 2.5 * HOUR
+    options = {"commands": [write(memory, "a")], "within": 2.5 * HOUR}
+    assert memory.explore(lambda: memory.now <= end, sample=30, **options) == 30
+
+
+def test_move_clock_applies_nothing_and_does_not_go_back(memory):
+    start(memory, (remind(memory, "late"), HOUR))
+    end = memory.now + 2 * HOUR
+    memory.move_clock(by=2 * HOUR)
+    assert (memory.now, memory.view().text) == (end, "start")
+    with pytest.raises(ValueError, match="`move_clock` cannot move the clock back"):
+        memory.move_clock(by=-SECOND)
+
+
+# Long processes
+
+
+def test_too_long_a_search_offers_a_sample_which_passes(memory):
+    results = renew_monthly(memory, 36)
+    start(memory, Ask(note_id=memory.id))
+    assert "`sample=200`" in failure(memory, results=results)
+    assert orders(memory, results=results, sample=2) == 2 * [" ".join(36 * ["paid"])]
+    assert "more than 50 steps" in failure(memory, results=results, sample=2, max_steps=50)
+
+
+def test_too_wide_a_search_offers_a_sample_which_passes(memory):
+    results = renew_monthly(memory, 2)
+    start(memory, Ask(note_id=memory.id), Ask(note_id=memory.id))
+    options = {"commands": [write(memory, text) for text in "abcde"], "results": results}
+    assert "`sample=200`" in failure(memory, **options)
+    assert len(set(orders(memory, sample=20, **options))) > 15
+
+
+@pytest.mark.parametrize("paid_index", [0, 2])
+def test_a_message_reaches_all_parts_of_a_process_that_most_results_end(memory, paid_index):
+    renew_monthly(memory, 18)
+    start(memory, Ask(note_id=memory.id))
+    endings = [None, GIVE_UP]
+    endings.insert(paid_index, Causes(Told(note_id=memory.id, text="paid")))
+    options = {"commands": [write(memory, "x")], "results": {Ask: lambda task: endings}}
+    found = orders(memory, sample=60, **options)
+    thirds = Counter(text.partition("x")[0].count("paid") // 6 for text in found)
+    assert min(thirds[third] for third in range(3)) >= 6
+
+
+def test_a_sample_reaches_the_end_of_a_process_that_a_timely_message_starts(memory):
+    results = renew_monthly(memory, 12)
+    causes_while(lambda text: "end" not in text, "confirm", Ask(note_id=memory.id))
+    start(memory, (remind(memory, "end"), HOUR))
+    commands = [write(memory, "confirm"), write(memory, "x")]
+    found = orders(memory, commands=commands, results=results, sample=50)
+    periods = [text.partition("x")[0].count("paid") for text in found]
+    assert sum(6 <= each < 12 for each in periods) >= 10
+
+
+def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):
+    causes("pending", (Ask(note_id=memory.id), HOUR))
+    start(memory, Ask(note_id=memory.id))
+    results = {Ask: lambda task: [remind(memory, "pending"), remind(memory, "done")]}
+    found = orders(memory, results=results, sample=30, max_steps=200)
+    assert {"done", "pending done"} < set(found)
