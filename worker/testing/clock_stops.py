@@ -5,10 +5,12 @@ from collections.abc import Iterable, Sequence
 from datetime import timedelta
 from random import Random
 
+from worker.testing.process_steps import NextSteps, Step
+
 _SECOND = timedelta(seconds=1)
 _MILLISECOND = timedelta(milliseconds=1)
-_AIMED_SHARE = 0.6
-_CHAIN_SHARE = 0.3
+_AIMED_SHARE = 0.6  # of the stops, if a delay fits
+_CHAIN_SHARE = 0.3  # of the aimed stops, which allow for two delays in a row
 _MAX_DELAYS = 20
 
 
@@ -27,14 +29,19 @@ class ClockStops:
         """Note the delays of one sequence."""
         self._sequence_count_by_delay.update(sorted(set(delays)))
 
-    def choose(self, random: Random, gap: timedelta, due_in: Sequence[timedelta]) -> timedelta:
-        """Return how far the clock moves: less than `gap`, and perhaps not at all.
+    def choose(self, next_steps: NextSteps, random: Random) -> Step | None:
+        """Return a step that stops the clock before its next due time, if there is room."""
+        if next_steps.next_due_at is None:
+            return None
+        gap = next_steps.next_due_at - next_steps.now
+        due_in = [each.due_at - next_steps.now for each in next_steps.waiting]
+        # A gap may depend on the real time. With its own generator, it affects no other choice.
+        distance = self._draw_distance(Random(random.random()), gap, due_in)
+        return next_steps.stop_clock(distance) if distance else None
 
-        Args:
-            random: The source of chance.
-            gap: The time until the next due time.
-            due_in: The time until each follow-up is due.
-        """
+    def _draw_distance(
+        self, random: Random, gap: timedelta, due_in: Sequence[timedelta]
+    ) -> timedelta:
         aimed = [each for each in self._aim(random, [gap, *due_in]) if timedelta(0) < each < gap]
         if aimed and random.random() < _AIMED_SHARE:
             return random.choice(aimed)

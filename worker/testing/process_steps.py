@@ -78,6 +78,7 @@ class Step(NamedTuple):
         may_be_rejected: Whether a sender would hear of a rejection.
         min_sequences: At least so many sequences go on with this step.
         has_waited: It applies a message that has arrived before the clock moved.
+        is_stop: It stops the clock between due times.
     """
 
     take: Callable[[], None]
@@ -88,6 +89,7 @@ class Step(NamedTuple):
     may_be_rejected: bool = False
     min_sequences: int = 1
     has_waited: bool = False
+    is_stop: bool = False
 
 
 class NextSteps:
@@ -103,7 +105,8 @@ class NextSteps:
         now: The time of the scenario.
         waiting: Its follow-ups.
         next_due_at: The time to which the clock can move, if any.
-        steps: The steps. That of the clock comes last.
+        clock_move: The step that moves it there.
+        steps: All steps, with `clock_move` last.
 
     Raises:
         UnlistedTask: `results` lacks the class of a due task.
@@ -123,6 +126,7 @@ class NextSteps:
         self._state = Snapshot(self.now, self.waiting, tuple(world.commands), completed_tasks)
         due_at = self._timeline.next_due_time(self.waiting)
         self.next_due_at = due_at if due_at and due_at <= until else None
+        self.clock_move = self._move_clock(self.next_due_at) if self.next_due_at else None
         self.steps = self._find(results)
 
     @property
@@ -134,7 +138,7 @@ class NextSteps:
     def stop_clock(self, after: timedelta) -> Step:
         """Return a step that moves the clock only a part of the way to `next_due_at`."""
         take = partial(self._world.move_clock, by=after)
-        return Step(take, partial(Transcript.stop_clock, state=self._state, by=after))
+        return Step(take, partial(Transcript.stop_clock, state=self._state, by=after), is_stop=True)
 
     def _find(self, results: TaskResults) -> list[Step]:
         heads = self._first_follow_up_of_each_aggregate()
@@ -145,7 +149,8 @@ class NextSteps:
         # No step makes another impossible, so the remaining choices can follow in every order.
         min_sequences = factorial(max(choice_count - 1, 0))
         steps = [step._replace(min_sequences=min_sequences) for step in steps]
-        return [*steps, *self._waiting_messages(heads), *self._clock_moves()]
+        steps += self._waiting_messages(heads)
+        return [*steps, self.clock_move] if self.clock_move else steps
 
     def _first_follow_up_of_each_aggregate(self) -> dict[UUID, WaitingFollowUp]:
         heads: dict[UUID, WaitingFollowUp] = {}
@@ -222,10 +227,10 @@ class NextSteps:
             )
         return Step(take, write, task.command_id, task, ending.messages)
 
-    def _clock_moves(self) -> Iterator[Step]:
-        if self.next_due_at:
-            write = partial(Transcript.move_clock, state=self._state, to=self.next_due_at)
-            yield Step(self._world.move_clock, write)
+    def _move_clock(self, to: datetime) -> Step:
+        return Step(
+            self._world.move_clock, partial(Transcript.move_clock, state=self._state, to=to)
+        )
 
 
 def _is_public(command: Command | None) -> bool:

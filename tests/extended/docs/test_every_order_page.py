@@ -7,6 +7,7 @@ from tests.support.new_project import NewProject
 
 PAGE = "how-to/every-order.md"
 ORDER = "shop/domain/order.py"
+MEMBERSHIP = "shop/domain/membership.py"
 
 
 def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp_path):
@@ -25,6 +26,23 @@ def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp
     _, _, after = rest.partition("\n\n")
     project.write(ORDER, f"{before}{pages.example(PAGE, 'mended')}\n{after}")
     assert "1 passed" in project.run(command)
+
+
+def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_is_lost(tmp_path):
+    project = NewProject(tmp_path)
+    files = pages.files(PAGE)
+    files["shop/component.py"] += pages.example(PAGE, "lists")
+    for path, text in files.items():
+        project.write(path, text)
+    commands = [pages.example(PAGE, name).strip() for name in ("run sample", "run joint")]
+    for command in commands:
+        assert "1 passed" in project.run(command)
+
+    count = "        membership.dto.paid_months += 1"
+    mistake = "        if membership.dto.has_left:\n            return self.unchanged()\n"
+    project.write(MEMBERSHIP, files[MEMBERSHIP].replace(count, mistake + count))
+    for command in commands:
+        assert "`check` raises AssertionError" in project.run(f"{command} || true")
 
 
 def test_the_search_of_the_readme_passes(tmp_path):
