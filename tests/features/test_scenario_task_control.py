@@ -122,6 +122,21 @@ def test_an_async_test_awaits_each_end_of_an_attempt(booked):
     assert (waiting_classes(booked), letter_kinds(booked)) == ([Decline], ["rejected"])
 
 
+@pytest.mark.parametrize("booked", ["world"], indirect=True)
+def test_only_a_task_that_has_succeeded_is_completed(booked):
+    for booking_id in (1, 2, 3):
+        booked.handle(Book(booking_id=booking_id))
+    retried, refused, given_up, awaited = booked.tasks
+    provider.troubles = [RetryLater(after=timedelta(0)), Refused("no")]
+    booked.run_task(retried)
+    booked.run_task(refused)
+    booked.give_up(given_up)
+    assert (len(provider.give_ups), booked.completed_tasks) == (2, [])
+    asyncio.run(booked.run_task_async(awaited))
+    booked.run_task(retried)
+    assert booked.completed_tasks == [awaited, retried]
+
+
 def test_an_async_test_can_run_a_coroutine(booked):
     async def test() -> None:
         booked.run_task(booked.tasks[0])

@@ -9,13 +9,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from math import inf
 from random import Random
-from typing import NamedTuple, Protocol, Self
+from typing import NamedTuple, Protocol
 
 from domain.messages import Task
 from worker.testing.clock_stops import ClockStops
 from worker.testing.process_steps import Message, NextSteps, Step, Subject
 
 FOCUS_STEPS = 8  # on each side of the focus
+_CALM_SHARE = 0.7  # of the sequences, which are disturbed only in their focus
 _STOP_SHARE = 0.7  # of the messages and late steps, before which the clock stops between due times
 
 
@@ -102,11 +103,6 @@ class _Rates(NamedTuple):
     everywhere: float
     in_focus: float
 
-    @classmethod
-    def draw(cls, random: Random) -> Self:
-        """Vary them, because some faults need a calm process, and others many mishaps."""
-        return cls(random.choice([0, 0, 0, 0, 0.02, 0.1, 0.5, 1]), random.choice([0, 0.3, 0.6]))
-
 
 class DisturbingChooser(RouteChooser):
     """Disturbs a route, mostly around the moment `focus`: steps are late, and results differ."""
@@ -116,8 +112,11 @@ class DisturbingChooser(RouteChooser):
         self._focus = focus
         self._random = random
         self._clock_stops = clock_stops
-        self._rates_of_delays = _Rates.draw(random)
-        self._rates_of_results = _Rates.draw(random)
+        # The rates vary, because some faults need a calm process, and others many mishaps.
+        everywhere = [0.0] if random.random() < _CALM_SHARE else [0, 0.03, 0.1, 0.5, 1]
+        in_focus = [0, 0.3, 0.6]
+        self._rates_of_delays = _Rates(random.choice(everywhere), random.choice(in_focus))
+        self._rates_of_results = _Rates(random.choice(everywhere), random.choice(in_focus))
         self._after_stop = {each for each in self._moments if random.random() < _STOP_SHARE}
 
     def _plan(self, subject: Subject, moment: int) -> int:

@@ -29,7 +29,9 @@ from worker.testing.sequences import Position, Runner, SequenceFailed, require_c
 DEFAULT_MAX_STEPS = 2000
 _MAX_EVEN_SHARE = 0.5  # of the sequences; a longer process gets fewer
 _SHARE_OF_EACH_EDGE = 0.15  # of the focuses, at the start of the route and at its end
-_SEQUENCES_PER_MEASUREMENT = 5
+# Measuring routes may take so many steps at once, and then a share of those of the sequences.
+_FIRST_MEASURING_STEPS = 100
+_MEASURING_SHARE = 0.2
 _MIN_GROWTH_OF_ROUTE = 1.25
 _GOLDEN_RATIO = (1 + sqrt(5)) / 2  # The fractions of its multiples leave no large gap.
 
@@ -50,6 +52,7 @@ class Sample:
         self._routes: list[Route] = []  # Each is longer than the one before it.
         self._other_results: list[tuple[type[Task], int]] = []  # all but the first of each class
         self._max_length = 0
+        self._measuring_budget: float = _FIRST_MEASURING_STEPS
 
     def run(self, size: int) -> int:
         """Try so many sequences, and return their number. A failure is an `AssertionError`."""
@@ -57,7 +60,7 @@ class Sample:
         routes = self._candidate_routes()
         for number in range(require_count("sample", size)):
             try:
-                if number % _SEQUENCES_PER_MEASUREMENT == 0 and (route := next(routes, None)):
+                while self._measuring_budget > 0 and (route := next(routes, None)):
                     self._measure(route)
                 self._try(self._draw_chooser(number))
             except SequenceFailed as failure:
@@ -90,6 +93,7 @@ class Sample:
         with self._runner.undoing():
             position, has_ended = self._walk(RouteChooser(route))
         length = len(position.steps)
+        self._measuring_budget -= length
         min_length = self._routes[-1].length * _MIN_GROWTH_OF_ROUTE if self._routes else 0
         if has_ended and length > min_length:
             self._routes.append(replace(route, length=length))
@@ -124,6 +128,7 @@ class Sample:
             if not has_ended:
                 raise self._runner.endless_error(position, self._max_steps, "raise `max_steps`")
             self._runner.check(position)
+        self._measuring_budget += len(position.steps) * _MEASURING_SHARE
 
     def _walk(self, chooser: Chooser) -> tuple[Position, bool]:
         """Take steps, and return the last position and whether the sequence has ended there."""
