@@ -5,7 +5,6 @@ because the tables of examples/shop must not get into the metadata of other test
 """
 
 import json
-import os
 import shutil
 import sys
 from collections.abc import Iterator
@@ -13,16 +12,13 @@ from datetime import timedelta
 from functools import partial
 from importlib import import_module
 from pathlib import Path
-from textwrap import dedent
 from typing import Any, NamedTuple
 
 import pytest
 
-from tests.support import interpreter
+from tests.support.planting import describe, new_world, plant, run_program, run_steps, steps_of
 from tools.workers import ROOT
 from worker.testing import World
-from worker.testing.backends import MemoryBackend
-from worker.testing.facade import Facade
 
 pytestmark = pytest.mark.slow
 
@@ -199,25 +195,11 @@ class Bank:
 PROJECT_BY_SEARCH = {search: project for project in (Shop, Bank) for search in project.searches}
 
 
-def new_world() -> World:
-    return World(Facade(None, MemoryBackend()))
-
-
-def describe(error: BaseException | None) -> str:
-    return f"{type(error).__name__}: {error}"
-
-
 def paste(project: Shop | Bank, search: str, steps: str) -> str | None:
     """Run printed steps and the check in a new world, and describe their error."""
     world = new_world()
     project.start(world, search)
-    try:
-        exec(steps, project.names | {"world": world})
-        project.check(world)
-    except AssertionError as error:
-        is_dead_letter = steps.endswith("assert world.error is None")
-        return describe(world.error if is_dead_letter else error)
-    return None
+    return run_steps(world, steps, project.names, project.check)
 
 
 def try_project(search: str) -> dict[str, object]:
@@ -232,7 +214,7 @@ def try_project(search: str) -> dict[str, object]:
     try:
         return report | {"sequence_count": project.explore(world, search)}
     except AssertionError as failure:
-        steps = dedent(str(failure).split("\n\n")[1])
+        steps = steps_of(failure)
         error = describe(failure.__cause__)
         assert paste(project, search, "") != error, "The check fails alike without any step."
         return report | {"steps": steps, "error": error, "pasted": paste(project, search, steps)}
@@ -252,11 +234,7 @@ def copy_project(search: str, folder: Path) -> Path:
 
 def run_on_copy(search: str, folder: Path) -> dict[str, Any]:
     project = PROJECT_BY_SEARCH[search]
-    path = os.pathsep.join([str(folder), str(ROOT)])
-    environment = {**os.environ, "AGGREGATES": project.component, "PYTHONPATH": path}
-    result = interpreter.run([__name__, search], environment)
-    assert result.returncode == 0, result.stderr
-    report = json.loads(result.stdout.splitlines()[-1])
+    report = run_program([__name__, search], project.component, folder)
     assert Path(report.pop("file")) == folder / project.planted_file
     return report
 
@@ -275,10 +253,7 @@ def test_the_code_without_a_mistake_passes(search: str, tmp_path: Path) -> None:
 def test_a_mistake_that_the_happy_paths_miss_is_found_and_its_steps_fail_alike(
     mistake: Mistake, tmp_path: Path
 ) -> None:
-    file = copy_project(mistake.search, tmp_path)
-    source = file.read_text()
-    assert source.count(mistake.correct) == 1
-    file.write_text(source.replace(mistake.correct, mistake.wrong))
+    plant(copy_project(mistake.search, tmp_path), mistake.correct, mistake.wrong)
 
     report = run_on_copy(mistake.search, tmp_path)
 

@@ -1,0 +1,1 @@
+"""A subscription of three years, which is too long for the full search of `world.explore`."""
