@@ -45,7 +45,7 @@ MISTAKES = {
         "customer.record_payment(customer.dto.period)",
         "farewell",
     ),
-    "a payment after the cancellation is rejected": Mistake(
+    "a payment after the end is rejected": Mistake(
         "self.repository.get(command.customer_id)\n        customer.record_payment",
         "self._get_subscribed(command.customer_id)\n        customer.record_payment",
         "The subscription has ended.",
@@ -90,9 +90,9 @@ MISTAKES = {
     ),
 }
 QUICK_MISTAKES = (
-    "a payment after the cancellation is rejected",
-    "a delayed renewal moves the day of billing",
-    "a change of plan in the third year loses the discount",
+    "a payment after the end is rejected",
+    "a new card repeats a charge that is on its way",
+    "the expiry does not wait for the last answer",
 )
 
 
