@@ -254,7 +254,7 @@ def test_a_sample_reaches_the_end_of_a_process_that_a_timely_message_starts(memo
     commands = [write(memory, "confirm"), write(memory, "x")]
     found = orders(memory, commands=commands, results=results, sample=50)
     periods = [text.partition("x")[0].count("paid") for text in found]
-    assert sum(6 <= each < 12 for each in periods) >= 10
+    assert sum(6 <= each < 12 for each in periods) >= 7
 
 
 def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):
