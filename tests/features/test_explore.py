@@ -241,7 +241,7 @@ def test_no_answer_has_waited_since_before_its_task_ended(memory):
 @pytest.mark.parametrize("result", [None, GIVE_UP])
 def test_an_answer_with_the_id_of_its_task_can_be_pasted(memory, result):
     def answer(task):
-        return [Causes(Told(note_id=memory.id, text=str(task.command_id)), result=result)]
+        return [Causes(Told(note_id=memory.id, text=f"key-{task.command_id}-1"), result=result)]
 
     start(memory, Ask(note_id=memory.id))
     text = failure(memory, lambda: False, results={Ask: answer})
@@ -249,7 +249,7 @@ def test_an_answer_with_the_id_of_its_task_can_be_pasted(memory, result):
     start(world, Ask(note_id=world.id))
     (ask,) = world.tasks
     exec("\n".join(steps_in(text)))
-    assert str(ask.command_id) in world.view().text
+    assert f"key-{ask.command_id}-1" in world.view().text
 
 
 @pytest.mark.parametrize("message", [[], GIVE_UP, Ask(note_id=DIARY_ID), Part("a")])

@@ -200,11 +200,12 @@ def test_a_time_of_the_test_is_printed_by_the_clock_after_a_stop_within_a_second
     assert "moment=world.now + " in failure(memory, check, commands=[command], sample=50)
 
 
-def test_the_clock_stays_within_its_bound(memory):
+def test_the_clock_stops_up_to_its_bound(memory):
     start(memory, (remind(memory, "start"), HOUR))
-    end = memory.now + 2.5 * HOUR
+    ends = []
     options = {"commands": [write(memory, "a")], "within": 2.5 * HOUR}
-    assert memory.explore(lambda: memory.now <= end, sample=30, **options) == 30
+    memory.explore(lambda: ends.append(memory.now), sample=30, **options)
+    assert 2 * HOUR < max(ends) - memory.now <= 2.5 * HOUR
 
 
 def test_move_clock_applies_nothing_and_does_not_go_back(memory):
@@ -247,14 +248,29 @@ def test_a_message_reaches_all_parts_of_a_process_that_most_results_end(memory, 
     assert min(thirds[third] for third in range(3)) >= 6
 
 
-def test_a_sample_reaches_the_end_of_a_process_that_a_timely_message_starts(memory):
-    results = renew_monthly(memory, 12)
-    causes_while(lambda text: "end" not in text, "confirm", Ask(note_id=memory.id))
-    start(memory, (remind(memory, "end"), HOUR))
-    commands = [write(memory, "confirm"), write(memory, "x")]
-    found = orders(memory, commands=commands, results=results, sample=50)
-    periods = [text.partition("x")[0].count("paid") for text in found]
-    assert sum(6 <= each < 12 for each in periods) >= 7
+@pytest.mark.parametrize("needed", [["card"], ["card", "verify"]])
+def test_a_sample_reaches_the_end_of_a_process_that_needs_timely_messages(memory, needed):
+    def converts(text):
+        after_welcome = text.partition("welcome")[2]
+        return "cancel" not in text and all(each in after_welcome for each in needed)
+
+    renew_monthly(memory, 12)
+    causes_while(converts, "end", Ask(note_id=memory.id))
+    start(memory, remind(memory, "welcome"), (remind(memory, "end"), HOUR))
+    commands = [write(memory, text) for text in ("cancel", "x", *needed)]
+    results = {Ask: lambda task: [remind(memory, "paid"), None]}
+    found = orders(memory, commands=commands, results=results, sample=60)
+    assert sum(text.partition("x")[0].count("paid") >= 6 for text in found) >= 10
+
+
+def test_a_message_meets_the_last_of_three_failed_attempts(memory):
+    renew_monthly(memory, 6)
+    ask = Ask(note_id=memory.id)
+    causes_while(lambda text: not text.endswith("no no no"), "no", ask, HOUR)
+    start(memory, ask)
+    results = {Ask: lambda task: [remind(memory, "paid"), remind(memory, "no")]}
+    found = orders(memory, commands=[write(memory, "x")], results=results, sample=80)
+    assert sum("no no x no" in text for text in found) >= 2
 
 
 def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):

@@ -4,35 +4,19 @@ A *moment* is a number of steps, not a time, so that a busy second gets more att
 month. A stop of the clock between due times does not count.
 """
 
-from collections import defaultdict
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import replace
 from math import inf
 from random import Random
 from typing import NamedTuple, Protocol
 
-from domain.messages import Task
 from worker.testing.clock_stops import ClockStops
 from worker.testing.process_steps import Message, NextSteps, Step, Subject
+from worker.testing.routes import Route
 
-FOCUS_STEPS = 8  # on each side of the focus
+FOCUS_STEPS = 8  # half of the steps that are disturbed around a focus
 _CALM_SHARE = 0.7  # of the sequences, which are disturbed only in their focus
 _STOP_SHARE = 0.7  # of the messages and late steps, before which the clock stops between due times
-
-
-@dataclass(frozen=True)
-class Route:
-    """A way through a process on which nothing is late.
-
-    Attributes:
-        arrivals: The moment of each message that the test has given. With `inf`, it comes last.
-        results: For a class of task, the index of its result. Other tasks have their first.
-        length: The number of steps, once it is measured.
-    """
-
-    arrivals: Mapping[Message, float]
-    results: Mapping[type[Task], int] = field(default_factory=dict)
-    length: int = FOCUS_STEPS
 
 
 class Chooser(Protocol):
@@ -51,7 +35,7 @@ class EvenChooser:
         may_stop = not self._has_stopped and self._random.random() < 0.5
         stop = self._clock_stops.choose(next_steps, self._random) if may_stop else None
         self._has_stopped = stop is not None
-        choices = list(steps_by_subject(next_steps).values())
+        choices = list(next_steps.by_subject.values())
         # A stop is of use only if something else follows it.
         if stop and choices:
             return stop
@@ -61,19 +45,22 @@ class EvenChooser:
 
 
 class RouteChooser:
-    """Stays on a route."""
+    """Stays on a route. `arrivals` has the moment of each message that the test has given."""
 
-    def __init__(self, route: Route) -> None:
+    def __init__(self, route: Route, arrivals: Mapping[Message, float]) -> None:
         self._route = route
-        self._moments = dict[Subject, float](route.arrivals.items())
+        self._moments = dict[Subject, float](arrivals.items())
 
     def choose(self, next_steps: NextSteps, moment: int) -> Step:
-        """Choose a step whose moment has come, or else move the clock, or else take the next."""
-        steps = steps_by_subject(next_steps)
+        """Prefer steps that are ready, then early messages, the clock, and the next planned one."""
+        steps = next_steps.by_subject
         for subject in steps:
             if subject not in self._moments:
                 self._moments[subject] = self._plan(subject, moment)
         earliest = min((self._moments[each] for each in steps), default=inf)
+        early_messages = [each for each in self._route.early_messages if each in steps]
+        if earliest > moment and early_messages:
+            self._moments[early_messages[0]] = earliest = moment
         if earliest > moment and next_steps.clock_move:
             return next_steps.clock_move
         ready = {
@@ -107,16 +94,29 @@ class _Rates(NamedTuple):
 class DisturbingChooser(RouteChooser):
     """Disturbs a route, mostly around the moment `focus`: steps are late, and results differ."""
 
-    def __init__(self, route: Route, focus: int, random: Random, clock_stops: ClockStops) -> None:
-        super().__init__(route)
-        self._focus = focus
+    def __init__(
+        self,
+        route: Route,
+        arrivals: Mapping[Message, float],
+        focus: int,
+        random: Random,
+        clock_stops: ClockStops,
+    ) -> None:
+        if focus <= FOCUS_STEPS and random.random() < 0.5:
+            route = replace(route, early_messages=())  # They may come too late, too.
+        super().__init__(route, arrivals)
+        self._arrivals = arrivals
+        # The start varies, so that a message in the focus meets the first mishap or a later one.
+        first_moment = focus - random.randint(1, FOCUS_STEPS * 3 // 2)
+        self._disturbed_moments = range(first_moment, first_moment + 2 * FOCUS_STEPS)
         self._random = random
         self._clock_stops = clock_stops
         # The rates vary, because some faults need a calm process, and others many mishaps.
         everywhere = [0.0] if random.random() < _CALM_SHARE else [0, 0.03, 0.1, 0.5, 1]
-        in_focus = [0, 0.3, 0.6]
-        self._rates_of_delays = _Rates(random.choice(everywhere), random.choice(in_focus))
-        self._rates_of_results = _Rates(random.choice(everywhere), random.choice(in_focus))
+        self._rates_of_delays = _Rates(random.choice(everywhere), random.choice([0, 0.3, 0.6]))
+        self._rates_of_results = _Rates(
+            random.choice(everywhere), random.choice([0, 0, 0.3, 0.6, 1])
+        )
         self._after_stop = {each for each in self._moments if random.random() < _STOP_SHARE}
 
     def _plan(self, subject: Subject, moment: int) -> int:
@@ -131,26 +131,26 @@ class DisturbingChooser(RouteChooser):
     def _choose_ready(
         self, ready: Mapping[Subject, list[Step]], next_steps: NextSteps, moment: int
     ) -> Step:
-        subject = self._random.choice(list(ready))
+        # With equal chances, a message would often slip behind the steps that it should race.
+        weights = [4 if each in self._arrivals else 1 for each in ready]
+        (subject,) = self._random.choices(list(ready), weights)
         if subject in self._after_stop:
             self._after_stop.remove(subject)
             if stop := self._clock_stops.choose(next_steps, self._random):
                 return stop
-        # Far beyond the route, its results might repeat a task for ever.
-        is_beyond_route = moment > 2 * self._route.length
-        if is_beyond_route or self._is_disturbed(self._rates_of_results, moment):
-            return self._random.choice(ready[subject])
-        return self._with_result_of_route(ready[subject])
+        return self._choose_result(ready[subject], moment)
+
+    def _choose_result(self, steps: list[Step], moment: int) -> Step:
+        # Beyond the route, always the same result might repeat a task for ever.
+        is_beyond_route = moment > self._route.length + 2 * FOCUS_STEPS
+        if is_beyond_route and self._random.random() < 0.5:
+            return self._random.choice(steps)
+        usual = self._with_result_of_route(steps)
+        others = [each for each in steps if each is not usual]
+        if others and self._is_disturbed(self._rates_of_results, moment):
+            return self._random.choice(others)
+        return usual
 
     def _is_disturbed(self, rates: _Rates, moment: int) -> bool:
-        is_in_focus = abs(moment - self._focus) <= FOCUS_STEPS
+        is_in_focus = moment in self._disturbed_moments
         return self._random.random() < (max(rates) if is_in_focus else rates.everywhere)
-
-
-def steps_by_subject(next_steps: NextSteps) -> dict[Subject, list[Step]]:
-    """Group the steps other than the clock's. Only a task has several."""
-    groups = defaultdict(list)
-    for step in next_steps.steps:
-        if step.subject:
-            groups[step.subject].append(step)
-    return groups

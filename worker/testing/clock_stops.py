@@ -35,8 +35,13 @@ class ClockStops:
             return None
         gap = next_steps.next_due_at - next_steps.now
         due_in = [each.due_at - next_steps.now for each in next_steps.waiting]
-        # A gap may depend on the real time. With its own generator, it affects no other choice.
-        distance = self._draw_distance(Random(random.random()), gap, due_in)
+        # The number of draws depends on the gap, which a schedule makes depend on the real time.
+        # A separate generator keeps the other choices of the sequence the same in each run.
+        separate = Random(random.random())
+        distance = self._draw_distance(separate, gap, due_in)
+        room = next_steps.until - next_steps.now
+        if distance > room:
+            distance = _SECOND * separate.randint(0, max(room // _SECOND, 0))
         return next_steps.stop_clock(distance) if distance else None
 
     def _draw_distance(
@@ -60,6 +65,7 @@ class ClockStops:
         if delays and random.random() < _CHAIN_SHARE:
             delay_of_parent = random.choice(delays)
             delays = [delay_of_parent + each for each in delays]
-        margin = random.choice([_MILLISECOND, -_MILLISECOND])
-        # Where both are equal, the clock need not move for that.
+        # Most other stops put the follow-up before the due time.
+        (margin,) = random.choices([_MILLISECOND, -_MILLISECOND], weights=[4, 1])
+        # If a delay leads exactly to a due time, no stop is needed to put both side by side.
         return [due - delay + margin for due in due_in for delay in delays if due != delay]

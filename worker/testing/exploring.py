@@ -7,7 +7,7 @@ from worker.testing.sequences import Position, Runner, SequenceFailed, require_c
 
 DEFAULT_SEQUENCE_LIMIT = 2000
 DEFAULT_MAX_STEPS = 100
-_OFFER_OF_SAMPLE = "pass `sample=200`, which tries so many random sequences"
+_OFFER_OF_SAMPLE = "pass `sample=200`, which tries 200 random sequences"
 
 
 class FullSearch:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import partial
+from functools import cached_property, partial
 from itertools import pairwise
 from math import factorial
 from typing import NamedTuple, Protocol
@@ -18,7 +18,7 @@ from worker.testing.transcript import Snapshot, Transcript
 
 
 class Scenario(Protocol):
-    """What a search needs of `World`."""
+    """The members of `World` that a search uses."""
 
     facade: Facade
     commands: list[Command]
@@ -104,8 +104,8 @@ class NextSteps:
     Attributes:
         now: The time of the scenario.
         waiting: Its follow-ups.
-        next_due_at: The time to which the clock can move, if any.
-        clock_move: The step that moves it there.
+        next_due_at: The next time at which something becomes due, if any.
+        clock_move: The step that moves the clock there, if `until` allows it.
         steps: All steps, with `clock_move` last.
 
     Raises:
@@ -124,9 +124,9 @@ class NextSteps:
         self._older_ids = {each.command.command_id for each in self._timeline.older}
         completed_tasks = tuple(self._timeline.completed_tasks)
         self._state = Snapshot(self.now, self.waiting, tuple(world.commands), completed_tasks)
-        due_at = self._timeline.next_due_time(self.waiting)
-        self.next_due_at = due_at if due_at and due_at <= until else None
-        self.clock_move = self._move_clock(self.next_due_at) if self.next_due_at else None
+        self.until = until
+        self.next_due_at = due_at = self._timeline.next_due_time(self.waiting)
+        self.clock_move = self._move_clock(due_at) if due_at and due_at <= until else None
         self.steps = self._find(results)
 
     @property
@@ -134,6 +134,15 @@ class NextSteps:
         """Whether a command, not a task, waits that was caused since the clock last moved."""
         commands = (each.command for each in self.waiting if not isinstance(each.command, Task))
         return any(command.command_id not in self._older_ids for command in commands)
+
+    @cached_property
+    def by_subject(self) -> dict[Subject, list[Step]]:
+        """The steps other than the clock's. Only a task has several."""
+        groups: dict[Subject, list[Step]] = {}
+        for step in self.steps:
+            if step.subject:
+                groups.setdefault(step.subject, []).append(step)
+        return groups
 
     def stop_clock(self, after: timedelta) -> Step:
         """Return a step that moves the clock only a part of the way to `next_due_at`."""

@@ -354,9 +354,9 @@ class World:
 
         **A sample also stops the clock between due times, but proves nothing.** It spreads the
         messages over the whole process, whose length it measures by a few further runs without
-        `check`. List the usual result of a task first. `now` starts at the real time, so if
-        schedules or the calendar matter, `advance` to a fixed time first. Otherwise the sample and
-        its printed steps depend on when they run.
+        `check`. List the usual result of a task first. `now` starts at the real time. So where
+        schedules or the calendar matter, the sample and its printed steps depend on when they run,
+        unless the test first advances to a time such as the next New Year.
 
         **No command is delayed by a lock or a failed attempt.** In production, these can hold a
         command while a deadline becomes due. It still comes before the deadline, but its follow-ups
@@ -389,8 +389,8 @@ class World:
                 message, task and deadline multiplies them. Pass 100 for a quick answer.
             within: The clock moves at most this far. What is due later keeps waiting. For a process
                 that never ends, choose one or two of its periods.
-            sample: Try so many random sequences instead of all. Some of them may be equal.
-            seed: Another number gives another sample.
+            sample: Try this many random sequences instead of all. Some of them may be equal.
+            seed: Another number gives another sample. The full search ignores it.
             max_steps: The test fails if a sequence is longer: by default 2,000 steps in a sample,
                 and else 100. Stops between due times do not count.
 

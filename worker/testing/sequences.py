@@ -215,6 +215,7 @@ class Runner:
             return read_event(self._world.facade, message)
         except (TypeError, ValueError, LookupError) as error:
             error.add_note(f"`Causes` takes commands and foreign events, and has got {message!r}.")
+            error.add_note("Pass the result of the task as `result=`.")
             raise
 
     def _write(self, steps: Iterable[Step]) -> list[str]:

@@ -26,7 +26,7 @@ class SourceWriter:
     Attributes:
         now: The value of `world.now`.
         known: Ids and commands of the scenario, each by the expression that gives it.
-        earlier_microseconds: Those that the clock had before it moved.
+        earlier_microseconds: The `microsecond` of each earlier value of `world.now`.
     """
 
     now: datetime
@@ -37,7 +37,7 @@ class SourceWriter:
         if isinstance(value, Enum):
             return _write_enum(value)
         if isinstance(value, UUID | str) and UUID_PATTERN.search(str(value)):
-            return self._find_expression(value) or repr(value)
+            return self._find_expression(value) or self._write_around_id(value)
         if isinstance(value, date | time | timedelta):
             return self._write_time(value)
         if is_dataclass(value):
@@ -46,6 +46,15 @@ class SourceWriter:
 
     def write_all(self, values: Iterable[object]) -> str:
         return ", ".join(map(self.write, values))
+
+    def _write_around_id(self, value: UUID | str) -> str:
+        """Write a text that has a known id inside, such as an idempotency key, as a sum."""
+        for match in UUID_PATTERN.finditer(value) if isinstance(value, str) else ():
+            if expression := self._find_expression(match[0]):
+                before, _, after = str(value).partition(match[0])
+                parts = (before and repr(before), expression, after and self.write(after))
+                return " + ".join(filter(None, parts))
+        return repr(value)
 
     def _find_expression(self, value: UUID | str) -> str | None:
         for expression, known in self._known_values():

@@ -20,7 +20,8 @@ class Causes:
     """A result of a task for `World.explore`, to which another system answers by messages.
 
     Each message arrives once, at any point after the end of the task, also before `result` is
-    applied. They arrive in any order.
+    applied. They arrive in any order. Create a new command for each task, because a second one
+    with the same `command_id` is a repeat, and has no effect.
 
     Args:
         *messages: Commands and foreign events, as `explore` takes them in `commands` and `events`.

@@ -84,5 +84,5 @@ class Transcript:
 
     def _writer(self, state: Snapshot) -> SourceWriter:
         known = {**self._ids, **state.commands_by_expression, **self._variables}
-        # The clock has 0 after a schedule's time, but so have the fixed times of a test.
+        # A time without microseconds is more likely a literal of the test than one of the clock.
         return SourceWriter(state.now, known, self._earlier_microseconds - {0})
