@@ -257,9 +257,9 @@ def test_a_sample_reaches_the_end_of_a_process_that_needs_timely_messages(memory
     renew_monthly(memory, 12)
     causes_while(converts, "end", Ask(note_id=memory.id))
     start(memory, remind(memory, "welcome"), (remind(memory, "end"), HOUR))
-    commands = [write(memory, text) for text in ("cancel", "x", *needed)]
+    commands = [write(memory, text) for text in ("cancel", "cancel-all", "x", *needed)]
     results = {Ask: lambda task: [remind(memory, "paid"), None]}
-    found = orders(memory, commands=commands, results=results, sample=60)
+    found = orders(memory, commands=commands, results=results, sample=100)
     assert sum(text.partition("x")[0].count("paid") >= 6 for text in found) >= 10
 
 
@@ -269,8 +269,8 @@ def test_a_message_meets_the_last_of_three_failed_attempts(memory):
     causes_while(lambda text: not text.endswith("no no no"), "no", ask, HOUR)
     start(memory, ask)
     results = {Ask: lambda task: [remind(memory, "paid"), remind(memory, "no")]}
-    found = orders(memory, commands=[write(memory, "x")], results=results, sample=80)
-    assert sum("no no x no" in text for text in found) >= 2
+    found = orders(memory, commands=[write(memory, "x")], results=results, sample=200)
+    assert sum("no no x no" in text for text in found) >= 3
 
 
 def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):
@@ -279,3 +279,15 @@ def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):
     results = {Ask: lambda task: [remind(memory, "pending"), remind(memory, "done")]}
     found = orders(memory, results=results, sample=30, max_steps=200)
     assert {"done", "pending done"} < set(found)
+
+
+def test_results_that_could_repeat_a_task_for_ever_do_not_stall_a_small_sample(memory):
+    def results(task):
+        task_ids.add(task.command_id)
+        return [None, *(3 * [remind(memory, "pending")])]
+
+    task_ids = set()
+    causes("pending", (Ask(note_id=memory.id), HOUR))
+    start(memory, Ask(note_id=memory.id))
+    memory.explore(lambda: None, results={Ask: results}, sample=3)
+    assert len(task_ids) < 200

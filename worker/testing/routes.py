@@ -2,12 +2,15 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import combinations
+from math import inf
 
 from domain.messages import Task
 from worker.testing.process_steps import Message, NextSteps
 
 _ASSUMED_LENGTH = 8
 _MIN_GROWTH = 1.25
+_STEPS_FOR_OTHER_RESULTS = 400
 # Measuring may take this many steps at once, and later a share of the steps of the sample.
 _FIRST_BUDGET = 200
 _BUDGET_SHARE = 0.2
@@ -34,11 +37,11 @@ class RouteFinder:
 
     Args:
         messages: The messages that the test has given.
-        measure: Runs a route, and returns its number of steps and whether it has ended.
+        measure: Runs a route up to a number of steps. Returns its length, and whether it has ended.
     """
 
     def __init__(
-        self, messages: tuple[Message, ...], measure: Callable[[Route], tuple[int, bool]]
+        self, messages: tuple[Message, ...], measure: Callable[[Route, float], tuple[int, bool]]
     ) -> None:
         self._messages = messages
         self._measure = measure
@@ -63,11 +66,16 @@ class RouteFinder:
         """Measure further routes, in proportion to the steps sampled since the last call."""
         self._budget += sampled_step_count * _BUDGET_SHARE
         while self._budget > 0 and (candidate := next(self._candidates, None)):
-            length, has_ended = self._measure(candidate)
-            # An endless route must not use up the budget for those that end.
-            self._budget -= length if has_ended else _FIRST_BUDGET / 2
+            length, has_ended = self._measure(candidate, self._max_steps_of(candidate))
+            self._budget -= length
             if has_ended and length:
                 self._consider(replace(candidate, length=length))
+
+    def _max_steps_of(self, candidate: Route) -> float:
+        # A result other than the first is often a failure, which may repeat its task for ever.
+        if candidate.results:
+            return max(_STEPS_FOR_OTHER_RESULTS, 2 * self.routes[-1].length)
+        return inf
 
     def _consider(self, route: Route) -> None:
         longest = self.routes[-1]
@@ -82,7 +90,8 @@ class RouteFinder:
         yield from self._with_other_results()
         singles = [(each,) for each in self._messages]
         all_but_one = [_without(self._messages, each) for each in self._messages]
-        groups = dict.fromkeys([*singles, *all_but_one, self._messages])
+        pairs = combinations(self._messages, 2)
+        groups = dict.fromkeys([*singles, *all_but_one, self._messages, *pairs])
         for group in filter(None, groups):
             longest = self.routes[-1]
             yield replace(longest, early_messages=group)

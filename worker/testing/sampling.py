@@ -60,10 +60,10 @@ class Sample:
                 raise AssertionError(text) from failure.cause
         return size
 
-    def _measure(self, route: Route) -> tuple[int, bool]:
-        arrivals = dict.fromkeys(self._start.messages, inf)
+    def _measure(self, route: Route, max_steps: float) -> tuple[int, bool]:
+        chooser = RouteChooser(route, dict.fromkeys(self._start.messages, inf))
         with self._runner.undoing():
-            position, has_ended = self._walk(RouteChooser(route, arrivals))
+            position, has_ended = self._walk(chooser, min(max_steps, self._max_steps))
         return len(position.steps), has_ended
 
     def _draw_chooser(self, number: int) -> Chooser:
@@ -87,20 +87,20 @@ class Sample:
     def _try(self, chooser: Chooser) -> int:
         """Run and check one sequence, and return the number of its steps."""
         with self._runner.undoing():
-            position, has_ended = self._walk(chooser)
+            position, has_ended = self._walk(chooser, self._max_steps)
             if not has_ended:
                 raise self._runner.endless_error(position, self._max_steps, "raise `max_steps`")
             self._runner.check(position)
         return len(position.steps)
 
-    def _walk(self, chooser: Chooser) -> tuple[Position, bool]:
+    def _walk(self, chooser: Chooser, max_steps: float) -> tuple[Position, bool]:
         """Take steps, and return the last position and whether the sequence has ended there."""
         position = self._start
         next_steps = self._runner.next_steps(position)
         delays: list[timedelta] = []
         moment = 0
         while next_steps.steps:
-            if moment == self._max_steps:
+            if moment == max_steps:
                 return position, False
             self._route_finder.learn(next_steps)
             known_ids = {each.command.command_id for each in next_steps.waiting}
