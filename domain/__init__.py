@@ -10,6 +10,7 @@ from domain.context import CommandContext
 from domain.exceptions import AlreadyExists, DomainError, NotFound
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
+from domain.json_values import JsonValue
 from domain.messages import (
     Command,
     CommandAccepted,
@@ -38,6 +39,7 @@ __all__ = [
     "EventID",
     "FollowUp",
     "InternalCommand",
+    "JsonValue",
     "Listener",
     "Meta",
     "NotFound",

@@ -8,6 +8,7 @@ from persistence import _old_paths
 
 __all__ = [
     "Choice",
+    "Duration",
     "ExactDecimal",
     "Mapping",
     "SerialKey",
@@ -22,6 +23,7 @@ register_old_paths(_old_paths.OLD_PATHS)
 
 _MODULE_BY_LAZY_EXPORT = {
     "Choice": "persistence.columns",
+    "Duration": "persistence.columns",
     "ExactDecimal": "persistence.columns",
     "Mapping": "persistence.mapping",
     "SerialKey": "persistence.columns",
@@ -34,6 +36,7 @@ _MODULE_BY_LAZY_EXPORT = {
 if TYPE_CHECKING:
     from persistence.columns import (
         Choice,
+        Duration,
         ExactDecimal,
         SerialKey,
         Timestamp,

@@ -122,6 +122,8 @@ def _distinct_examples(schema: JsonObject, example: Any, count: int) -> list[Any
         values = schema["enum"]
     elif schema.get("format") == "uuid":
         values = [str(uuid5(UUID(example), str(number))) for number in range(count)]
+    elif schema.get("format") == "duration":
+        values = [f"P{days}D" for days in range(1, count + 1)]
     elif type(example) in (int, float):
         nearby = [example + step for step in (*range(count), *range(-1, -count, -1))]
         values = [n for n in nearby if schema.get("minimum", n) <= n <= schema.get("maximum", n)]

@@ -16,8 +16,10 @@ from domain.introspection.annotations import (
     resolve_field_annotation,
     signature,
 )
+from domain.json_values import JsonValue
 from schemas.codec import invalid_content_error
 from schemas.envelope import Envelope
+from schemas.fields import json_values
 from schemas.fields.base import Field
 from schemas.fields.containers import List
 from schemas.fields.foreign_values import (
@@ -41,8 +43,8 @@ from schemas.json_body import parse_foreign_json_body
 EventT = TypeVar("EventT")
 
 _SUPPORTED_TYPES_HINT = (
-    f"use {SCALAR_TYPE_NAMES}, an Enum, a Literal, a dataclass, tuple[X, ...], list[X], set[X],"
-    " frozenset[X], dict[str, X] or X | None, or omit a field that you do not need"
+    f"use {SCALAR_TYPE_NAMES}, JsonValue, an Enum, a Literal, a dataclass, tuple[X, ...], list[X],"
+    " set[X], frozenset[X], dict[str, X] or X | None, or omit a field that you do not need"
 )
 
 _EnclosingClasses = tuple[type[Any], ...]
@@ -198,6 +200,8 @@ def _field_for_type(annotation: ParsedAnnotation, enclosing: _EnclosingClasses) 
         name: options.pop(name) for name in ("description", "example") if name in options
     }
     options["allow_none"] = annotation.is_optional
+    if annotation.type is JsonValue:
+        return json_values.JsonValue(**options)
     if get_origin(annotation.type) is typing.Literal:
         return ForeignLiteral(get_args(annotation.type), **options)
     if get_origin(annotation.type) is not None:

@@ -69,6 +69,23 @@ def parse_foreign_json_body(body: bytes) -> dict[str, Any]:
     return _parse_json_object(body, _decode_foreign_json)
 
 
+def parse_json_field(name: str, text: str) -> Any:
+    """Parse the JSON that a person has entered for one field, as strictly as a body.
+
+    Raises:
+        Undecodable: The text is not JSON. The kind of the error is `invalid`.
+    """
+    try:
+        return _decode_strict_json(text)
+    except RecursionError:
+        problem = "Is nested too deeply."
+    except Undecodable as error:
+        problem = error.reason
+    except ValueError as error:
+        problem = f"The value is not JSON, where a text has double quotes: {error}."
+    raise Undecodable("invalid", f"{name}: {problem}", {name: [problem]})
+
+
 def _parse_json_object(body: bytes, decode: Callable[[str], Any]) -> dict[str, Any]:
     body = body.removeprefix(BOM_UTF8)  # .NET and PowerShell add a byte order mark
     try:

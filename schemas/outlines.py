@@ -8,9 +8,13 @@ from schemas import fields as wire_fields
 from schemas.checks import walk_schema_fields
 from schemas.fields.fast_schema import descriptor_of_items
 
+# In free-form JSON, the keys are data at every depth.
+_OUTLINE_OF_JSON_VALUE: dict[str, Any] = {}
+_OUTLINE_OF_JSON_VALUE["additionalProperties"] = _OUTLINE_OF_JSON_VALUE
+
 
 def outline_of_schema(schema: Schema, enclosing: frozenset[type] = frozenset()) -> dict[str, Any]:
-    """Return a JSON Schema with only `properties` and `additionalProperties`.
+    """Return a JSON Schema with only `properties`, `additionalProperties` and `format`.
 
     A list has the outline of its items. A schema that contains itself is not entered again.
     """
@@ -27,6 +31,10 @@ def outline_of_schema(schema: Schema, enclosing: frozenset[type] = frozenset()) 
 def _outline_of_field(field: object, enclosing: frozenset[type]) -> dict[str, Any]:
     if field is None:
         return {}
+    if isinstance(field, wire_fields.JsonValue):
+        return _OUTLINE_OF_JSON_VALUE
+    if isinstance(field, wire_fields.Duration):
+        return {"format": "duration"}
     if isinstance(field, wire_fields.Nested | fields.Nested):
         return outline_of_schema(field.schema, enclosing)
     items = _outline_of_field(descriptor_of_items(field), enclosing)

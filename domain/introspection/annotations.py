@@ -11,6 +11,7 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, NamedTuple, NewType, Union, get_args, get_origin, get_type_hints
 
 from domain.introspection import DefinitionError
+from domain.json_values import JsonValue
 from domain.meta import Meta
 
 # From Python 3.14 on, an unquoted annotation may use a name that exists only for type checkers.
@@ -56,7 +57,9 @@ def parse_annotation(hint: Any) -> ParsedAnnotation:
     for extra in _extras_of_layers(layers):
         if isinstance(extra, Meta):
             meta |= {name: value for name, value in vars(extra).items() if value is not None}
-    return ParsedAnnotation(layers[-1], meta, any(map(_is_optional_annotation, layers)))
+    plain = layers[-1]
+    is_optional = plain is JsonValue or any(map(_is_optional_annotation, layers))
+    return ParsedAnnotation(plain, meta, is_optional)
 
 
 def annotation_extras(hint: Any) -> list[Any]:
@@ -238,6 +241,8 @@ def _iter_annotation_layers(hint: Any) -> Iterator[Any]:
         raise unresolvable_type_error(repr(hint), error) from error
 
     yield hint
+    if hint is JsonValue:
+        return
     if isinstance(hint, NewType):
         yield from _iter_annotation_layers(hint.__supertype__)
     elif get_origin(hint) is Annotated:

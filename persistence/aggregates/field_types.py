@@ -22,7 +22,7 @@ from domain.introspection.annotations import (
     qualified_class_name,
 )
 from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
-from persistence.columns import Choice, ExactDecimal, FiniteFloat, LiteralText, Timestamp
+from persistence.columns import Choice, Duration, ExactDecimal, FiniteFloat, LiteralText, Timestamp
 from persistence.engine.row_encoding import POSTGRESQL_DIALECT
 
 _JSON_CLASSES = (dict, list, str, int, float, bool, NoneType)
@@ -154,7 +154,7 @@ def _keeps_class(decorator: sa.TypeDecorator[Any]) -> bool:
     converts = any(
         getattr(type(decorator), name) is not getattr(sa.TypeDecorator, name) for name in methods
     )
-    return not converts or isinstance(decorator, FiniteFloat | LiteralText | Timestamp)
+    return not converts or isinstance(decorator, Duration | FiniteFloat | LiteralText | Timestamp)
 
 
 def _loaded_class(plain: TypeEngine[Any]) -> type[Any]:

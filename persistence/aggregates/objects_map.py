@@ -42,13 +42,13 @@ from persistence.aggregates.unknown_parts import (
     merge_fields_with_stored_json,
     original_json_by_field,
 )
-from persistence.columns import ExactDecimal, Timestamp
+from persistence.columns import Duration, ExactDecimal, Timestamp
 from persistence.columns.value_objects import recording_original_json_on_load
 from persistence.engine.errors import StatementRefused
 from persistence.engine.queries import ColumnInListCondition
 from persistence.engine.statements import Operation
 
-_SCALAR_TYPES = (Boolean, Date, DateTime, ExactDecimal, Integer, String, Timestamp, Uuid)
+_SCALAR_TYPES = (Boolean, Date, DateTime, Duration, ExactDecimal, Integer, String, Timestamp, Uuid)
 
 
 class ObjectsMap(IdentityMap[D]):

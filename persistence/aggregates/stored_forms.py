@@ -15,6 +15,7 @@ from persistence.aggregates.mapping_checks import mapped_columns
 from persistence.aggregates.text_fields import text_fields
 from persistence.columns import (
     Choice,
+    Duration,
     ExactDecimal,
     FiniteFloat,
     LiteralText,
@@ -52,7 +53,7 @@ def _conversions(declared: Any, dialect: sa.Dialect) -> list[Conversion] | None:
     if kind is ValueObject:
         form = json_converter_for_type(column_type.kind)
         return [form.write, form.read]
-    if kind in (Choice, LiteralText, Timestamp, ExactDecimal):
+    if kind in (Choice, LiteralText, Timestamp, Duration, ExactDecimal):
         write = partial(column_type.process_bind_param, dialect=dialect)
         read = partial(column_type.process_result_value, dialect=dialect)
         return [write, _as_plain_value, read]

@@ -4,11 +4,13 @@ import sqlalchemy as sa
 
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ExactDecimal
+from persistence.columns.durations import Duration
 from persistence.columns.scalars import FiniteFloat, SerialKey, Timestamp
 from persistence.columns.value_objects import ValueObject
 
 __all__ = [
     "Choice",
+    "Duration",
     "ExactDecimal",
     "FiniteFloat",
     "LiteralText",

@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
+from domain.json_values import copy_json_value
+
 encode_compact_json = json.JSONEncoder(
     ensure_ascii=False, separators=(",", ":"), allow_nan=False
 ).encode
@@ -99,6 +101,17 @@ class PlainJsonConverter(ScalarJsonConverter):
     @property
     def unconverted_type(self) -> type:
         return self.python_type
+
+
+class JsonValueConverter(JsonConverter):
+    """A JSON converter for a `JsonValue`. All its keys are data, so it has no parts."""
+
+    def write(self, value: Any) -> Any:
+        return copy_json_value(value)
+
+    def read(self, stored: Any) -> Any:
+        # A handler may change the value in place, while `merge` still needs the stored one.
+        return copy_json_value(stored)
 
 
 @dataclass(frozen=True)

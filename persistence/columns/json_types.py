@@ -12,10 +12,12 @@ from domain.introspection.annotations import (
     qualified_class_name,
     signature,
 )
+from domain.json_values import JsonValue
 from persistence.columns.json_forms import (
     DataclassJsonConverter,
     DictJsonConverter,
     JsonConverter,
+    JsonValueConverter,
     OptionalJsonConverter,
     ScalarJsonConverter,
     SequenceJsonConverter,
@@ -25,7 +27,8 @@ from persistence.columns.scalar_types import SCALAR_TYPES, fixed_precision_decim
 
 _SUPPORTED_TYPES_DESCRIPTION = (
     f"{', '.join(scalar.__name__ for scalar in SCALAR_TYPES)}, an Enum or a Literal of texts,"
-    " X | None, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X], or a dataclass of them"
+    " JsonValue, X | None, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X], or a"
+    " dataclass of them"
 )
 
 
@@ -46,6 +49,8 @@ def _build_json_converter(kind: ParsedAnnotation, enclosing: tuple[type, ...]) -
 
 
 def _scalar_json_converter(kind: ParsedAnnotation) -> JsonConverter | None:
+    if kind.type is JsonValue:
+        return JsonValueConverter()
     if kind.type is Decimal and {"digits", "places"} <= kind.meta.keys():
         return fixed_precision_decimal_converter(kind.meta["digits"], kind.meta["places"])
     if get_origin(kind.type) is Literal:

@@ -3,14 +3,16 @@
 import math
 import re
 from collections.abc import Callable
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from decimal import Decimal, InvalidOperation
 from typing import Any, NamedTuple
 from uuid import UUID
 
 import sqlalchemy as sa
 
+from domain.durations import format_iso_duration, parse_iso_duration
 from persistence.columns.decimals import DecimalLimits, ExactDecimal
+from persistence.columns.durations import Duration
 from persistence.columns.json_forms import (
     JsonConverter,
     PlainJsonConverter,
@@ -124,5 +126,8 @@ SCALAR_TYPES: dict[type, StoredForms] = {
     date: StoredForms(sa.Date, _json_string_converter(date, date.isoformat, date.fromisoformat)),
     datetime: StoredForms(
         Timestamp, _json_string_converter(datetime, datetime.isoformat, _datetime_from_json)
+    ),
+    timedelta: StoredForms(
+        Duration, _json_string_converter(timedelta, format_iso_duration, parse_iso_duration)
     ),
 }

@@ -6,10 +6,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar, overload
 
 import sqlalchemy as sa
 
+from domain.introspection.annotations import parse_annotation
+from domain.json_values import JsonValue
 from persistence.columns.json_forms import JsonConverter, encode_compact_json
 from persistence.columns.json_types import json_converter_for_type
 
@@ -21,7 +23,8 @@ class ValueObject(sa.TypeDecorator[T]):
 
     It accepts the types that a field may have, and dataclasses and collections of them. Each value
     must have exactly its declared type, except that an `int` may stand for a `float`. `None` is
-    accepted only where the type is `X | None`.
+    accepted only where the type is `X | None` or `JsonValue`. As the whole value it is stored as
+    NULL, so such a column must be nullable.
 
     Equal values are written as equal text, so that SQL can compare them with `==`. A decimal that
     declares its places is stored with all of them. A field that is added to a dataclass later needs
@@ -48,14 +51,27 @@ class ValueObject(sa.TypeDecorator[T]):
     impl = sa.Text
     cache_ok = True
 
-    def __init__(self, kind: type[T]) -> None:
+    @overload
+    def __init__(self, kind: type[T]) -> None: ...
+
+    @overload
+    def __init__(self: "ValueObject[Any]", kind: object) -> None: ...
+
+    def __init__(self, kind: Any) -> None:
         super().__init__()
         self.kind = kind
         self._form = json_converter_for_type(kind)
+        # Otherwise the ORM would replace JSON's null by the column's default.
+        if parse_annotation(kind).type is JsonValue:
+            self.should_evaluate_none = True
 
     def part_paths(self) -> set[str]:
         """Return the path of each part, such as `address.zip`, or `*.price` in a collection."""
         return {".".join(path) for path in self._form.part_paths()}
+
+    def compare_values(self, x: Any, y: Any) -> bool:
+        """Tell the ORM whether a value is unchanged. As a `JsonValue`, `True` is not 1."""
+        return type(x) is type(y) and bool(x == y)
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> str | None:
         """Encode a value as JSON text."""

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 from sqlalchemy.sql import visitors
 
-from persistence.columns import ExactDecimal, Timestamp, ValueObject
+from persistence.columns import Duration, ExactDecimal, Timestamp, ValueObject
 from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
@@ -24,7 +24,7 @@ _MAX_CACHED_TABLES = 500  # A project may reflect a table for each batch.
 _MAX_IDENTIFIER_BYTES = 63  # PostgreSQL cuts a longer one, which then matches no key of the JSON.
 _SIMPLE_TYPES = (sa.Boolean, sa.Date, sa.Integer, sa.Numeric, sa.String, sa.Uuid)
 # These convert any value themselves.
-_TYPES_FOR_ANY_VALUE = (sa.JSON, ExactDecimal, Timestamp, ValueObject)
+_TYPES_FOR_ANY_VALUE = (sa.JSON, Duration, ExactDecimal, Timestamp, ValueObject)
 
 
 class NewRow(NamedTuple):

@@ -5,7 +5,7 @@ Either way, the type of each column converts its values, as it does in an ordina
 
 import json
 from collections.abc import Sequence
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
@@ -20,7 +20,8 @@ from psycopg.types.json import Json, Jsonb
 from sqlalchemy.types import NullType, TypeDecorator, TypeEngine
 
 from domain.plain_errors import plain_error
-from persistence.columns import FiniteFloat
+from persistence.columns import Duration, FiniteFloat
+from persistence.columns.durations import to_interval_text
 from persistence.engine.errors import StatementRefused
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
 from persistence.engine.lookups import has_listed_key
@@ -111,6 +112,8 @@ def _encode_for_json(value: object) -> str:
         return str(value)
     if isinstance(value, date):  # includes datetime
         return value.isoformat()
+    if isinstance(value, timedelta):
+        return to_interval_text(value)
     if isinstance(value, Binary):
         return f"\\x{bytes(value.obj).hex()}"
     if isinstance(value, Json | Jsonb):
@@ -217,8 +220,8 @@ def can_send_rows_as_json(table: sa.Table) -> bool:
         sa.Uuid,
     )
     for column_type in _postgresql_types_by_row_key(table).values():
-        if isinstance(column_type, FiniteFloat):
-            continue  # Other floats may be infinite, which JSON cannot express.
+        if isinstance(column_type, FiniteFloat | Duration):
+            continue  # Other floats and intervals take values that JSON cannot express.
         sql_type = unwrap_type_decorators(column_type)
         if not isinstance(sql_type, exact_types) or is_float_type(sql_type):
             return False

@@ -15,7 +15,8 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from persistence.columns import FiniteFloat, Timestamp
+from domain.durations import check_duration
+from persistence.columns import Duration, FiniteFloat, Timestamp
 from persistence.columns.decimals import DecimalLimits
 from persistence.columns.scalars import to_finite_float
 from persistence.engine.errors import StatementRefused
@@ -97,6 +98,8 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
         return partial(_check_timestamp, column)
     if isinstance(column_type, FiniteFloat):
         return to_finite_float
+    if isinstance(column_type, Duration):
+        return check_duration
     if is_plain_numeric(column.type):
         return _numeric_check(column_type, dialect) if is_postgresql else _refuse_decimal_on_sqlite
     if not type(column_type).__module__.startswith("sqlalchemy."):

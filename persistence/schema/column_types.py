@@ -6,12 +6,14 @@ from typing import Any, Literal, get_args, get_origin
 
 import sqlalchemy as sa
 from alembic.runtime.migration import MigrationContext
+from sqlalchemy.dialects.postgresql import INTERVAL
 from sqlalchemy.types import TypeEngine
 
 from domain.introspection.annotations import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ScaledIntegerDecimalType
+from persistence.columns.durations import Microseconds
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
 ColumnType = TypeEngine[Any]
@@ -76,6 +78,19 @@ def column_type_on_sqlite(column_type: ColumnType) -> ColumnType:
     return stored._variant_mapping.get("sqlite", stored)
 
 
+def is_duration(column_type: ColumnType) -> bool:
+    """Tell whether a type is `Duration`, decorates it, or is its column on SQLite."""
+    return isinstance(column_type_on_sqlite(column_type), Microseconds)
+
+
+def may_change_durations(stored: ColumnType, wanted: ColumnType) -> bool:
+    """Tell whether a database's column rounds a `Duration`, or only one of the two types is one."""
+    if isinstance(stored, INTERVAL):
+        rounds = stored.precision in range(6) or not (stored.fields or "second").endswith("second")
+        return is_duration(wanted) and rounds
+    return is_duration(stored) != is_duration(wanted)
+
+
 class TextOf(sa.Text):
     """A `TEXT` column in a migration, with a note on the kind of its content.
 
@@ -129,10 +144,13 @@ def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
         declared.content,
     ):
         return True
+    # On SQLite, SQLAlchemy's `Interval` is a date, and not microseconds.
+    if may_change_durations(declared, wanted):
+        return True
     formats = number_format(declared), number_format(wanted)
     if None not in formats:
         return formats[0] != formats[1]
-    # PostgreSQL distinguishes all the types that SQLite does, and more.
+    # PostgreSQL distinguishes all other types that SQLite does, and more.
     postgresql = MigrationContext.configure(dialect_name="postgresql").impl
     return postgresql.compare_type(sa.Column("old", declared), sa.Column("new", wanted))
 

@@ -3,7 +3,7 @@
 import sys
 from collections.abc import Callable
 from dataclasses import MISSING, dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 import sqlalchemy as sa
@@ -11,6 +11,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.columns import Timestamp
+from persistence.columns.durations import to_interval_text
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.mapping import aggregate_mappings
@@ -140,4 +141,6 @@ def _require_database_round_trip(column_type: ColumnType, value: Any) -> None:
 def _stored_value_as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
     bind = column_type.dialect_impl(dialect).bind_processor(dialect)
     stored = bind(value) if bind else value
+    if isinstance(stored, timedelta):
+        return to_interval_text(stored)
     return str(int(stored) if isinstance(stored, bool) else stored)

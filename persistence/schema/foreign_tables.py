@@ -12,7 +12,7 @@ from persistence.engine.errors import UnsuitableDatabase, translate_driver_error
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 from persistence.engine.value_checks import is_plain_numeric
 from persistence.mapping import Mapping, foreign_mappings
-from persistence.schema.column_types import ColumnType, number_format
+from persistence.schema.column_types import ColumnType, may_change_durations, number_format
 from persistence.schema.history import SEPARATE_SCHEMA_ADVICE
 
 # PostgreSQL converts between some of these without an error, as from a timestamp to a date.
@@ -130,7 +130,9 @@ def _find_differences(connection: sa.Connection, mapping: Mapping) -> Iterator[_
         advice = _advice_for(mapping, attribute, column)
         if stored is None:
             yield _Difference(f"{place} is missing", advice)
-        elif dialect.name == "postgresql" and _may_change_values(stored, wanted):
+        elif dialect.name == "postgresql" and (
+            _may_change_values(stored, wanted) or may_change_durations(stored, column.type)
+        ):
             declared = column.type.compile(dialect)
             description = f"{place} is {stored.compile(dialect)}, which may change a {declared}"
             yield _Difference(description, advice)

@@ -2,7 +2,7 @@
 
 On PostgreSQL, a process refuses a column that has fewer places than its field, or fewer digits
 before the point. It also refuses a column with places for an `int`. On SQLite, it refuses a column
-whose places differ from those of its field.
+whose places differ from those of its field. On both, a `Duration` needs a column of that type.
 """
 
 import logging
@@ -18,7 +18,13 @@ from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
 from persistence.engine.row_encoding import unwrap_type_decorators
-from persistence.schema.column_types import ColumnType, exact_number_format_of_type, number_format
+from persistence.schema.column_types import (
+    ColumnType,
+    exact_number_format_of_type,
+    is_duration,
+    may_change_durations,
+    number_format,
+)
 from persistence.schema.history import histories
 from persistence.schema.scratch import migrated_scratch_database, read_column_types
 from persistence.tables import WORKER_TABLES
@@ -83,9 +89,11 @@ def _find_number_type_mismatches(connection: sa.Connection) -> Iterator[str]:
         stored_types = read_column_types(connection, table.name)
         for column in table.columns:
             stored = stored_types.get(column.name)
-            if is_sqlite and isinstance(stored, sa.BIGINT):
+            if is_sqlite and isinstance(stored, sa.BIGINT) and not is_duration(column.type):
                 stored = _column_type_from_migrations(table.name, column.name)
-            if stored is not None and _column_type_alters_numbers(
+            if stored is None:
+                continue
+            if may_change_durations(stored, column.type) or _column_type_alters_numbers(
                 stored, column.type, is_sqlite=is_sqlite
             ):
                 yield (
@@ -115,6 +123,8 @@ def _column_type_alters_numbers(stored: ColumnType, wanted: ColumnType, *, is_sq
 
 
 def _describe_column_type(column_type: ColumnType) -> str:
+    if is_duration(column_type):
+        return "a duration with microseconds"
     stored = unwrap_type_decorators(column_type)
     number = number_format(stored)
     if number is None:

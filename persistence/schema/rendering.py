@@ -18,6 +18,7 @@ from persistence.schema.column_types import (
     column_type_on_sqlite,
     content_kind_of_text_column,
     exact_number_format_of_type,
+    is_duration,
 )
 from persistence.schema.defaults import ConstantDefault
 
@@ -28,7 +29,7 @@ _COMMENT_WIDTH = 92
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 MIGRATION_FILE_IMPORTS = """\
 from sqlalchemy.dialects import postgresql, sqlite
-from persistence import ExactDecimal, steps"""
+from persistence import Duration, ExactDecimal, steps"""
 
 
 class DialectSpecificColumnDefault(sa.DefaultClause):
@@ -49,8 +50,12 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
     """
     if isinstance(item, DialectSpecificColumnDefault):
         return item.source
-    if not isinstance(item, sa.types.TypeEngine):
+    # `Interval` decorates a `DateTime`, but is none on PostgreSQL.
+    if not isinstance(item, sa.types.TypeEngine) or type(item) is sa.Interval:
         return False
+    if is_duration(item):
+        context.imports.add("from persistence import Duration")
+        return "Duration()"
     stored = unwrap_type_decorators(item)
     if isinstance(stored, sa.Numeric) and exact_number_format_of_type(item):
         digits = stored.precision or 0

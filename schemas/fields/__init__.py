@@ -11,18 +11,21 @@ standard field, such as `event_id` or `command_id`.
 
 from schemas.fields.base import Field, said
 from schemas.fields.containers import List, Mapping, Set
+from schemas.fields.json_values import JsonValue
 from schemas.fields.numbers import Boolean, Decimal, Float, Integer
 from schemas.fields.parts import Nested, PartSchema
-from schemas.fields.text import Date, Enum, Literal, Text, Timestamp, Uuid
+from schemas.fields.text import Date, Duration, Enum, Literal, Text, Timestamp, Uuid
 
 __all__ = [
     "Boolean",
     "Date",
     "Decimal",
+    "Duration",
     "Enum",
     "Field",
     "Float",
     "Integer",
+    "JsonValue",
     "List",
     "Literal",
     "Mapping",

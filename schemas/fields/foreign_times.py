@@ -1,11 +1,11 @@
-"""Fields for the dates and times of foreign events. They only read, and never assume a zone."""
+"""Fields for the times and durations of foreign events. They only read, and never assume a zone."""
 
 import re
 from datetime import UTC, date, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from typing import Any
 
-from schemas.fields.text import Date, Timestamp
+from schemas.fields.text import Date, Duration, Timestamp
 
 _ISO_8601_PATTERN = re.compile(
     r"(?P<year>\d{4})-?(?P<month>\d\d)-?(?P<day>\d\d)[Tt ](?P<hour>\d\d):?(?P<minute>\d\d)"
@@ -22,6 +22,13 @@ _RFC_2822_PATTERN = re.compile(
 _DOTNET_PATTERN = re.compile(r"/Date\((?P<milliseconds>-?\d{1,15})([+-]\d{4})?\)/", re.ASCII)
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _MIDNIGHT_PATTERN = re.compile(r"[Tt ]00:00(:00(\.0+)?)?([Zz]|[+-]\d\d(:?\d\d)?)?\Z", re.ASCII)
+_DOTNET_TIME_SPAN_PATTERN = re.compile(
+    r"(?P<sign>-?)((?P<days>\d+)\.)?(?P<hours>\d\d):(?P<minutes>[0-5]\d)"
+    r":(?P<seconds>[0-5]\d(\.\d+)?)",
+    re.ASCII,
+)
+_PROTOBUF_DURATION_PATTERN = re.compile(r"-?\d+(\.\d+)?s", re.ASCII)
+_ZERO_YEARS_AND_MONTHS_PATTERN = re.compile("(?<=P)(0Y)?(0M)?")
 
 
 class ForeignTimestamp(Timestamp):
@@ -74,3 +81,24 @@ class ForeignDate(Date):
         elif isinstance(value, list) and [type(part) for part in value] == [int, int, int]:
             value = "{}-{:02}-{:02}".format(*value)  # A year without four digits is refused.
         return super().from_wire(value)
+
+
+class ForeignDuration(Duration):
+    """A field for a `timedelta`, also from `1.02:03:04.5` of .NET, or `1.5s` of protobuf."""
+
+    def json_schema(self) -> dict[str, Any]:
+        """Return the JSON Schema of a duration string."""
+        return {"type": "string", "format": "duration"}
+
+    def from_wire(self, value: Any) -> timedelta:
+        """Parse a duration. A bare number is refused, because its unit is unknown."""
+        if not isinstance(value, str):
+            raise self.refusal()
+        return super().from_wire(self._to_iso_8601(value))
+
+    def _to_iso_8601(self, text: str) -> str:
+        if span := _DOTNET_TIME_SPAN_PATTERN.fullmatch(text):
+            return "{sign}P{days}DT{hours}H{minutes}M{seconds}S".format_map(span.groupdict("0"))
+        if _PROTOBUF_DURATION_PATTERN.fullmatch(text):
+            return f"PT{text.upper()}"
+        return _ZERO_YEARS_AND_MONTHS_PATTERN.sub("", text, count=1)

@@ -21,7 +21,9 @@ from domain.introspection.annotations import (
     qualified_class_name,
     resolve_field_annotation,
 )
+from domain.json_values import JsonValue
 from domain.messages import Command, Event
+from schemas.fields import json_values
 from schemas.fields.base import Field
 from schemas.fields.containers import List, Mapping, Set
 from schemas.fields.fast_schema import FastSchema
@@ -226,6 +228,8 @@ def _field_with_limits(annotation: ParsedAnnotation, options: dict[str, Any]) ->
         raise TypeError("say `Annotated[Decimal, Meta(digits=18, places=2)]`, for instance")
     if annotation.type in SCALAR_TYPES:
         return SCALAR_TYPES[annotation.type].own(**options)
+    if annotation.type is JsonValue:
+        return json_values.JsonValue(**options)
     if origin is typing.Literal:
         return Literal(arguments, **options)
     if (origin or annotation.type) in _EXAMPLE_ANNOTATION_BY_CONTAINER:
@@ -237,7 +241,7 @@ def _field_with_limits(annotation: ParsedAnnotation, options: dict[str, Any]) ->
             make_schema_class(PartSchema, annotation.type, part=annotation.type), **options
         )
     raise TypeError(
-        f"use {SCALAR_TYPE_NAMES}, an Enum or a Literal of texts, a"
+        f"use {SCALAR_TYPE_NAMES}, JsonValue, an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field"
     )
@@ -270,7 +274,7 @@ def field_values_are_hashable(field: fields.Field[Any]) -> bool:
     if isinstance(field, Nested):
         has_hash = field.schema.part.__hash__ is not None
         return has_hash and all(map(field_values_are_hashable, field.schema.fields.values()))
-    return not isinstance(field, Mapping)
+    return not isinstance(field, Mapping | json_values.JsonValue)
 
 
 def declared_json_names(dataclass: type[Any]) -> dict[str, str]:

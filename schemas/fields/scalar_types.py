@@ -1,6 +1,6 @@
 """The scalar types that a field of a message may have, and the schema fields of each."""
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -24,6 +24,7 @@ SCALAR_TYPES: dict[type, ScalarFields] = {
     bool: ScalarFields(numbers.Boolean, foreign_values.ForeignBoolean),
     date: ScalarFields(text.Date, foreign_times.ForeignDate),
     datetime: ScalarFields(text.Timestamp, foreign_times.ForeignTimestamp),
+    timedelta: ScalarFields(text.Duration, foreign_times.ForeignDuration),
     UUID: ScalarFields(text.Uuid, foreign_values.ForeignUuid),
 }
 SCALAR_TYPE_NAMES = ", ".join(scalar.__name__ for scalar in SCALAR_TYPES)

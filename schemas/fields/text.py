@@ -1,4 +1,4 @@
-"""Marshmallow fields whose JSON form is a string: texts, UUIDs, enums, dates and timestamps."""
+"""Marshmallow fields whose JSON form is a string: texts, UUIDs, enums, times and durations."""
 
 import enum
 import re
@@ -9,6 +9,7 @@ from uuid import NAMESPACE_OID, UUID, uuid5
 
 import orjson
 
+from domain import durations
 from schemas.fields.base import Field
 
 E = TypeVar("E", bound=enum.Enum)
@@ -327,3 +328,37 @@ class Timestamp(Field[datetime]):
             if moment.astimezone(UTC).time().replace(microsecond=0) != time():
                 raise self.refusal()  # leap seconds come at the end of a day in UTC
         return moment
+
+
+class Duration(Field[timedelta]):
+    """A schema field for a `timedelta`, as an ISO 8601 duration such as `"PT30M"` or `"P7D"`.
+
+    A day has 24 hours. A sender may also use weeks, fractions and signs, as in `"PT-1M-1.5S"`.
+    Years, months and parts of a microsecond are refused, and so is more than 106,751,991 days.
+    Events have days as their largest unit, and one sign before the `P` if they are negative.
+
+    Args:
+        **options: The options of a marshmallow field.
+    """
+
+    invalid = durations.INVALID_DURATION
+
+    def json_schema(self) -> dict[str, Any]:
+        """Return the JSON Schema of an ISO 8601 duration without years and months."""
+        return _string_format_schema("duration", durations.DURATION_PATTERN, "PT30M")
+
+    def to_wire(self, value: timedelta) -> str:
+        """Format a `timedelta` as an ISO 8601 duration."""
+        try:
+            return durations.format_iso_duration(value)
+        except (TypeError, ValueError) as error:
+            raise ValueError(f"{self.name} cannot be written: {error}") from error
+
+    def from_wire(self, value: Any) -> timedelta:
+        """Parse an ISO 8601 duration; raise if no `timedelta` equals it."""
+        if not isinstance(value, str):
+            raise self.refusal()
+        try:
+            return durations.parse_iso_duration(value)
+        except ValueError as error:
+            raise self.refusal(str(error)) from error

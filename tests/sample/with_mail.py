@@ -6,7 +6,16 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from domain import AggregateRoot, Change, Command, CommandHandler, InternalCommand, Task, handles
+from domain import (
+    AggregateRoot,
+    Change,
+    Command,
+    CommandHandler,
+    InternalCommand,
+    JsonValue,
+    Task,
+    handles,
+)
 from persistence import Mapping
 from worker import Aggregate, Subscription, TaskHandler, on_give_up
 
@@ -28,6 +37,8 @@ class Join(Command):
     born: date | None = None
     visits: dict[str, Visit] = field(default_factory=dict)
     sponsor: UUID | None = None
+    trial: timedelta | None = None
+    extra: JsonValue = None
 
 
 @dataclass(frozen=True, kw_only=True)

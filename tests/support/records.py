@@ -1,7 +1,7 @@
 """An aggregate with any fields, whose one command stores its values and publishes them."""
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
 from itertools import count
 from types import ModuleType
@@ -15,11 +15,12 @@ from domain.messages import Command
 from persistence.engine.database import Database
 from persistence.mapping import Mapping as TableMapping
 from persistence.tables import outbox
+from persistence.waiting.due_commands import DueCommands
 from tests.support.component import settings
 from tests.support.messages import message
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.processing.decoding import CommandDecoder
+from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.processor import Processor
 
 PUT = "record.Put"
@@ -37,6 +38,7 @@ def record_aggregate(
     stored: Mapping[str, Any] | None = None,
     published: Mapping[str, Any] | None = None,
     columns: Sequence[sa.Column[Any]] = (),
+    follow_up: Callable[[Any], Command | None] = lambda _command: None,
     **entry: Any,
 ) -> Aggregate:
     """Build the aggregate `record`, with the command `Put` and the event `Stored`.
@@ -46,6 +48,7 @@ def record_aggregate(
         stored: Values that the handler puts into the DTO instead of those of the command.
         published: The same for the event. The handler reads both mappings for each command.
         columns: Columns that are written instead of derived.
+        follow_up: Returns the follow-up of a command, if it has one.
         **entry: More arguments of `Aggregate`.
     """
     put = _dataclass("Put", {"record_id": UUID, **fields}, bases=(Command,), frozen=True)
@@ -63,7 +66,9 @@ def record_aggregate(
             record = self.repository.find(command.record_id) or Record(new)
             for name, value in {**values, **(stored or {})}.items():
                 setattr(record.dto, name, value)
-            return self.saved(record, Record.Stored(**{**values, **(published or {})}))
+            change = self.saved(record, Record.Stored(**{**values, **(published or {})}))
+            next_command = follow_up(command)
+            return change.then(next_command) if next_command else change
 
     commands = ModuleType(__name__)
     commands.Put = put
@@ -96,7 +101,19 @@ class Records:
         A body gets the ids that it lacks. Raises `Refused` if the batch cannot be stored.
         """
         reader = CommandDecoder(self.component.codec, 1_000_000)
-        batch = [reader.decode(message(PUT, _with_ids(body))) for body in bodies]
+        return self._apply([reader.decode(message(PUT, _with_ids(body))) for body in bodies])
+
+    def apply_follow_ups(self) -> list[Published]:
+        """Read the stored follow-ups that are due, apply them, and return their messages."""
+        database = self.component.database
+        commands = DueCommands(database, "tests")
+        rows = [each.row for each in commands.due_rows(database.now(), 1000)]
+        messages = commands.messages(row.id for row in rows)
+        reader = CommandDecoder(self.component.codec, 1_000_000)
+        batch = [reader.finish_decoding(undecoded_row(row, messages[row.id])) for row in rows]
+        return self._apply(batch)
+
+    def _apply(self, batch: list[DecodedMessage]) -> list[Published]:
         Processor(self.component).apply(batch)
         database = self.component.database
         rows = database.read(outbox.select().order_by(outbox.c.id))

@@ -1,6 +1,5 @@
 """`send`: publishes one command from the arguments, or many from standard input."""
 
-import json
 import os
 import stat
 import sys
@@ -12,8 +11,7 @@ import click
 
 from persistence.config.text_files import to_utf8
 from schemas.errors import Undecodable
-from schemas.fields.json_numbers import parse_json_float
-from schemas.json_body import parse_json_body
+from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.command_channel import Destination
 from worker.amqp.wire import checked_sender_headers
 from worker.cli import printing
@@ -173,12 +171,12 @@ def _parse_field_argument(argument: str) -> tuple[str, Any]:
         raise click.UsageError(f"{argument!r} is not FIELD=VALUE or FIELD:=JSON.")
     if not name.endswith(":"):
         return name, value
+    name = name.removesuffix(":")
     try:
-        return name.removesuffix(":"), json.loads(value, parse_float=parse_json_float)
-    except ValueError as error:
-        raise click.UsageError(
-            f"{value!r} is not JSON. To send a string, use = instead of :=."
-        ) from error
+        return name, parse_json_field(name, value)
+    except Undecodable as error:
+        reason = escape_line(error.reason)
+        raise click.UsageError(f"{reason} To send a string, use = instead of :=.") from error
 
 
 def _parse_header_arguments(arguments: tuple[str, ...]) -> dict[str, str | int]:

@@ -3,12 +3,13 @@
 import json
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass, is_dataclass
-from datetime import date, time
+from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Any
 from uuid import UUID, uuid4, uuid5
 
+from domain.durations import format_iso_duration
 from domain.ids import is_derived_command_id
 from domain.messages import Command
 from schemas.errors import Undecodable
@@ -32,8 +33,8 @@ class RemoteCommand:
     Args:
         type: The public name of the command, such as `ticket.Create`.
         body: Its fields, as a mapping or a dataclass. Besides the values of JSON, they may hold
-            UUIDs, decimals, dates, times, enumerations, sets and dataclasses. A dataclass gives the
-            Python names of its fields, whatever its `Meta` says.
+            UUIDs, decimals, dates, times, durations, enumerations, sets and dataclasses. A
+            dataclass gives the Python names of its fields, whatever its `Meta` says.
         version: The version of its schema.
         command_id: By default the `command_id` in the body, or else a new one. In a task, derive
             it from the task's id and the name of your project: every attempt then sends the same
@@ -97,6 +98,8 @@ def _to_json(value: object) -> object:
         return str(value)
     if isinstance(value, Decimal):
         return format(value, "f")
+    if isinstance(value, timedelta):
+        return format_iso_duration(value)
     if isinstance(value, Mapping):
         return dict(value)
     if isinstance(value, Enum | date | time | set | frozenset) or _is_dataclass_object(value):

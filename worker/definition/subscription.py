@@ -201,13 +201,16 @@ class Subscription:
           without an offset is refused, and so is a number.
         - `date` takes `"2026-01-31"`, `"2026-01-31T00:00:00"` and `[2026, 1, 31]`. A time that is
           not midnight is refused, and so is a number.
+        - `timedelta` takes ISO 8601 such as `"PT-1M-1.5S"`, .NET's `"1.02:03:04.5"`, and protobuf's
+          `"1.5s"`. A number is refused, and so are years, months and parts of a microsecond. If the
+          publisher sends those, declare the field as `int` or `str`, and convert it yourself.
         - `Enum` and `Literal` take their values, which may be strings or integers. If no value is a
           string, integers may stand in quotes. A `Flag` takes combined values. Other values are
           refused, unless the enum has a `_missing_` method.
         - `set` and `frozenset` take an array, also with repeated items.
         - `dict` and a dataclass take an object, or `[]` for an empty one.
-        - `str`, `tuple` and `list` take the same as in a command. A number is refused for a `str`,
-          and an object for a list.
+        - `str`, `tuple`, `list` and `JsonValue` take the same as in a command. A number is refused
+          for a `str`, and an object for a list.
 
         A field without a default must be present, and no field may occur twice. One with a default
         has that if it is absent or `null`, except that `null` is `None` if its type has `| None`.

@@ -20,7 +20,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import read_schema_version
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
-from worker.runtime.showing import json_text
+from worker.runtime.showing import rewrite_json
 
 
 def with_corrected_body(
@@ -55,7 +55,7 @@ def with_corrected_body(
     if stored_foreign_event(letter) is not None:
         return _with_corrected_event(component, letter, body)
     try:
-        fields = parse_json_body(body)
+        parse_json_body(body)
     except Undecodable as error:
         raise NotReplayable(str(error)) from error
     # A corrected follow-up or run gets a reserved id again, under which no sender can ask about it.
@@ -63,7 +63,7 @@ def with_corrected_body(
     command_id = str(derive_command_id(uuid4()) if is_own_command else uuid4())
     version = read_schema_version(letter.properties.get("headers", {}))
     command_id_field = component.codec.command_id_name(letter.type or "", version)
-    new_body = json_text({**fields, command_id_field: command_id}).encode()
+    new_body = rewrite_json(body, {command_id_field: command_id}).encode()
     new_letter = replace(
         letter,
         body=new_body,

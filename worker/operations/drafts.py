@@ -10,8 +10,9 @@ from domain.messages import RunSchedule
 from persistence.config.project import cli_program_name
 from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
+from schemas.fields import JsonValue
 from schemas.fields.json_numbers import parse_json_float
-from schemas.json_body import parse_json_body
+from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.component import Component
 from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
@@ -78,7 +79,8 @@ def build_validated_command_draft(
         content: The fields of the body.
         version: The schema version.
         typed: The names of the fields that were entered as plain text. If the schema refuses such
-            a text, it is parsed as JSON, so that `quantity=3` and `paid=true` work.
+            a text, it is parsed as JSON, so that `quantity=3` and `paid=true` work. For a
+            `JsonValue`, it is parsed if it begins like an object or an array.
 
     Raises:
         Undecodable: The fields are no valid command of this type, or senders may not send it.
@@ -102,22 +104,40 @@ def build_validated_command_draft(
         )
         raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, reason)
     content = {codec.command_id_name(message_type, version): str(uuid4()), **content}
+    free_form_fields = _json_value_fields(codec, message_type, version) & set(typed)
+    typed = set(typed) - free_form_fields
+    for name in free_form_fields:
+        if str(content[name]).lstrip().startswith(("{", "[")):
+            content[name] = parse_json_field(name, str(content[name]))
     try:
         command = codec.decode(message_type, content, version)
     except Undecodable as error:
         invalid_fields = {path.partition(".")[0] for path in error.errors}
-        fields_to_parse = invalid_fields & content.keys() & set(typed)
+        fields_to_parse = invalid_fields & content.keys() & typed
         if not fields_to_parse:
             raise
-        parsed = {name: parse_json_or_keep_text(content[name]) for name in fields_to_parse}
+        parsed = {name: parse_field_or_keep_text(name, content[name]) for name in fields_to_parse}
         return build_validated_command_draft(
-            codec, message_type, content | parsed, version, set(typed) - invalid_fields
+            codec, message_type, content | parsed, version, typed - invalid_fields
         )
     except Exception as error:  # the command's own class can raise anything
         raise Undecodable("invalid", f"The program can make no command of it: {error}") from error
     if is_derived_command_id(command.command_id):
         raise Undecodable(SENDER_NOT_ALLOWED_ERROR_CODE, RESERVED_COMMAND_ID_REASON)
     return CommandDraft(message_type, version, str(command.command_id), content)
+
+
+def _json_value_fields(codec: MessageCodec, message_type: str, version: int) -> set[str]:
+    if codec.command_class(message_type, version) is None:
+        return set()
+    fields = codec.command_schema(message_type, version).fields.items()
+    return {field.data_key or name for name, field in fields if isinstance(field, JsonValue)}
+
+
+def parse_field_or_keep_text(name: str, text: str) -> Any:
+    """Do as `parse_json_or_keep_text`, but refuse a NaN or a repeated name inside the value."""
+    value = parse_json_or_keep_text(text)
+    return parse_json_field(name, text) if isinstance(value, dict | list) else value
 
 
 def parse_json_or_keep_text(text: str | bytes) -> Any:

@@ -50,8 +50,9 @@ def json_text(content: Any, indent: int | None = None) -> str:
 
     An enum becomes its value, a date or time an ISO 8601 string, a set a sorted array, and a
     dataclass an object. Any other value without a JSON form, such as a `UUID` or a `Decimal`,
-    becomes its `str()`. Control and invisible characters are escaped, so the result is safe to
-    print. Other non-ASCII characters are kept. Secrets are not masked.
+    becomes its `str()`. So does a `timedelta`, unlike in messages. Control and invisible characters
+    are escaped, so the result is safe to print. Other non-ASCII characters are kept. Secrets are
+    not masked.
 
     Args:
         content: The value to serialize, such as a view that a query handler returned.
@@ -94,6 +95,16 @@ def pretty_json(value: Any) -> str:
     """Format a value or a JSON string as indented JSON. Other strings are only escaped."""
     if not isinstance(value, str):
         return json_text(value, indent=2)
+    try:
+        return rewrite_json(value, indent=2)
+    except (ValueError, RecursionError):
+        return escape_multiline(value)
+
+
+def rewrite_json(
+    document: str | bytes, members: dict[str, Any] | None = None, indent: int | None = None
+) -> str:
+    """Write JSON again as `json_text` does, with `members` set, and each number as it was."""
     # Parsing a number as a float could change its digits. So numbers pass through as strings with
     # a unique marker, and lose the marker and the quotes at the end.
     marker = uuid4().hex
@@ -101,11 +112,10 @@ def pretty_json(value: Any) -> str:
     def mark(number: str) -> str:
         return marker + number
 
-    try:
-        content = json.loads(value, parse_float=mark, parse_int=mark, parse_constant=mark)
-        return re.sub(f'"{marker}([^"]*)"', r"\1", json_text(content, indent=2))
-    except (ValueError, RecursionError):
-        return escape_multiline(value)
+    content = json.loads(document, parse_float=mark, parse_int=mark, parse_constant=mark)
+    if members:
+        content |= members
+    return re.sub(f'"{marker}([^"]*)"', r"\1", json_text(content, indent))
 
 
 def sanitize_log_event(event: MutableMapping[str, Any]) -> MutableMapping[str, Any]:

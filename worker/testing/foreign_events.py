@@ -4,12 +4,13 @@ import json
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import fields, is_dataclass, replace
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Any
 from uuid import UUID, uuid4
 
+from domain.durations import format_iso_duration
 from persistence.stored_messages import StoredCommand
 from schemas.envelope import Envelope
 from schemas.errors import Undecodable
@@ -203,6 +204,8 @@ def _to_json_scalar(value: object) -> object:
         return value.value
     if isinstance(value, date):
         return value.isoformat()
+    if isinstance(value, timedelta):
+        return format_iso_duration(value)
     if isinstance(value, Decimal):
         return format(value, "f")
     if isinstance(value, UUID):

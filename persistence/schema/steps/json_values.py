@@ -31,7 +31,7 @@ def rewrite_json(table: str, column: str, change: Callable[[Any], Any]) -> None:
         table: The name of the table.
         column: The name of a column that stores a value object or a collection.
         change: Takes the parsed JSON of one row, and returns the JSON value to store. A tuple is a
-            list in it. Decimals, dates, UUIDs and enum members are strings.
+            list in it. Decimals, dates, durations, UUIDs and enum members are strings.
 
     Raises:
         MigrationStopped: `change` has raised, or has returned None or something that is not JSON.

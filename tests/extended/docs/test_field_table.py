@@ -3,7 +3,7 @@
 import json
 import re
 from dataclasses import dataclass, make_dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from types import SimpleNamespace
 from typing import Any, Literal, NamedTuple, get_origin
 from uuid import UUID
@@ -41,7 +41,7 @@ ROWS = [Row(*re.findall(r"`([^`]+)`", line)) for line in TABLE_LINES]
 FIELDS: dict[str, Any] = {name: getattr(schemas.fields, name) for name in schemas.fields.__all__}
 PYTHON: dict[str, Any] = {
     **{"dataclass": dataclass, "Literal": Literal},
-    **{"date": date, "datetime": datetime, "UUID": UUID},
+    **{"date": date, "datetime": datetime, "timedelta": timedelta, "UUID": UUID},
 }
 exec(compile(pages.example(PAGE, "own types"), PAGE, "exec"), PYTHON)
 FIELDS |= {name: PYTHON[name] for name in ("Line", "Status")}
@@ -52,7 +52,7 @@ COLUMNS = {
         for name in ("Text", "BigInteger", "Boolean", "Date", "Uuid")
     },
     **{name: getattr(persistence.columns, name) for name in persistence.columns.__all__},
-    **{name: PYTHON[name] for name in ("Line", "Status")},
+    **{name: PYTHON[name] for name in ("Line", "Status", "JsonValue")},
 }
 every_row = pytest.mark.parametrize("row", ROWS, ids=lambda row: row.python)
 
@@ -89,7 +89,7 @@ def test_what_the_field_reads_is_of_the_python_type(row):
     kind = parse_annotation(eval(row.python, PYTHON)).type
     value = value_of(row)
     origin = get_origin(kind) or kind
-    assert type(value) is (str if origin is Literal else origin)
+    assert type(value) is {Literal: str, PYTHON["JsonValue"]: dict}.get(origin, origin)
     json_converter_for_type(kind).write(value)  # which refuses what is of another type inside
 
 

@@ -404,6 +404,32 @@ def test_two_branches_that_add_a_part_each_merge_as_they_are(sold_out):
     assert_nothing_is_missing(sold_out)
 
 
+def test_durations_and_json_values_are_added_and_converted(shop):
+    imports = "from datetime import timedelta\nfrom domain import JsonValue\n"
+    begin(shop, ["period: int = 90"], FIRST, classes=imports)
+    changed = "period: timedelta = timedelta(0)"
+    shop.define(changed, classes=imports)
+    for url in shop.urls:
+        assert "needs a duration with microseconds" in shop.refusal(url, "orders")
+    shop.define(
+        changed,
+        "grace: timedelta = timedelta(microseconds=-1)",
+        "extra: JsonValue = None",
+        'labels: dict[str, JsonValue] = field(default_factory=lambda: {"a": [None]})',
+        classes=imports,
+    )
+    path = write_on_both(shop)
+    edit(path, "import sqlalchemy", "from datetime import timedelta\nimport sqlalchemy")
+    edit(path, "convert=None", "convert=lambda seconds: timedelta(seconds=seconds)")
+    shop.migrate()
+    shop.expect(
+        period=["0:01:30"], grace=["-1 day, 23:59:59.999999"], extra=[None], labels=[{"a": [None]}]
+    )
+    assert_nothing_is_missing(shop)
+    shop.define("period: int = 90")
+    assert "period is a duration" in shop.refusal(shop.urls[0], "orders")
+
+
 @pytest.mark.long
 def test_an_aggregate_is_added_and_removed_beside_one_that_has_data(shop):
     begin(shop, [], f'{FIRST}, value="kept"')

@@ -14,6 +14,7 @@ import marshmallow
 import pytest
 import sqlalchemy as sa
 
+from domain import JsonValue
 from domain.messages import CommandRejected
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.errors import StatementRefused
@@ -66,6 +67,8 @@ FIELDS = {
     "line": Line,
     "tags": frozenset[str],
     "ids": tuple[int, ...],
+    "period": timedelta,
+    "extra": JsonValue,
 }
 BODY = {
     "count": 1,
@@ -79,6 +82,8 @@ BODY = {
     "line": {"product": "tea"},
     "tags": ["a"],
     "ids": [1],
+    "period": "PT30M",
+    "extra": {"a": [1]},
 }
 WRONG = [
     *[("count", value) for value in (1.5, Decimal("1.5"), "007", "7", 2**63, -(2**63) - 1)],
@@ -94,6 +99,8 @@ WRONG = [
     *[("line", value) for value in (GiftLine("tea", "Hello"), {"product": "tea"}, Line(7))],
     *[("tags", value) for value in (["a", "a"], "ab", frozenset({"a", 1}))],
     *[("ids", value) for value in ((1.5,), (None,), {1})],
+    *[("period", value) for value in (30, "PT30M", timedelta.max, timedelta.min)],
+    *[("extra", value) for value in ((1,), {1: 2}, [float("nan")], {"a": Decimal(1)}, ID)],
 ]
 # Each way to the table: the database, the size of a batch, and a column that selects the way.
 WRITE_PATHS = {

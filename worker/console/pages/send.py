@@ -6,7 +6,8 @@ from typing import Any
 from starlette.responses import Response
 
 from domain.messages import CancelCommand
-from schemas.json_body import parse_json_body
+from schemas.fields.json_values import MAX_DEPTH_KEYWORD
+from schemas.json_body import parse_json_body, parse_json_field
 from worker.amqp.command_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.console.errors import RequestError
@@ -16,7 +17,7 @@ from worker.operations.actions import audit_if_database_reachable
 from worker.operations.drafts import (
     CommandDraft,
     build_routed_draft,
-    parse_json_or_keep_text,
+    parse_field_or_keep_text,
 )
 from worker.operations.sending import QUEUE_FULL_MESSAGE, CommandSender
 from worker.runtime.exceptions import BrokerUnavailable
@@ -193,8 +194,13 @@ def command_body_from_form(schema: JsonSchema, form: dict[str, str]) -> dict[str
         text = form.get(FORM_FIELD_PREFIX + name)
         if not text:
             continue
-        is_string = _non_null_json_schema_types(property_schema) == {"string"}
-        body[name] = text if is_string else parse_json_or_keep_text(text)
+        if _non_null_json_schema_types(property_schema) == {"string"}:
+            body[name] = text
+        elif MAX_DEPTH_KEYWORD in property_schema:
+            # A `JsonValue` would take mistyped JSON for a text.
+            body[name] = parse_json_field(name, text)
+        else:
+            body[name] = parse_field_or_keep_text(name, text)
     return body
 
 

@@ -14,6 +14,7 @@ _LABEL_BY_JSON_SCHEMA_FORMAT = {
     "uuid": "UUID",
     "date-time": "date-time (RFC 3339)",
     "date": "date (ISO 8601)",
+    "duration": "duration (ISO 8601, without years or months)",
 }
 _UNIT_BY_SCHEMA_LIMIT_SUFFIX = {"Length": "characters", "Items": "items", "Properties": "names"}
 

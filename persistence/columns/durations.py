@@ -1,0 +1,83 @@
+"""The column type for a `timedelta`."""
+
+from datetime import timedelta
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.dialects.postgresql import INTERVAL
+from sqlalchemy.dialects.sqlite.base import SQLiteDialect
+from sqlalchemy.sql import operators
+
+from domain.durations import MICROSECOND, check_duration
+
+# The name records the unit. SQLite treats the column as an integer because it contains `INT`.
+_NAME_ON_SQLITE = "MICROSECONDS_INT"
+
+
+class Microseconds(sa.types.UserDefinedType[int]):
+    """SQLite's column for a duration."""
+
+    cache_ok = True
+
+    def get_col_spec(self, **options: Any) -> str:
+        return _NAME_ON_SQLITE
+
+
+# Alembic rebuilds a table from its reflection, which would otherwise turn the type into INTEGER.
+SQLiteDialect.ischema_names[_NAME_ON_SQLITE] = Microseconds
+
+
+class _DurationComparator(sa.TypeDecorator.Comparator[timedelta], INTERVAL.Comparator[timedelta]):
+    """Gives a sum or a difference of durations their type, so that SQLite's number is converted."""
+
+    def operate(self, op: Any, *other: Any, **options: Any) -> sa.ColumnElement[Any]:
+        return self._with_type(op, super().operate(op, *other, **options))
+
+    def reverse_operate(self, op: Any, other: Any, **options: Any) -> sa.ColumnElement[Any]:
+        return self._with_type(op, super().reverse_operate(op, other, **options))
+
+    def _with_type(self, op: Any, result: sa.ColumnElement[Any]) -> sa.ColumnElement[Any]:
+        if op in (operators.add, operators.sub) and isinstance(result.type, INTERVAL):
+            return sa.type_coerce(result, self.type)
+        return result
+
+
+class Duration(sa.TypeDecorator[timedelta]):
+    """A column type that stores a `timedelta` exactly, up to about 292,000 years.
+
+    It is an `interval` on PostgreSQL, and an integer of microseconds on SQLite. On both, SQL can
+    compare, sort, add and sum durations. Do all else in Python, such as adding one to a time:
+    SQLite would calculate with the bare number.
+
+    If other programs write the column, they must not use months or years. The driver reads those as
+    30 and 365 days.
+
+    Example:
+        ```python
+        Column("period", Duration, nullable=False)
+        ```
+    """
+
+    impl = INTERVAL().with_variant(Microseconds(), "sqlite")
+    cache_ok = True
+    comparator_factory = _DurationComparator
+
+    def process_bind_param(self, value: Any, dialect: sa.Dialect) -> timedelta | int | None:
+        """Convert a duration for storage. Raise for any other value, or if it is too long."""
+        if value is None:
+            return None
+        duration = check_duration(value)
+        return duration // MICROSECOND if dialect.name == "sqlite" else duration
+
+    def process_result_value(self, value: Any, dialect: sa.Dialect) -> timedelta | None:
+        """Convert a stored value to a `timedelta`."""
+        if value is None or isinstance(value, timedelta):
+            return value
+        if dialect.name != "sqlite" or not isinstance(value, int):
+            raise TypeError(f"a {type(value).__name__} was stored as a Duration")
+        return value * MICROSECOND
+
+
+def to_interval_text(duration: timedelta) -> str:
+    """Write a duration as PostgreSQL reads it, whatever the session's `IntervalStyle`."""
+    return f"P{duration.days}DT{duration.seconds}.{duration.microseconds:06}S"
