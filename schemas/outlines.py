@@ -14,7 +14,7 @@ _OUTLINE_OF_JSON_VALUE["additionalProperties"] = _OUTLINE_OF_JSON_VALUE
 
 
 def outline_of_schema(schema: Schema, enclosing: frozenset[type] = frozenset()) -> dict[str, Any]:
-    """Return a JSON Schema with only `properties`, `additionalProperties` and `format`.
+    """Return a JSON Schema with only `properties` and `additionalProperties`.
 
     A list has the outline of its items. A schema that contains itself is not entered again.
     """
@@ -33,8 +33,6 @@ def _outline_of_field(field: object, enclosing: frozenset[type]) -> dict[str, An
         return {}
     if isinstance(field, wire_fields.JsonValue):
         return _OUTLINE_OF_JSON_VALUE
-    if isinstance(field, wire_fields.Duration):
-        return {"format": "duration"}
     if isinstance(field, wire_fields.Nested | fields.Nested):
         return outline_of_schema(field.schema, enclosing)
     items = _outline_of_field(descriptor_of_items(field), enclosing)

@@ -22,13 +22,11 @@ from functools import lru_cache
 from typing import Any, NamedTuple
 
 from domain import messages
-from domain.durations import DURATION_PATTERN
 from persistence.config.masking import map_json_strings
 from persistence.search.text_search import REDACTION_PLACEHOLDER, PersonalDataSearch, Reading
 
 # A JSON Schema with only `properties`, for the fields of an object, or `additionalProperties`, for
 # the values of a mapping. That of a list describes its items, and an empty one tells nothing.
-# That of a duration has only its `format`.
 Outline = Mapping[str, Any]
 
 MAX_COUNTED_WORDS = 10_000
@@ -343,8 +341,6 @@ class PersonSearch:
         elif isinstance(value, list):
             for item in value:
                 yield from self._words_in_json(item, outline)
-        elif outline.get("format") == "duration" and DURATION_PATTERN.fullmatch(str(value)):
-            return
         elif not (value is None or isinstance(value, bool) or self._is_name_of_type(str(value))):
             yield from self._words_in_value(str(value))
 

@@ -37,7 +37,6 @@ class Join(Command):
     born: date | None = None
     visits: dict[str, Visit] = field(default_factory=dict)
     sponsor: UUID | None = None
-    trial: timedelta | None = None
     extra: JsonValue = None
 
 

@@ -134,14 +134,6 @@ def test_keys_and_values_of_free_form_json_are_found_at_any_depth(club):
 
 
 @on_sqlite
-def test_a_duration_is_nobody_s_number(club):
-    club.join(properties={"headers": NEXT_YEAR}, trial="PT4711S")
-    assert found("4711S") == found("4711") == {}
-    club.join(trial="customer 4711")
-    assert found("4711")["dead_letters"] == 1
-
-
-@on_sqlite
 def test_a_longer_name_is_found_inside_technical_names(club):
     club.publish({}, "bill.max_mustermann")
     club.publish({"by_user": {"maxMustermann": 1}})
