@@ -2,7 +2,7 @@
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 import sqlalchemy as sa
@@ -44,6 +44,36 @@ def test_an_entry_has_the_command_and_its_options(client, sent_commands):
     headers.clear()
     assert sent_commands == [SentCommand(command, headers={"user-id": "ann"}, **options)]
     assert not options["connection"].in_transaction()
+
+
+def test_an_expiration_is_recorded_and_world_applies_in_time(client, sent_commands, world):
+    expiration = timedelta(milliseconds=1)
+    update = UpdateValue(thing_id=world.id, value="blue")
+    client.send(Create(thing_id=world.id), expiration=expiration)
+    asyncio.run(client.send_async(update, expiration=expiration))
+    assert [sent.expiration for sent in sent_commands] == [expiration, expiration]
+    assert world.client.call(update, expiration=expiration).new_version == 2
+
+
+@pytest.mark.parametrize(
+    ("expiration", "others", "error", "words"),
+    [
+        (5, {}, TypeError, "must be a timedelta, not int"),
+        (timedelta(), {}, ValueError, "not 0 s"),
+        (timedelta(seconds=-1), {}, ValueError, "not -1 s"),
+        (timedelta(microseconds=999), {}, ValueError, "between 1 millisecond"),
+        (timedelta(days=3650, milliseconds=1), {}, ValueError, "and 3650 days"),
+        (timedelta(seconds=5), {"deliver_at": datetime.now(UTC)}, ValueError, "with deliver_at"),
+        (timedelta(seconds=5), {"connection": Session()}, ValueError, "with connection"),
+    ],
+)
+def test_a_wrong_expiration_is_refused_as_in_production(client, expiration, others, error, words):
+    options = {"timeout": 0, "expiration": expiration, **others}
+    with pytest.raises(error, match=words):
+        client.send(Create(), **options)
+    with record_commands() as sent, pytest.raises(error, match=words):
+        asyncio.run(client.send_async(Create(), **options))
+    assert sent == []
 
 
 def test_threads_coroutines_and_clients_of_other_components_are_recorded(client, sent_commands):

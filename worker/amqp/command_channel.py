@@ -31,6 +31,7 @@ class CommandMessage(NamedTuple):
         headers: The headers other than the schema version.
         correlation_id: The sender's correlation id, if it has one.
         routing_key: The key that selects its shard. None for a command without an aggregate.
+        expiration_milliseconds: How long it may wait in the queue. None for no limit.
     """
 
     type: str
@@ -40,6 +41,7 @@ class CommandMessage(NamedTuple):
     headers: Mapping[str, str | int] = {}
     correlation_id: str | None = None
     routing_key: str | None = None
+    expiration_milliseconds: int | None = None
 
     def properties(self, reply_to: str | None, user_id: str | None = None) -> BasicProperties:
         """Build the AMQP properties with which it is published."""
@@ -48,6 +50,8 @@ class CommandMessage(NamedTuple):
         )
         properties.headers = {**(properties.headers or {}), **self.headers}
         properties.correlation_id = self.correlation_id
+        if self.expiration_milliseconds is not None:
+            properties.expiration = str(self.expiration_milliseconds)
         return properties
 
 

@@ -2,13 +2,13 @@
 
 import weakref
 from collections.abc import Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
 from threading import TIMEOUT_MAX
 from typing import Self
 
 from domain.messages import Command
 from worker.amqp.command_channel import CommandMessage
-from worker.client.encoding import with_options
+from worker.client.encoding import with_expiration, with_options
 from worker.client.outcome import Outcome, read_outcome
 from worker.client.remote import RemoteCommand, encode_remote
 from worker.client.requests import NOT_SENT_MESSAGE, ClientClosed, Request
@@ -101,6 +101,7 @@ class Client:
         timeout: float | None = DEFAULT_TIMEOUT_SECONDS,
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
+        expiration: timedelta | None = None,
         correlation_id: str | None = None,
         headers: Mapping[str, str | int] | None = None,
         connection: object = None,
@@ -121,6 +122,10 @@ class Client:
             expected_version: Reject the command unless its aggregate has this version. A new
                 aggregate has 0.
             deliver_at: Apply the command at this time, which must have a time zone.
+            expiration: Fail the command with `expired` if it waits in the queue for longer. From a
+                millisecond to 3650 days, of which whole milliseconds count. The time begins when
+                the queue gets the message, and anew for a repeat after a lost connection. It cannot
+                be combined with `deliver_at` or `connection`.
             correlation_id: Copied to all events of the command. By default, its `command_id`. Many
                 commands may share one.
             headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
@@ -147,6 +152,7 @@ class Client:
         """
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
+        message = with_expiration(message, expiration, deliver_at, connection)
         timeout = _checked_timeout(timeout)
         transport = self._transport_for(command)
         if connection is None:
@@ -154,7 +160,7 @@ class Client:
         else:
             transport.insert(connection, self._insertion_of(command, message))
         options = timeout, expected_version, deliver_at, correlation_id, headers, connection
-        _record(SentCommand(command, *options))
+        _record(SentCommand(command, *options, expiration))
 
     async def send_async(
         self,
@@ -163,6 +169,7 @@ class Client:
         timeout: float | None = DEFAULT_TIMEOUT_SECONDS,
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
+        expiration: timedelta | None = None,
         correlation_id: str | None = None,
         headers: Mapping[str, str | int] | None = None,
         connection: object = None,
@@ -177,12 +184,14 @@ class Client:
             timeout: As for `send`.
             expected_version: As for `send`.
             deliver_at: As for `send`.
+            expiration: As for `send`.
             correlation_id: As for `send`.
             headers: As for `send`.
             connection: An `AsyncSession` or `AsyncConnection` of SQLAlchemy.
         """
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
+        message = with_expiration(message, expiration, deliver_at, connection)
         timeout = _checked_timeout(timeout)
         transport = self._transport_for(command)
         if connection is None:
@@ -190,7 +199,7 @@ class Client:
         else:
             await transport.insert_async(connection, self._insertion_of(command, message))
         options = timeout, expected_version, deliver_at, correlation_id, headers, connection
-        _record(SentCommand(command, *options))
+        _record(SentCommand(command, *options, expiration))
 
     def call(
         self,
@@ -199,6 +208,7 @@ class Client:
         timeout: float | None = DEFAULT_TIMEOUT_SECONDS,
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
+        expiration: timedelta | None = None,
         correlation_id: str | None = None,
         headers: Mapping[str, str | int] | None = None,
         connection: None = None,
@@ -219,6 +229,7 @@ class Client:
                 aggregate has 0.
             deliver_at: Apply the command at this time, which must have a time zone. The outcome
                 arrives only then.
+            expiration: As for `send`. The outcome `expired` arrives only when a consumer runs.
             correlation_id: Copied to all events of the command. By default, its `command_id`. Many
                 commands may share one.
             headers: Such as `{"user-id": "ann"}`. Handlers and events get those that
@@ -241,6 +252,7 @@ class Client:
         _refuse_connection(connection)
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
+        message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
         self._transport_for(command).perform(request)
         assert request.reply is not None
@@ -253,6 +265,7 @@ class Client:
         timeout: float | None = DEFAULT_TIMEOUT_SECONDS,
         expected_version: int | None = None,
         deliver_at: datetime | None = None,
+        expiration: timedelta | None = None,
         correlation_id: str | None = None,
         headers: Mapping[str, str | int] | None = None,
         connection: None = None,
@@ -267,6 +280,7 @@ class Client:
             timeout: As for `call`.
             expected_version: As for `call`.
             deliver_at: As for `call`.
+            expiration: As for `call`.
             correlation_id: As for `call`.
             headers: As for `call`.
             connection: As for `call`.
@@ -277,6 +291,7 @@ class Client:
         _refuse_connection(connection)
         message = self._encode(command)
         message = with_options(message, expected_version, deliver_at, correlation_id, headers)
+        message = with_expiration(message, expiration, deliver_at, connection)
         request = Request(message, _checked_timeout(timeout), wants_outcome=True)
         await self._transport_for(command).perform_async(request)
         assert request.reply is not None

@@ -1,7 +1,7 @@
 """Checks a command object and the options of a call, and converts them to a message."""
 
 from collections.abc import Mapping
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
@@ -25,6 +25,9 @@ from worker.processing.read_back import find_changed_field
 from worker.runtime.project import aggregates_module_name, wrong_component_hint
 
 MAX_AGGREGATE_VERSION = 2**63 - 1
+MILLISECOND = timedelta(milliseconds=1)
+# For a longer one, RabbitMQ closes the channel, which all callers share.
+MAX_EXPIRATION = timedelta(days=3650)
 
 _W3C_PROPAGATOR = TraceContextTextMapPropagator()
 
@@ -127,6 +130,33 @@ def with_options(
         _check_correlation_id(correlation_id)
     _W3C_PROPAGATOR.inject(headers)
     return message._replace(headers=headers, correlation_id=correlation_id)
+
+
+def with_expiration(
+    message: CommandMessage, expiration: object, deliver_at: datetime | None, connection: object
+) -> CommandMessage:
+    """Add the time that a message may wait in the queue, if the call has one.
+
+    Raises:
+        TypeError: It is no `timedelta`.
+        ValueError: It is out of range, or the command would wait in the database.
+    """
+    if expiration is None:
+        return message
+    if not isinstance(expiration, timedelta):
+        raise TypeError(f"expiration must be a timedelta, not {type(expiration).__name__}.")
+    if not MILLISECOND <= expiration <= MAX_EXPIRATION:
+        raise ValueError(
+            f"expiration must be between 1 millisecond and {MAX_EXPIRATION.days} days, not"
+            f" {expiration.total_seconds():g} s. For no limit, pass None."
+        )
+    if deliver_at is not None or connection is not None:
+        other = "connection" if deliver_at is None else "deliver_at"
+        raise ValueError(
+            f"expiration cannot be combined with {other}: such a command waits in the database,"
+            " where nothing expires. Let its handler check a field with the latest time instead."
+        )
+    return message._replace(expiration_milliseconds=expiration // MILLISECOND)
 
 
 def _check_command_id(command: Command) -> None:

@@ -4,7 +4,7 @@ import os
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple, Protocol
 
 from persistence.incoming.sending import NewRow, insert_row, insert_row_async
@@ -26,6 +26,7 @@ class SentCommand:
         correlation_id: The id for its events, or None.
         headers: The sender's own headers, or None.
         connection: The connection of the sender's transaction, or None.
+        expiration: The time that the command may wait in the queue, or None.
     """
 
     command: Any
@@ -35,6 +36,7 @@ class SentCommand:
     correlation_id: str | None
     headers: Mapping[str, str | int] | None
     connection: Any
+    expiration: timedelta | None = None
 
 
 class Insertion(NamedTuple):
