@@ -58,6 +58,10 @@ class IncomingReader:
         rows = self._read(_SELECT_LAST_ID)
         return rows[0].id if rows else None
 
+    def has_rows_up_to(self, last_id: int) -> bool:
+        """Tell whether a committed row with this id, or a lower one, is left."""
+        return any(row.id <= last_id for row in self._read_first(1))
+
     def take(self, limit: int, last_id: int) -> list[IncomingRow] | None:
         """Read the first rows up to `last_id`, as many as a batch holds, and count a delivery.
 

@@ -94,8 +94,9 @@ class Consumer:
         self._event_sizer = BatchSizer(settings.batch_size, settings.batch_seconds)
         self._subscriptions: Subscriptions | None = None  # while active, if the component has any
         connect_for_dead_letters = partial(self._connect, "backstop")  # the connection's name
+        incoming = open_reader(database, settings.component_name, settings.max_message_bytes)
         self._dead_letter_queue = DeadLetterQueue(
-            settings, self._processor, connect_for_dead_letters, self._new_deliveries
+            settings, self._processor, incoming, connect_for_dead_letters, self._new_deliveries
         )
         self._database_outage = DatabaseOutage(database, self._processor, health, pause)
         self._senders = SenderCounter(database, settings.component_name, health.metrics)

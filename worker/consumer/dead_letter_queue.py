@@ -5,6 +5,7 @@ from math import inf
 from time import monotonic
 
 from persistence.engine import errors
+from persistence.incoming.taking import IncomingReader
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import dead_letter_queue_name
 from worker.amqp.intake import Intake
@@ -18,6 +19,7 @@ from worker.settings import Settings
 
 MAX_RECONNECT_DELAY_SECONDS = 60.0
 MAX_DATABASE_RETRY_DELAY_SECONDS = 5.0
+INCOMING_CHECK_INTERVAL_SECONDS = 0.05
 # After these errors commands may still be applied, so they are no reason for an outage.
 _DATABASE_ERRORS_CAUSED_BY_MESSAGE = (
     errors.StatementRefused,
@@ -34,9 +36,13 @@ class DeadLetterQueue:
     No command from this queue is ever applied, or stored to be applied later. If the database
     refuses its dead letter, the message stays unacknowledged and is tried again.
 
+    A message waits for the incoming commands that were committed before it was taken. It may be a
+    repeat of one of them, which would fail with it as long as the inbox does not know their id.
+
     Args:
         settings: The component's settings.
         processor: Runs the transactions.
+        incoming: Finds the incoming commands.
         connect: Begins to open a second connection beside the given one, without waiting.
         deliveries_of: Returns the decoding source for a subscription.
     """
@@ -47,11 +53,13 @@ class DeadLetterQueue:
         self,
         settings: Settings,
         processor: Processor,
+        incoming: IncomingReader,
         connect: Callable[[Broker], Broker],
         deliveries_of: Callable[[Intake], Deliveries],
     ) -> None:
         self._settings = settings
         self._processor = processor
+        self._incoming = incoming
         self._deliveries_of = deliveries_of
         self._queue = dead_letter_queue_name(settings)
         self._connection = SideConnection(
@@ -63,6 +71,8 @@ class DeadLetterQueue:
         )
         self._intake: Intake | None = None
         self._taken: MessageBatch = ()
+        self._awaited_row_id: int | None = None  # the last one that the taken message waits for
+        self._is_stopped = False
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_DATABASE_RETRY_DELAY_SECONDS)
         self._logged_refusals = LoggedErrors()
@@ -100,6 +110,11 @@ class DeadLetterQueue:
         if self._intake is not intake:  # A heartbeat has found the connection lost.
             return BatchResult()
         self._taken = batch
+        if self._is_behind_incoming():
+            # A consumer that drains leaves the rows, and so this message, to the next one.
+            delay = inf if self._is_stopped else INCOMING_CHECK_INTERVAL_SECONDS
+            self._store_at = monotonic() + delay
+            return BatchResult()
         result = self._store_dead_letter(batch)
         if not result:
             self._store_at = monotonic() + self._store_backoff.next_delay()
@@ -110,6 +125,13 @@ class DeadLetterQueue:
             self._taken = ()
             deliveries.acknowledge(batch)
         return result
+
+    def _is_behind_incoming(self) -> bool:
+        if self._awaited_row_id is None:
+            self._awaited_row_id = self._incoming.last_id()
+        elif not self._incoming.has_rows_up_to(self._awaited_row_id):
+            self._awaited_row_id = None
+        return self._awaited_row_id is not None
 
     def _store_dead_letter(self, batch: MessageBatch) -> BatchResult:
         """Store a message as a dead letter; return an empty result if the database refuses it."""
@@ -122,6 +144,7 @@ class DeadLetterQueue:
 
     def stop(self) -> None:
         """Stop consuming the dead-letter queue; delivered messages may still be stored."""
+        self._is_stopped = True
         with self._connection.handling_loss():
             if self._intake:
                 self._intake.stop()
@@ -131,4 +154,5 @@ class DeadLetterQueue:
         """Close the dead-letter queue's connection; unacknowledged messages return to the queue."""
         self._intake = None
         self._taken = ()
+        self._awaited_row_id = None
         self._connection.close()

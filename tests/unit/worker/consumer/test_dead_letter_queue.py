@@ -9,7 +9,7 @@ from structlog.testing import capture_logs
 
 from persistence.engine.database import Database
 from persistence.engine.errors import StatementRefused, StatementTimeout
-from persistence.tables import dead_letters, retries
+from persistence.tables import dead_letters, incoming_commands, retries
 from tests.sample.thing_table import things
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
@@ -22,6 +22,7 @@ from worker.consumer.dead_letter_queue import MAX_RECONNECT_DELAY_SECONDS, DeadL
 from worker.consumer.pending import Deliveries
 from worker.dispatch import noop_heartbeat
 from worker.processing.decoding import CommandDecoder, DecodedMessage
+from worker.processing.incoming import open_reader
 from worker.processing.processor import Processor
 from worker.runtime.activity import Activity
 from worker.runtime.exceptions import BrokerUnavailable
@@ -54,6 +55,7 @@ class DeadLetterQueueHarness:
         self.queue = DeadLetterQueue(
             parts.settings,
             Processor(parts),
+            open_reader(database, "tests", parts.settings.max_message_bytes),
             self._connect,
             lambda intake: Deliveries(intake, decoder, Activity(), noop_heartbeat),
         )
@@ -241,3 +243,31 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harn
         harness.live(1)
     harness.live(10)
     assert [intake.settled for intake in harness.intakes] == [[], []]
+
+
+def commit_row(database: Database, row_id: int) -> None:
+    row = {"id": row_id, "component": "tests", "type": CREATE, "body": "{}"}
+    database.write(incoming_commands.insert().values(row))
+
+
+def test_a_message_waits_for_earlier_incoming_commands_but_not_for_later_ones(harness, sqlite):
+    harness.live(2)
+    commit_row(sqlite, 1)
+    harness.intake.waiting.extend([expired(7), expired(8)])
+    harness.live(3)
+    assert harness.intake.settled == []
+    commit_row(sqlite, 2)
+    sqlite.write(incoming_commands.delete().where(incoming_commands.c.id == 1))
+    harness.live(3)
+    assert harness.intake.settled == [7]
+
+
+def test_a_message_behind_incoming_commands_does_not_delay_a_stop(harness, sqlite):
+    harness.live(2)
+    commit_row(sqlite, 1)
+    harness.intake.waiting.append(expired(7))
+    harness.queue.stop()
+    harness.live(1)
+    harness.now += 1
+    assert not harness.queue.unsettled
+    assert harness.intake.settled == []
