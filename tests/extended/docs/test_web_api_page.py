@@ -11,6 +11,7 @@ from tests.support.new_project import NewProject
 from tests.support.page_reader import edited
 from tests.support.postgresql import connect
 from tests.support.project import ROOT
+from tests.support.system import System
 from tests.support.waiting import wait_for
 
 PAGE = "how-to/web-api.md"
@@ -92,6 +93,16 @@ asyncio.run(main())
 """
 
 
+def start_api(system: System, project: NewProject, serve: str) -> int:
+    """Run the page's command for the server on a free port, and return that port."""
+    program, *arguments = serve.split()
+    with socket.create_server(("127.0.0.1", 0)) as unused:
+        port = unused.getsockname()[1]
+    server = system.start(*arguments, "--port", str(port), module=program, root=project.folder)
+    server.wait_for_log("Uvicorn running", 60)
+    return port
+
+
 def test_the_api_sends_a_command_and_reads_its_own_write(
     make_system, sqlite_database, amqp_url, tmp_path
 ):
@@ -105,11 +116,7 @@ def test_the_api_sends_a_command_and_reads_its_own_write(
     system = make_system(sqlite_database, PYTHONPATH=str(ROOT))
     # The API gets no `AGGREGATES`: it must find the component by itself.
     del system._environment["AGGREGATES"]
-    program, *arguments = serve.split()
-    with socket.create_server(("127.0.0.1", 0)) as unused:
-        port = unused.getsockname()[1]
-    server = system.start(*arguments, "--port", str(port), module=program, root=project.folder)
-    server.wait_for_log("Uvicorn running", 60)
+    port = start_api(system, project, serve)
 
     account = f"http://127.0.0.1:{port}/accounts/{uuid4()}"
     key = {"Idempotency-Key": str(uuid4())}
@@ -136,6 +143,33 @@ def test_the_api_sends_a_command_and_reads_its_own_write(
     # Port 8000 may be in use on this machine.
     answers = project.run(send_requests.replace(":8000/", f":{port}/")).replace(" ", "")
     assert answers.index('"value":null') < answers.index('"value":"blue"')
+
+
+def test_an_expired_request_needs_a_new_key(make_system, sqlite_database, amqp_url, tmp_path):
+    generate, test, serve, _ = pages.commands(PAGE)
+    project = NewProject(tmp_path, DATABASE_URL=sqlite_database, AMQP_URL=amqp_url)
+    project.run(generate)
+    files = pages.files(PAGE)
+    files["shop/web.py"] = edited(files["shop/web.py"], pages.example(PAGE, "edit shop/web.py"))
+    for path, text in files.items():
+        project.write(path, text)
+    assert "4 passed" in project.run(test)
+    project.run("shop migrate")
+    system = make_system(sqlite_database, AGGREGATES="shop.component", PYTHONPATH=str(ROOT))
+    system.call("declare", root=project.folder)
+    port = start_api(system, project, serve)
+
+    account = f"http://127.0.0.1:{port}/accounts/{uuid4()}"
+    key = {"Idempotency-Key": str(uuid4())}
+    with httpx.Client(timeout=30, trust_env=False) as http:
+        assert http.put(account, headers=key).status_code == 504
+        wait_for(lambda: system.waiting(f"{system.queue}.dead"), "the command to expire")
+        for role in ("consume", "relay"):
+            system.start(role, module="shop", root=project.folder)
+        wait_for(lambda: system.count("dead_letters"), "its dead letter")
+        wait_for(lambda: http.put(account, headers=key).status_code == 410, "its outcome")
+        assert http.get(account).status_code == 404
+        assert http.put(account).status_code == 200
 
 
 def test_an_existing_service_sends_in_its_session_and_keeps_its_tests(
