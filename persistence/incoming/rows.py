@@ -3,6 +3,7 @@
 from collections.abc import Iterable
 from functools import cache
 from typing import Any, NamedTuple
+from uuid import UUID
 
 import sqlalchemy as sa
 
@@ -65,6 +66,13 @@ def beginning_of(
     # SQLite keeps whatever it is given, also text that is not UTF-8.
     as_bytes = sa.cast(column, sa.LargeBinary)
     return sa.func.coalesce(sa.func.substr(as_bytes, one, size), as_bytes)  # An empty one is NULL.
+
+
+def may_mention(command_id: UUID, length: int) -> sa.ColumnElement[bool]:
+    """Build the condition that the first characters of a body may have this id, in any field."""
+    beginning = sa.func.substr(sa.cast(_columns.body, sa.Text), 1, min(length, _MAX_VALUE_BYTES))
+    # Each form of a UUID has its last twelve digits in one piece. The first may be a time.
+    return sa.func.lower(beginning).contains(command_id.hex[-12:])
 
 
 # With `component = …`, the primary key would have the right order too. The planner might scan it,

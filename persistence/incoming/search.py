@@ -14,6 +14,7 @@ from persistence.incoming.rows import (
     IS_OWN_ROW,
     IncomingRow,
     ids_of_first_page,
+    may_mention,
     row_columns,
     select_first_rows,
 )
@@ -61,11 +62,7 @@ class IncomingSearch:
 
     def rows_mentioning(self, command_id: UUID) -> Iterator[IncomingRow]:
         """Yield some of the oldest rows whose bodies may have this id, in any field."""
-        beginning = sa.func.substr(
-            sa.cast(_columns.body, sa.Text), 1, MAX_CHARACTERS_SEARCHED_FOR_ID
-        )
-        # Each form of a UUID has its last twelve digits in one piece. The first may be a time.
-        is_match = sa.func.lower(beginning).contains(command_id.hex[-12:])
+        is_match = may_mention(command_id, MAX_CHARACTERS_SEARCHED_FOR_ID)
         oldest = (
             sa.select(_columns.id, is_match.label("is_match"))
             .where(IS_OWN_ROW)

@@ -7,6 +7,7 @@ higher id, and no query sees it without that other one.
 from collections.abc import Collection, Iterable, Sequence
 from functools import cache
 from typing import Any
+from uuid import UUID
 
 import sqlalchemy as sa
 
@@ -22,10 +23,13 @@ from persistence.incoming.rows import (
     IS_OWN_ROW,
     IncomingRow,
     ids_of_first_page,
+    may_mention,
     row_columns,
     select_first_rows,
 )
 from persistence.tables import incoming_commands
+
+MAX_SEARCHED_ROWS = 1000  # No index finds the id of a command.
 
 _columns = incoming_commands.c
 
@@ -58,9 +62,15 @@ class IncomingReader:
         rows = self._read(_SELECT_LAST_ID)
         return rows[0].id if rows else None
 
-    def has_rows_up_to(self, last_id: int) -> bool:
-        """Tell whether a committed row with this id, or a lower one, is left."""
-        return any(row.id <= last_id for row in self._read_first(1))
+    def may_hold(self, command_id: UUID, last_id: int) -> bool:
+        """Tell whether a row up to `last_id` has this id, or whether too many are left to tell."""
+        rows = [row for row in self._read_first(MAX_SEARCHED_ROWS + 1) if row.id <= last_id]
+        ids = ids_of_first_page(rows[:MAX_SEARCHED_ROWS])
+        if len(ids) < len(rows):
+            return True
+        is_match = may_mention(command_id, self._max_body_bytes)
+        query = sa.select(_columns.id).where(ColumnInListCondition(_columns.id), is_match)
+        return bool(ids and self._read(query, ids=ids))
 
     def take(self, limit: int, last_id: int) -> list[IncomingRow] | None:
         """Read the first rows up to `last_id`, as many as a batch holds, and count a delivery.

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from math import inf
 from time import monotonic
+from uuid import UUID
 
 from persistence.engine import errors
 from persistence.incoming.taking import IncomingReader
@@ -36,8 +37,8 @@ class DeadLetterQueue:
     No command from this queue is ever applied, or stored to be applied later. If the database
     refuses its dead letter, the message stays unacknowledged and is tried again.
 
-    A message waits for the incoming commands that were committed before it was taken. It may be a
-    repeat of one of them, which would fail with it as long as the inbox does not know their id.
+    A message waits while it may be the repeat of an incoming command. That would fail with it, as
+    long as the inbox does not know their id.
 
     Args:
         settings: The component's settings.
@@ -71,7 +72,7 @@ class DeadLetterQueue:
         )
         self._intake: Intake | None = None
         self._taken: MessageBatch = ()
-        self._awaited_row_id: int | None = None  # the last one that the taken message waits for
+        self._last_row_id: int | None = None  # the last one that the taken message waits for
         self._is_stopped = False
         self._store_at = 0.0
         self._store_backoff = Backoff(0.05, MAX_DATABASE_RETRY_DELAY_SECONDS)
@@ -110,7 +111,7 @@ class DeadLetterQueue:
         if self._intake is not intake:  # A heartbeat has found the connection lost.
             return BatchResult()
         self._taken = batch
-        if self._is_behind_incoming():
+        if self._may_repeat_incoming(batch[0].command_id):
             # A consumer that drains leaves the rows, and so this message, to the next one.
             delay = inf if self._is_stopped else INCOMING_CHECK_INTERVAL_SECONDS
             self._store_at = monotonic() + delay
@@ -126,12 +127,14 @@ class DeadLetterQueue:
             deliveries.acknowledge(batch)
         return result
 
-    def _is_behind_incoming(self) -> bool:
-        if self._awaited_row_id is None:
-            self._awaited_row_id = self._incoming.last_id()
-        elif not self._incoming.has_rows_up_to(self._awaited_row_id):
-            self._awaited_row_id = None
-        return self._awaited_row_id is not None
+    def _may_repeat_incoming(self, command_id: UUID | None) -> bool:
+        if command_id is None:
+            return False
+        # Later rows do not count, or a steady backlog would hold the message for ever.
+        last_id = self._last_row_id or self._incoming.last_id()
+        may_repeat = last_id is not None and self._incoming.may_hold(command_id, last_id)
+        self._last_row_id = last_id if may_repeat else None
+        return may_repeat
 
     def _store_dead_letter(self, batch: MessageBatch) -> BatchResult:
         """Store a message as a dead letter; return an empty result if the database refuses it."""
@@ -154,5 +157,5 @@ class DeadLetterQueue:
         """Close the dead-letter queue's connection; unacknowledged messages return to the queue."""
         self._intake = None
         self._taken = ()
-        self._awaited_row_id = None
+        self._last_row_id = None
         self._connection.close()

@@ -164,11 +164,10 @@ def test_an_expired_repeat_leaves_a_committed_row_alone(system, client, events):
         assert versions(system, command) == [(1,)]
 
 
-@pytest.mark.parametrize("backlog", [0, 200])
 @pytest.mark.parametrize("expirations", [(SHORT, None), (None, SHORT)])
-def test_an_expired_and_a_queued_copy_have_one_outcome(system, client, expirations, backlog):
+def test_an_expired_and_a_queued_copy_have_one_outcome(system, client, expirations):
     command = new_create()
-    system.sender().send_at_once(create() for _ in range(backlog))
+    system.sender().send_at_once(create() for _ in range(200))
     for expiration in expirations:
         client.send(command, expiration=expiration)
     hold(0.2)

@@ -245,27 +245,40 @@ def test_a_message_of_a_connection_that_was_lost_during_decoding_is_dropped(harn
     assert [intake.settled for intake in harness.intakes] == [[], []]
 
 
-def commit_row(database: Database, row_id: int) -> None:
-    row = {"id": row_id, "component": "tests", "type": CREATE, "body": "{}"}
+def commit_row(database: Database, row_id: int, original_of: Delivery | None = None) -> None:
+    body = original_of.message.body.decode().upper() if original_of else "{}"
+    row = {"id": row_id, "component": "tests", "type": CREATE, "body": body}
     database.write(incoming_commands.insert().values(row))
 
 
-def test_a_message_waits_for_earlier_incoming_commands_but_not_for_later_ones(harness, sqlite):
+def test_only_the_repeat_of_an_incoming_command_waits(harness, sqlite):
+    harness.live(2)
+    repeat = expired(8)
+    commit_row(sqlite, 1, repeat)
+    harness.intake.waiting.extend([expired(7), repeat])
+    harness.live(5)
+    assert harness.intake.settled == [7]
+
+
+def test_a_message_waits_for_a_backlog_but_not_for_later_rows(harness, sqlite, monkeypatch):
+    monkeypatch.setattr("persistence.incoming.taking.MAX_SEARCHED_ROWS", 1)
     harness.live(2)
     commit_row(sqlite, 1)
+    commit_row(sqlite, 2)
     harness.intake.waiting.extend([expired(7), expired(8)])
     harness.live(3)
     assert harness.intake.settled == []
-    commit_row(sqlite, 2)
+    commit_row(sqlite, 3)
     sqlite.write(incoming_commands.delete().where(incoming_commands.c.id == 1))
     harness.live(3)
     assert harness.intake.settled == [7]
 
 
-def test_a_message_behind_incoming_commands_does_not_delay_a_stop(harness, sqlite):
+def test_a_waiting_repeat_does_not_delay_a_stop(harness, sqlite):
     harness.live(2)
-    commit_row(sqlite, 1)
-    harness.intake.waiting.append(expired(7))
+    repeat = expired(7)
+    commit_row(sqlite, 1, repeat)
+    harness.intake.waiting.append(repeat)
     harness.queue.stop()
     harness.live(1)
     harness.now += 1
