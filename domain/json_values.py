@@ -30,6 +30,10 @@ else:
     JsonValue = NewType("JsonValue", Any)
 
 
+class NoJsonType(ValueError):
+    """A value or a key has a type that JSON lacks."""
+
+
 def to_json_scalar(value: object) -> JsonValue:
     """Return the plain text, number, boolean or None that equals a value, or raise `ValueError`."""
     if value is None or isinstance(value, bool):
@@ -40,9 +44,9 @@ def to_json_scalar(value: object) -> JsonValue:
         return int(value)
     if isinstance(value, float):
         if not isfinite(value):
-            raise ValueError("Has a number that is NaN, or too large for a float.")
+            raise ValueError("Has a number that is NaN, or too large for a float")
         return float(value)
-    raise ValueError(f"Has a {type(value).__name__}, which is no value of JSON.")
+    raise NoJsonType(f"Has a {type(value).__name__}, which is no value of JSON")
 
 
 def copy_json_value(
@@ -62,11 +66,11 @@ def copy_json_value(
         scalar: JsonValue = convert_scalar(value)
         return scalar
     if depth == MAX_JSON_DEPTH:
-        raise ValueError(f"Is nested too deeply: at most {MAX_JSON_DEPTH} levels are allowed.")
+        raise ValueError(f"Is nested too deeply: at most {MAX_JSON_DEPTH} levels are allowed")
     if isinstance(value, list):
         return [copy_json_value(item, convert_scalar, depth + 1) for item in value]
     if not all(isinstance(key, str) for key in value):
-        raise ValueError("Has a key that is not a string.")
+        raise NoJsonType("Has a key that is not a string")
     # A subclass may hide values, as Django's `QueryDict` does.
     members = dict.items(value)
     return {

@@ -82,7 +82,7 @@ def parse_json_field(name: str, text: str) -> Any:
     except Undecodable as error:
         problem = error.reason
     except ValueError as error:
-        problem = f"The value is not JSON, where a text has double quotes: {error}."
+        problem = f"The value is not JSON: {error}."
     raise Undecodable("invalid", f"{name}: {problem}", {name: [problem]})
 
 

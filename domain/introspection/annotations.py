@@ -264,7 +264,8 @@ def _is_type_alias(hint: Any) -> bool:
 
 def _type_alias_value(alias: Any, enclosing: tuple[Any, ...]) -> Any:
     if alias in enclosing:
-        raise TypeError(f"the alias {alias.__name__} contains itself")
+        hint = "for free-form JSON, use domain.JsonValue"
+        raise TypeError(f"the alias {alias.__name__} contains itself ({hint})")
     parameters = {parameter.__name__: parameter for parameter in alias.__type_params__}
     value = resolve_forward_references(alias.__value__, alias.__module__, parameters)
     return expand_type_aliases(value, (*enclosing, alias))

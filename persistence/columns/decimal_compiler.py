@@ -83,7 +83,7 @@ class DecimalCompiler(SQLiteCompiler):
 
 def _parameters_to_scale(element: Any) -> dict[Any, int]:
     """Return the places that an expression's parameters need. Raise if it mixes units otherwise."""
-    operands = _operands(element)
+    operands = operands_of(element)
     match element:
         case sa.Function() if not operands and element.name.lower() not in _SAME_IN_ANY_UNIT:
             if any(map(_places, element.clauses)):
@@ -101,8 +101,8 @@ def _parameters_to_scale(element: Any) -> dict[Any, int]:
     if not places:
         return {}
     parameters = {}
-    for source in _sources(operands):
-        if _places(source) == places or _operands(source):
+    for source in sources_of(operands):
+        if _places(source) == places or operands_of(source):
             continue
         if isinstance(source, sa.BindParameter) and not _places(source):
             parameters[source] = places
@@ -123,14 +123,14 @@ def _check_stored_values(statement: sa.Insert | sa.Update) -> None:
     # SQLAlchemy does not tell which value is for which column.
     columns = statement.table.columns
     has_types = not any(isinstance(column.type, sa.types.NullType) for column in columns)
-    for value in _sources(statement.get_children()):
+    for value in sources_of(statement.get_children()):
         if isinstance(value, sa.Function) and (places := _places(value)):
             has_no_column = has_types and places not in map(_declared_places, columns)
             if has_no_column or value.name.lower() == "avg":
                 raise _refusal(value)
 
 
-def _operands(element: Any) -> list[Any]:  # noqa: PLR0911 - one for each kind of expression
+def operands_of(element: Any) -> list[Any]:  # noqa: PLR0911 - one for each kind of expression
     """Return the parts of an expression that must have the same unit as its value."""
     match element:
         case sa.Function():
@@ -150,11 +150,11 @@ def _operands(element: Any) -> list[Any]:  # noqa: PLR0911 - one for each kind o
     return []
 
 
-def _sources(elements: Iterable[Any]) -> Iterator[Any]:
+def sources_of(elements: Iterable[Any]) -> Iterator[Any]:
     """Yield these expressions, their operands, and so on."""
     for element in elements:
         yield element
-        yield from _sources(_operands(element))
+        yield from sources_of(operands_of(element))
 
 
 def _places(element: Any) -> int:
@@ -162,7 +162,7 @@ def _places(element: Any) -> int:
     if _is_scaling(element):
         first, *others = map(_places, element.get_children())
         return first + sum(others) if element.operator is operators.mul else first - sum(others)
-    parts = _operands(element)
+    parts = operands_of(element)
     if isinstance(element, sa.ColumnClause):  # That of a subquery stands for an expression.
         parts = [base for base in element.base_columns if not isinstance(base, sa.ColumnClause)]
     return max(map(_places, parts), key=abs, default=0) or _declared_places(element)

@@ -46,8 +46,8 @@ class Duration(sa.TypeDecorator[timedelta]):
     """A column type that stores a `timedelta` exactly, up to about 292,000 years.
 
     It is an `interval` on PostgreSQL, and an integer of microseconds on SQLite. On both, SQL can
-    compare, sort, add and sum durations. Do all else in Python, such as adding one to a time:
-    SQLite would calculate with the bare number.
+    compare, sort, add and sum durations. Anything else, such as adding one to a time, raises a
+    `TypeError` on the component's connections to SQLite. SQL text is not checked.
 
     If other programs write the column, they must not use months or years. The driver reads those as
     30 and 365 days.
@@ -61,6 +61,13 @@ class Duration(sa.TypeDecorator[timedelta]):
     impl = INTERVAL().with_variant(Microseconds(), "sqlite")
     cache_ok = True
     comparator_factory = _DurationComparator
+
+    def coerce_compared_value(self, op: Any, value: Any) -> Any:
+        """Let a factor or a time in a calculation keep its own type."""
+        is_calculation = op in (operators.add, operators.sub, operators.mul, operators.truediv)
+        if is_calculation and not isinstance(value, timedelta):
+            return sa.literal(value).type
+        return self
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> timedelta | int | None:
         """Convert a duration for storage. Raise for any other value, or if it is too long."""
@@ -76,6 +83,13 @@ class Duration(sa.TypeDecorator[timedelta]):
         if dialect.name != "sqlite" or not isinstance(value, int):
             raise TypeError(f"a {type(value).__name__} was stored as a Duration")
         return value * MICROSECOND
+
+
+def is_duration(column_type: object) -> bool:
+    """Tell whether a type is `Duration`, decorates it, or is its column on SQLite."""
+    while isinstance(column_type, sa.TypeDecorator) and not isinstance(column_type, Duration):
+        column_type = column_type.impl_instance
+    return isinstance(column_type, Duration | Microseconds)
 
 
 def to_interval_text(duration: timedelta) -> str:

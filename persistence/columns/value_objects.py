@@ -26,9 +26,9 @@ class ValueObject(sa.TypeDecorator[T]):
     accepted only where the type is `X | None` or `JsonValue`. As the whole value it is stored as
     NULL, so such a column must be nullable.
 
-    Equal values are written as equal text, so that SQL can compare them with `==`. A decimal that
-    declares its places is stored with all of them. A field that is added to a dataclass later needs
-    a default, because the stored rows lack it.
+    Equal values are written as equal text, so that SQL can compare them with `==`, but a dictionary
+    keeps the order of its keys. A decimal that declares its places is stored with all of them. A
+    field that is added to a dataclass later needs a default, because the stored rows lack it.
 
     An older release keeps a stored part that its class does not know, as long as it does not change
     the value object. If it does change it, the part is lost, and a warning in the log names it.

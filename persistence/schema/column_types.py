@@ -13,7 +13,7 @@ from domain.introspection.annotations import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
 from persistence.columns.decimals import ScaledIntegerDecimalType
-from persistence.columns.durations import Microseconds
+from persistence.columns.durations import is_duration
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
 
 ColumnType = TypeEngine[Any]
@@ -76,11 +76,6 @@ def column_type_on_sqlite(column_type: ColumnType) -> ColumnType:
     """Return the SQLAlchemy type that a column of the given type has on SQLite."""
     stored = unwrap_type_decorators(column_type)
     return stored._variant_mapping.get("sqlite", stored)
-
-
-def is_duration(column_type: ColumnType) -> bool:
-    """Tell whether a type is `Duration`, decorates it, or is its column on SQLite."""
-    return isinstance(column_type_on_sqlite(column_type), Microseconds)
 
 
 def may_change_durations(stored: ColumnType, wanted: ColumnType) -> bool:

@@ -14,6 +14,7 @@ from weakref import WeakSet
 import sqlalchemy as sa
 
 from persistence.columns import metadata
+from persistence.columns.durations import is_duration
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
@@ -21,7 +22,6 @@ from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.schema.column_types import (
     ColumnType,
     exact_number_format_of_type,
-    is_duration,
     may_change_durations,
     number_format,
 )

@@ -12,13 +12,13 @@ from alembic.runtime.migration import MigrationContext
 
 from persistence.columns import ExactDecimal
 from persistence.columns.decimals import MAX_DECIMAL_DIGITS, ScaledIntegerDecimalType
+from persistence.columns.durations import is_duration
 from persistence.engine.row_encoding import unwrap_type_decorators
 from persistence.schema.column_types import (
     ColumnType,
     column_type_on_sqlite,
     content_kind_of_text_column,
     exact_number_format_of_type,
-    is_duration,
 )
 from persistence.schema.defaults import ConstantDefault
 

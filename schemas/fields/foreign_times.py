@@ -27,6 +27,8 @@ _DOTNET_TIME_SPAN_PATTERN = re.compile(
     r":(?P<seconds>[0-5]\d(\.\d+)?)",
     re.ASCII,
 )
+# In Django, a sign belongs to the days alone.
+_DJANGO_DURATION_PATTERN = re.compile(r"(-?\d+) (\d\d):(\d\d):(\d\d(?:\.\d+)?)", re.ASCII)
 _PROTOBUF_DURATION_PATTERN = re.compile(r"-?\d+(\.\d+)?s", re.ASCII)
 _ZERO_YEARS_AND_MONTHS_PATTERN = re.compile("(?<=P)(0Y)?(0M)?")
 
@@ -84,7 +86,7 @@ class ForeignDate(Date):
 
 
 class ForeignDuration(Duration):
-    """A field for a `timedelta`, also from `1.02:03:04.5` of .NET, or `1.5s` of protobuf."""
+    """A field for a `timedelta`, also as .NET, Django REST framework and protobuf write it."""
 
     def json_schema(self) -> dict[str, Any]:
         """Return the JSON Schema of a duration string."""
@@ -99,6 +101,8 @@ class ForeignDuration(Duration):
     def _to_iso_8601(self, text: str) -> str:
         if span := _DOTNET_TIME_SPAN_PATTERN.fullmatch(text):
             return "{sign}P{days}DT{hours}H{minutes}M{seconds}S".format_map(span.groupdict("0"))
+        if django := _DJANGO_DURATION_PATTERN.fullmatch(text):
+            return "P{}DT{}H{}M{}S".format(*django.groups())
         if _PROTOBUF_DURATION_PATTERN.fullmatch(text):
             return f"PT{text.upper()}"
         return _ZERO_YEARS_AND_MONTHS_PATTERN.sub("", text, count=1)

@@ -42,7 +42,7 @@ class JsonValue(Field[Any]):
         try:
             return copy_json_value(value, self._read_scalar)
         except ValueError as error:
-            raise self.refusal(str(error)) from error
+            raise self.refusal(f"{error}.") from error
 
     def _read_scalar(self, value: Any) -> Any:
         if isinstance(value, str):

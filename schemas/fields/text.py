@@ -343,6 +343,14 @@ class Duration(Field[timedelta]):
 
     invalid = durations.INVALID_DURATION
 
+    def __init__(self, **options: Any) -> None:
+        if options.keys() & {"min", "max"}:
+            raise TypeError("a duration takes no `min` or `max`: check it in `__post_init__`")
+        super().__init__(**options)
+        example = self.metadata.get("example")
+        if isinstance(example, timedelta):
+            self.metadata = {**self.metadata, "example": self.to_wire(example)}
+
     def json_schema(self) -> dict[str, Any]:
         """Return the JSON Schema of an ISO 8601 duration without years and months."""
         return _string_format_schema("duration", durations.DURATION_PATTERN, "PT30M")

@@ -2,7 +2,7 @@
 
 import json
 from dataclasses import dataclass, field, make_dataclass, replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from typing import Annotated
 from uuid import UUID, uuid4
@@ -18,7 +18,7 @@ from sqlalchemy.dialects.postgresql import INTERVAL
 
 from domain import JsonValue, Meta
 from domain.durations import MAX_DURATION
-from persistence import Duration, ValueObject
+from persistence import Duration, Timestamp, ValueObject, steps
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
@@ -26,6 +26,7 @@ from persistence.engine.errors import UnsuitableDatabase
 from persistence.schema.column_types import column_types_differ
 from persistence.schema.foreign_tables import check_foreign_tables
 from persistence.schema.rendering import render_column_type
+from persistence.schema.steps.rows import MigrationStopped
 from schemas import CommandSchema, fields
 from schemas.errors import CatalogueError, Undecodable
 from schemas.foreign_events import ForeignEventReader
@@ -37,6 +38,7 @@ from worker.operations.correcting import with_corrected_body
 from worker.operations.drafts import build_validated_command_draft
 from worker.runtime.exceptions import NotReplayable
 from worker.runtime.showing import json_text
+from worker.testing.commands import encode_command
 from worker.testing.foreign_events import to_json
 from worker.tooling.contract.comparison import compare_asyncapi_documents
 from worker.tooling.contract.page import render_catalogue_page
@@ -109,20 +111,47 @@ def test_a_large_batch_stores_each_duration(database):
     assert sorted(view.period for view in records.views()) == sorted(periods)
 
 
+HOUR = timedelta(hours=1)
+NOON = datetime(2026, 1, 31, 12, tzinfo=UTC)
+PERIOD = sa.Column("period", Duration)
+START = sa.Column("start", Timestamp)
+PERIODS = sa.Table("periods", sa.MetaData(), PERIOD, START)
+
+
+def store_periods(database, *hours: int) -> None:
+    PERIODS.create(database.engine)
+    rows = [{"period": count * HOUR, "start": NOON} for count in hours]
+    database.write(PERIODS.insert().values(rows))
+
+
+def test_sql_that_sqlite_would_get_wrong_runs_only_on_postgresql(database):
+    store_periods(database, 1)
+    for expression, expected in [
+        (START + PERIOD < NOON, False),
+        (NOON - PERIOD, NOON - HOUR),
+        (sa.func.avg(PERIOD), HOUR),
+        (sa.func.first_value(PERIOD).over(), HOUR),
+        (sa.extract("epoch", PERIOD), 3600),
+    ]:
+        if database.is_postgresql:
+            assert database.read(sa.select(expression))[0][0] == expected
+            continue
+        with pytest.raises(TypeError, match="would be wrong on SQLite"):
+            database.read(sa.select(expression))
+
+
 def test_sql_compares_adds_and_sums_durations(database):
-    period = sa.Column("period", Duration)
-    table = sa.Table("periods", sa.MetaData(), period)
-    hour = timedelta(hours=1)
-    table.create(database.engine)
-    database.write(table.insert().values([{"period": count * hour} for count in (25, -1, 9)]))
-    query = sa.select(period + period, hour - period).where(period > hour).order_by(period)
-    assert list(map(tuple, database.read(query))) == [
-        (18 * hour, -8 * hour),
-        (50 * hour, -24 * hour),
-    ]
-    assert database.read(sa.select(sa.func.sum(period)))[0][0] == 33 * hour
+    store_periods(database, 25, -1, 9)
+    is_long = PERIOD.between(HOUR, 30 * HOUR) & PERIOD.not_in([HOUR]) & PERIOD.is_not(None)
+    query = sa.select(PERIOD + PERIOD, HOUR - PERIOD).where(is_long).order_by(PERIOD)
+    assert database.read(query) == [(18 * HOUR, -8 * HOUR), (50 * HOUR, -24 * HOUR)]
+    assert database.read(sa.select(sa.func.sum(PERIOD), sa.func.count(PERIOD))) == [(33 * HOUR, 3)]
+    for default in (HOUR, 3 * HOUR):  # The second statement comes from SQLAlchemy's cache.
+        total = sa.func.coalesce(sa.func.sum(PERIOD), default)
+        query = sa.select(total, total > 2 * HOUR).where(sa.false())
+        assert database.read(query) == [(default, default > 2 * HOUR)]
     ((stored,),) = database.read(sa.text("SELECT min(period) FROM periods"))
-    assert stored == (-hour if database.is_postgresql else -3_600_000_000)
+    assert stored == (-HOUR if database.is_postgresql else -3_600_000_000)
 
 
 @pytest.mark.parametrize(
@@ -178,7 +207,13 @@ def test_an_invalid_duration_gets_a_reason(sqlite, values, reason):
 
 @pytest.mark.parametrize(
     ("text", "seconds"),
-    [("-1.02:03:04.5000000", -93_784.5), ("00:30:00", 1800), ("-1.5s", -1.5), ("P0Y0M1D", 86_400)],
+    [
+        ("-1.02:03:04.5000000", -93_784.5),
+        ("00:30:00", 1800),
+        ("-1 23:00:00", -3600),
+        ("-1.5s", -1.5),
+        ("P0Y0M1D", 86_400),
+    ],
 )
 def test_a_foreign_duration_has_further_spellings(text, seconds):
     assert read_foreign(timedelta, f'"{text}"') == timedelta(seconds=seconds)
@@ -222,6 +257,25 @@ def test_a_handler_may_use_an_enum_of_texts_but_no_value_that_contains_itself():
         fields.JsonValue().to_wire(endless)
 
 
+@pytest.mark.parametrize("value", [FIRST, (1,), {1: 2}])
+def test_a_scenario_converts_no_value_that_a_client_would_refuse(value):
+    codec = component_with(plan=Plan).codec
+    command = codec.command_class(PUT, 1)(record_id=FIRST, plan=Plan((), [value]))
+    with pytest.raises(ValueError, match="extra cannot be written"):
+        encode_command(codec, command, {})
+
+
+def test_a_migration_advises_quoting_a_text_that_becomes_json():
+    types = {"old": steps.TextOf("str"), "new": steps.TextOf("JsonValue")}
+    with pytest.raises(MigrationStopped, match=r"convert=json\.dumps"):
+        steps.convert_column("orders", "note", **types, convert=None)
+
+
+def test_a_limit_of_a_duration_is_refused_with_advice():
+    with pytest.raises(CatalogueError, match="check it in `__post_init__`"):
+        record_aggregate({"period": Annotated[timedelta, Meta(min=HOUR)]})
+
+
 def test_a_set_of_json_values_is_refused_at_the_start():
     with pytest.raises(CatalogueError, match="must be hashable"):
         record_aggregate({"items": set[JsonValue]})
@@ -258,6 +312,7 @@ def test_a_column_that_would_change_durations_is_refused(postgresql, sql_type):
 
 def test_the_catalogue_has_labels_and_a_valid_example():
     types = {"periods": Annotated[set[timedelta], Meta(min_items=2)], "extra": JsonValue}
+    types["period"] = Annotated[timedelta, Meta(example=HOUR)]
     catalogue = catalogue_with(**types)
     entry = catalogue["components"]["messages"][PUT]
     body = entry["examples"][0]["payload"]

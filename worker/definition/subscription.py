@@ -201,9 +201,9 @@ class Subscription:
           without an offset is refused, and so is a number.
         - `date` takes `"2026-01-31"`, `"2026-01-31T00:00:00"` and `[2026, 1, 31]`. A time that is
           not midnight is refused, and so is a number.
-        - `timedelta` takes ISO 8601 such as `"PT-1M-1.5S"`, .NET's `"1.02:03:04.5"`, and protobuf's
-          `"1.5s"`. A number is refused, and so are years, months and parts of a microsecond. If the
-          publisher sends those, declare the field as `int` or `str`, and convert it yourself.
+        - `timedelta` takes ISO 8601 such as `"PT-1M-1.5S"`, .NET's `"1.02:03:04.5"`, Django's
+          `"1 02:03:04"`, and protobuf's `"1.5s"`. It refuses a number, Go's `"1m30s"`, years,
+          months and parts of a microsecond. Declare those as `int` or `str`, and convert them.
         - `Enum` and `Literal` take their values, which may be strings or integers. If no value is a
           string, integers may stand in quotes. A `Flag` takes combined values. Other values are
           refused, unless the enum has a `_missing_` method.

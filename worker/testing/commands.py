@@ -5,6 +5,7 @@ from typing import Any
 from uuid import UUID
 
 from domain.ids import is_derived_command_id
+from domain.json_values import NoJsonType
 from domain.messages import Command, InternalCommand
 from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromCommand
@@ -54,7 +55,9 @@ def _encode_each_field(schema: CommandSchema, command: Command) -> str:
             continue
         try:
             value = field.serialize(attribute, command)
-        except Exception:  # A project's field can raise anything for an invalid value.
+        except Exception as error:  # A project's field can raise anything for an invalid value.
+            if isinstance(error.__cause__, NoJsonType):
+                raise  # A `JsonValue` would accept whatever `to_json` makes of it.
             value = getattr(command, attribute)
         content[field.data_key or name] = value
     return to_json(content)

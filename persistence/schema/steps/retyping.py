@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from alembic import op
 
 from persistence.columns import Timestamp
-from persistence.schema.column_types import ColumnType
+from persistence.schema.column_types import ColumnType, content_kind_of_text_column
 from persistence.schema.steps.altering import read_column_definition, redefine_column
 from persistence.schema.steps.rows import (
     MigrationStopped,
@@ -58,7 +58,7 @@ def convert_column(
         raise MigrationStopped(
             f"The type of {table}.{column} has changed, and its values need converting. In this"
             " migration, replace `convert=None` by a function that returns the new value for an old"
-            " one, such as `convert=date.fromisoformat`, or `convert=str` to keep the text"
+            f" one, such as {_example_of_conversion(old, new)}"
         )
     definition = replace(read_column_definition(table, column), default=None)
     check_deferred_constraints(table)
@@ -74,6 +74,16 @@ def convert_column(
     )
     redefine_column(table, column, definition.with_type(new), _CONVERSION_TEMP_COLUMN)
     run_sql(f"ALTER TABLE {quote_sql_identifier(table)} DROP COLUMN {_CONVERSION_TEMP_COLUMN}")
+
+
+def _example_of_conversion(old: ColumnType, new: ColumnType) -> str:
+    # With `str`, the text "12.50" would become a number, and a JSON string would keep its quotes.
+    match content_kind_of_text_column(old), content_kind_of_text_column(new):
+        case "str" | "enum" | None, "JsonValue":
+            return "`convert=json.dumps`, unless the old values are the text of JSON already"
+        case "JsonValue", "str" | "enum":
+            return "`convert=json.loads` if all values are texts"
+    return "`convert=date.fromisoformat`, or `convert=str` to keep the text"
 
 
 def with_timezone_aware_type(column_type: ColumnType) -> ColumnType:

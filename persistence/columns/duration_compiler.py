@@ -1,0 +1,99 @@
+"""Keeps SQLite from taking the microseconds of a `Duration` for a plain number.
+
+As for decimals, the compiler converts a parameter that meets a duration, and refuses the rest.
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+import sqlalchemy as sa
+from sqlalchemy.sql import operators
+
+from persistence.columns.decimal_compiler import DecimalCompiler, operands_of, sources_of
+from persistence.columns.durations import Duration, is_duration
+
+_FUNCTIONS_WITH_FRACTIONS = ("avg", "total")
+
+
+def _in_microseconds(visit: Callable[..., str]) -> Callable[..., str]:
+    """Let a method of the compiler check its expression, and pass on the parameters to convert."""
+
+    def visit_checked(compiler: DecimalCompiler, element: Any, **options: Any) -> str:
+        durations = options.pop("durations", set()) | _parameters_to_convert(element)
+        return visit(compiler, element, durations=durations, **options)
+
+    return visit_checked
+
+
+class DurationCompiler(DecimalCompiler):
+    """Compiles statements for SQLite. Raises `TypeError` if a duration would come out wrong."""
+
+    def __init__(self, dialect: sa.Dialect, statement: Any, *args: Any, **options: Any) -> None:
+        super().__init__(dialect, statement, *args, **options)
+        if isinstance(statement, sa.SelectBase | sa.UpdateBase):
+            for column in statement.exported_columns:
+                if _has_duration([column]) and not is_duration(column.type):
+                    raise _refusal(column)
+
+    visit_binary = _in_microseconds(DecimalCompiler.visit_binary)
+    visit_case = _in_microseconds(DecimalCompiler.visit_case)
+    visit_cast = _in_microseconds(DecimalCompiler.visit_cast)
+    visit_expression_clauselist = _in_microseconds(DecimalCompiler.visit_expression_clauselist)
+    visit_extract = _in_microseconds(DecimalCompiler.visit_extract)
+    visit_function = _in_microseconds(DecimalCompiler.visit_function)
+
+    def visit_bindparam(self, bindparam: Any, *args: Any, **options: Any) -> Any:
+        """Compile a parameter, as microseconds if it stands beside a duration."""
+        if bindparam in options.pop("durations", ()):
+            return self.process(sa.type_coerce(bindparam, Duration), **options)
+        return super().visit_bindparam(bindparam, *args, **options)
+
+
+def _parameters_to_convert(element: Any) -> set[Any]:
+    """Return the `timedelta` parameters beside a duration. Raise if anything else is there."""
+    if _has_duration(_plain_arguments(element)):
+        raise _refusal(element)
+    operands = operands_of(element)
+    if _is_comparison(element) and not isinstance(element.left, sa.Tuple):
+        operands = [element.left, element.right]
+    if not _has_duration(operands):
+        return set()
+    parameters = set()
+    for source in sources_of(operands):
+        source_type = getattr(source, "type", sa.types.NULLTYPE)
+        is_untyped = isinstance(source_type, sa.types.NullType)
+        if is_untyped or is_duration(source_type) or operands_of(source):
+            continue
+        if not (isinstance(source, sa.BindParameter) and isinstance(source_type, sa.Interval)):
+            raise _refusal(element)
+        parameters.add(source)
+    return parameters
+
+
+def _plain_arguments(element: Any) -> list[Any]:
+    """Return the parts of an expression that would lose their unit in it."""
+    if isinstance(element, sa.Function):
+        name = element.name.lower()
+        keeps_unit = operands_of(element) and name not in _FUNCTIONS_WITH_FRACTIONS
+        return [] if keeps_unit or name == "count" else list(element.clauses)
+    if isinstance(element, sa.Cast):
+        return [] if is_duration(element.type) else [element.clause]
+    if operands_of(element) or _is_comparison(element):
+        return []
+    return list(element.get_children())
+
+
+def _is_comparison(element: Any) -> bool:
+    return isinstance(element, sa.BinaryExpression) and operators.is_comparison(element.operator)
+
+
+def _has_duration(elements: list[Any]) -> bool:
+    return any(is_duration(getattr(source, "type", None)) for source in sources_of(elements))
+
+
+def _refusal(element: Any) -> TypeError:
+    return TypeError(
+        f"{element} would be wrong on SQLite, where a Duration is an integer of microseconds:"
+        " calculate it in Python, or store the result in a field. A function that returns one of"
+        " its arguments, such as lag, works with type_=Duration"
+    )
