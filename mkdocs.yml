@@ -95,6 +95,7 @@ nav:
           - Prepare for a database failover: how-to/database-failover.md
           - Scale beyond one consumer: how-to/shards.md
           - Respond to an alert: how-to/runbooks.md
+          - Find aggregates by a field: how-to/find-aggregates.md
           - Repair dead letters: how-to/dead-letters.md
           - Replace a queue: how-to/replace-a-queue.md
   - Reference:

@@ -35,6 +35,7 @@ _PREFER_INDEX_SCANS = sa.text(  # until the end of the transaction
 _AVOID_SORTING = "SELECT set_config('enable_sort', 'off', %(is_local)s)"
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _CLOCK_SYNC_INTERVAL_SECONDS = 60.0
+_SQLITE_STEPS_BETWEEN_DEADLINE_CHECKS = 100_000
 _FILE_PARAMETERS = ("passfile", "sslcert", "sslcrl", "sslcrldir", "sslkey", "sslrootcert")
 _DATABASE_KIND_CHANGED_MESSAGE = "the URL now names another kind of database: restart the process"
 
@@ -178,6 +179,24 @@ class Database(AbstractContextManager["Database"]):
         if self.is_postgresql:
             self.dispose()
             sa.event.listen(self.engine, "connect", _avoid_sorting)
+
+    @contextmanager
+    def reading_until_deadline(self) -> Iterator[sa.Connection]:
+        """Yield a connection for long queries, which SQLite too ends with a `StatementTimeout`."""
+        with self._reading(self.engine.connect) as connection:
+            if self.is_postgresql or self._deadline is None:
+                yield connection
+                return
+            ends_at = monotonic() + self._deadline
+            session = cast(sessions.SQLiteConnection, connection.connection.driver_connection)
+            session.set_progress_handler(
+                lambda: monotonic() > ends_at, _SQLITE_STEPS_BETWEEN_DEADLINE_CHECKS
+            )
+            try:
+                yield connection
+            finally:
+                if not connection.invalidated:
+                    session.set_progress_handler(None, 0)
 
     @contextmanager
     def _reading(self, connect: Callable[[], sa.Connection]) -> Iterator[sa.Connection]:

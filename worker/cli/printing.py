@@ -65,6 +65,12 @@ def print_items_as_table_or_json(
             click.echo(json_text(item))
 
 
+def print_views_as_table(views: Sequence[dict[str, Any]], columns: Sequence[str]) -> None:
+    """Print fields of aggregates as a table, with each value in the form that `show` gives it."""
+    rows = [{name: _format_value_unabridged(view[name]) for name in columns} for view in views]
+    console.print(_build_terminal_table(rows, columns))
+
+
 def _build_terminal_table(items: Sequence[dict[str, Any]], columns: Sequence[str]) -> Table:
     """Build a terminal table with one row per item. Long texts are truncated, but never ids."""
     table = Table(

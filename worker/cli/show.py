@@ -23,7 +23,7 @@ def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
     """Print the current state of one aggregate, read by id through its query handler."""
     component = compose(load_settings_and_logging())
     aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
-    aggregate_type = _resolve_aggregate_type(type_words, aggregates_by_type)
+    aggregate_type = resolve_aggregate_type(type_words, aggregates_by_type)
     with invalid_input_as_usage_error():
         (reference,) = parse_aggregate_id(component, id_text, aggregate_type)
     if printing.is_human_output():
@@ -58,7 +58,7 @@ def _print_report(component: Component, aggregate: AggregateReference) -> None:
         raise click.exceptions.Exit(1)
 
 
-def _resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:
+def resolve_aggregate_type(type_words: tuple[str, ...], known_types: Collection[str]) -> str:
     """Return the aggregate type that the user named, or the only type if none was named."""
     if not type_words and len(known_types) != 1:
         raise click.UsageError(f"TYPE is required. Choose from: {', '.join(sorted(known_types))}.")

@@ -243,9 +243,14 @@ def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Seq
     """Return the kind of aggregate with this name, or all kinds if no name is given."""
     if aggregate_type is None:
         return component.aggregates
+    return [aggregate_of_type(component, aggregate_type)]
+
+
+def aggregate_of_type(component: Component, aggregate_type: str) -> Aggregate:
+    """Return the kind of aggregate with this name. Raise `InvalidInput` if there is none."""
     for aggregate in component.aggregates:
         if aggregate.name == aggregate_type:
-            return [aggregate]
+            return aggregate
     choices = ", ".join(sorted(aggregate.name for aggregate in component.aggregates))
     raise InvalidInput(f"There is no aggregate type {aggregate_type!r}. Choose from: {choices}.")
 

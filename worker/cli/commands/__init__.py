@@ -41,6 +41,7 @@ cli = OrderedCliGroup(
         operating.pause,
         operating.resume,
         operating.command,
+        operating.list_aggregates,
         operating.show,
         operating.history,
         operating.watch,

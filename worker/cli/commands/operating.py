@@ -108,6 +108,29 @@ command = lazy_cli_command(
     ],
 )
 
+list_aggregates = lazy_cli_command(
+    "list",
+    "aggregate_list:print_aggregates",
+    help="""List aggregates, or find them by their fields.
+
+    Lists the aggregates whose fields equal all given values, in the order of their ids. An empty
+    VALUE finds None and the empty text. TYPE is required if the component has more than one type
+    of aggregate.
+    """,
+    params=[
+        Argument(["words"], nargs=-1, metavar="[TYPE] [FIELD=VALUE]..."),
+        Option(["--after"], metavar="ID", help="Begin after the aggregate with this id."),
+        Option(
+            ["--limit"],
+            default=50,
+            type=IntRange(1, 10_000),
+            help="The maximum number of aggregates to list.",
+        ),
+        AUDIT_ACTOR_OPTION,
+        JSON_OPTION,
+    ],
+)
+
 show = lazy_cli_command(
     "show",
     "show:show_aggregate",

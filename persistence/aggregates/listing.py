@@ -1,0 +1,117 @@
+"""Reads a page of the aggregates of one kind for an operator, including the unreadable ones."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import fields
+from typing import Any
+
+import sqlalchemy as sa
+
+from domain.ids import AggregateId
+from persistence.aggregates.load_errors import AggregateLoader, AggregateLoadFailure, as_load_error
+from persistence.aggregates.text_fields import as_declared
+from persistence.columns import ValueObject
+from persistence.engine.database import Database
+from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.value_checks import get_value_check_of_column
+from persistence.mapping import Mapping as TableMapping
+
+ViewFields = dict[str, Any]
+ViewsById = Mapping[AggregateId, ViewFields | AggregateLoadFailure]
+
+
+class UnfitFilter(Exception):
+    """The column of a field cannot hold the value of a filter."""
+
+
+def is_stored_as_json(column: sa.Column[Any]) -> bool:
+    """Tell whether a column holds JSON, in which equal values can have different texts."""
+    stored_type = unwrap_type_decorators(column.type)
+    return isinstance(column.type, ValueObject) or isinstance(stored_type, sa.JSON)
+
+
+class ViewPageReader:
+    """Reads views page by page, and locks no row.
+
+    Text ids are in the order of their column's collation, so that its index serves every page.
+    """
+
+    def __init__(self, database: Database, mapping: TableMapping, view: type[Any]) -> None:
+        self._database = database
+        self._mapping = mapping
+        self._view = view
+        self._id = mapping.column("id")
+        names = [field.name for field in fields(view)]
+        self._columns = {name: as_declared(view, name, mapping.column(name)) for name in names}
+        self._select = sa.select(self._id, *(each.label(None) for each in self._columns.values()))
+
+    def read(
+        self, filters: Mapping[str, Sequence[Any]], after: AggregateId | None, limit: int
+    ) -> ViewsById:
+        """Return the first views after an id, in which each filtered field has a listed value.
+
+        Raises:
+            UnfitFilter: A column cannot hold a value.
+            PersistenceError: The database fails, or its deadline has passed.
+        """
+        query = self._select.order_by(self._id).limit(limit)
+        for name, values in filters.items():
+            query = query.where(sa.or_(*(self._equals(name, value) for value in values)))
+        if after is not None:
+            query = query.where(self._id > _parameter(after, self._id))
+        with self._database.reading_until_deadline() as connection:
+            try:
+                return self._load(connection, query)
+            except BaseException as error:  # The project's classes can raise anything.
+                as_load_error(error)
+            ids = connection.scalars(query.with_only_columns(self._id)).all()
+            return self._load_with_failures(connection, ids)
+
+    def _load(
+        self, connection: sa.Connection, query: sa.Executable
+    ) -> dict[AggregateId, ViewFields]:
+        views = {}
+        for aggregate_id, *values in connection.execute(query).all():
+            view = self._view(**dict(zip(self._columns, values, strict=True)))
+            views[aggregate_id] = {name: getattr(view, name) for name in self._columns}
+        return views
+
+    def _load_with_failures(
+        self, connection: sa.Connection, ids: Sequence[AggregateId]
+    ) -> ViewsById:
+        def load_all(some_ids: Sequence[AggregateId]) -> dict[AggregateId, ViewFields]:
+            return self._load(connection, self._select.where(self._id.in_(some_ids)))
+
+        loaded = AggregateLoader(connection, self._mapping.dto, load_all, self._columns).load(ids)
+        found = loaded.values | loaded.failures
+        return {each: found[each] for each in ids if each in found}
+
+    def _equals(self, name: str, value: Any) -> sa.ColumnElement[bool]:
+        column = self._columns[name]
+        if value is None:
+            return column.is_(None)
+        try:
+            return column == _parameter(self._as_stored(name, value), column)
+        except Exception:  # A project's column type can raise anything, and quote the value.
+            if value == "":  # The filter for a missing value is valid for every column.
+                return sa.false()
+            raise UnfitFilter(f"{name}: Its column cannot hold this value.") from None
+
+    def _as_stored(self, name: str, value: Any) -> Any:
+        """Return a value as a write would pass it to the column. Raise if that would fail."""
+        dialect = self._database.engine.dialect
+        column = self._columns[name]
+        if isinstance(column, sa.Column) and (
+            check := get_value_check_of_column(column, dialect.name)
+        ):
+            value = check.apply(value)
+        to_driver = column.type.dialect_impl(dialect).bind_processor(dialect)
+        sent = to_driver(value) if to_driver else value
+        if isinstance(column.type, sa.Enum) and sent not in column.type.enums:
+            raise ValueError("not a value of the enumeration")
+        return value
+
+
+def _parameter(value: Any, column: sa.ColumnElement[Any]) -> sa.ColumnElement[Any]:
+    # PostgreSQL would refuse to cast a large number to a narrow integer.
+    is_integer = isinstance(column.type, sa.Integer)
+    return sa.literal(value, sa.BigInteger() if is_integer else column.type)
