@@ -7,6 +7,7 @@ from starlette.responses import Response
 
 from worker.console.pages import (
     aggregate,
+    aggregate_list,
     audit,
     catalogue,
     command,
@@ -134,6 +135,13 @@ CONSOLE_HTTP_ROUTES = (
     ConsoleRoute("GET", "/events/stream", (ROLE_READ,), events.stream_events, ("correlation",)),
     ConsoleRoute(
         "GET", "/aggregate", (ROLE_READ,), aggregate.show_aggregate, ("id",), is_slow=True
+    ),
+    ConsoleRoute(
+        "GET",
+        "/aggregates",
+        (ROLE_READ, ROLE_VIEW_MESSAGE_BODIES),
+        aggregate_list.show_aggregate_list,
+        is_slow=True,
     ),
     ConsoleRoute("GET", "/send", (ROLE_READ,), send.show_send_form),
     ConsoleRoute("POST", "/send", (ROLE_SEND,), send.send_command),

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from persistence.config.project import project_package_name
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.reader import DeadLetterReader
+from persistence.engine.database import Database
 from persistence.operations.replays import OperationStore
 from persistence.waiting.reader import WaitingCommands
 from worker.component import Aggregate
@@ -61,9 +62,9 @@ class ConsoleState:
         self.create_component = partial(compose, settings, aggregates)
         self.component = self.create_component()
         self.authenticator = Authenticator(console)
-        query_timeout = min(PAGE_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
+        self._query_timeout = min(PAGE_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
         self.read_database = settings.open_database(
-            deadline=query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
+            deadline=self._query_timeout, read_only=True, connections=READ_POOL_CONNECTIONS
         )
         self.dead_letters = DeadLetterReader(self.read_database, self.component_name)
         self.dead_letter_groups = DeadLetterGroups(self.read_database, self.component_name)
@@ -87,6 +88,11 @@ class ConsoleState:
     def catalogue_json(self) -> str:
         """The AsyncAPI document, serialised as JSON."""
         return json_text(self.catalogue, indent=2)
+
+    def open_view_database(self) -> Database:
+        """Create a pool for `READ_DATABASE_URL` with the time limit of pages."""
+        url, schema = self.settings.read_database_url, self.settings.database_schema
+        return Database(url, self._query_timeout, read_only=True, schema=schema)
 
     def close(self) -> None:
         """Stop the replays and the background threads, and close the database connections."""

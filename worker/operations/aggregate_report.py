@@ -81,6 +81,12 @@ class AggregateReport:
         return bool(self.view or self.running or self.waiting or self.commands or is_named)
 
     @property
+    def is_at_rest(self) -> bool:
+        """Whether it exists, and is known to have no unfinished command or task that names it."""
+        may_have_work = self.running or self.waiting or self.tasks or self.has_unsearched_tasks
+        return self.view is not None and not may_have_work
+
+    @property
     def missing_view_notice(self) -> str:
         if self.is_view_unreadable:
             return "The state is unknown: the query timed out. Its table may be locked."

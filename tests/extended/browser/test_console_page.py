@@ -14,6 +14,7 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.tables import retries
+from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.console import console_of, serving, wrong
 from tests.support.console_data import create_waiting_command
@@ -46,6 +47,7 @@ PAGES = {
     "waiting": "/waiting",
     "planned": "/waiting?planned=1",
     "events": "/events",
+    "aggregates": "/aggregates?field=version&value=1",
     "aggregate": "/aggregate?id={thing}",
     "send": "/send?type=thing.UpdateValue",
     "catalogue": "/catalogue",
@@ -505,3 +507,27 @@ def test_the_send_form_shows_a_command_that_changed_nothing_as_applied(
             page.get_by_role("button", name="Send 1 command").first.click()
             result = page.locator("[data-result].good")
             expect(result).to_contain_text("Applied: there was nothing to change, or to publish.")
+
+
+def test_an_aggregate_is_found_by_a_field_and_its_history_is_opened(
+    page: Page, world: ReplayScenario
+) -> None:
+    (thing_id,) = world.things(1)
+    key = THING.mapping.column("id")
+    world.database.write(key.table.update().where(key == thing_id).values(value="ann@example.org"))
+    page.goto("/")
+    page.get_by_role("link", name="Aggregates").click()
+    page.get_by_label("Field").select_option("value")
+    page.get_by_label("Equals").fill("ann@example.org")
+    page.get_by_role("button", name="Filter").click()
+    expect(page.locator("[data-row]")).to_have_count(1)
+    page.get_by_role("link", name=str(thing_id)).click()
+    expect(page.get_by_role("heading", name="History")).to_be_visible()
+    expect(page.get_by_text("No further step is planned")).to_be_visible()
+
+    page.get_by_placeholder("Id or text").fill("ann@example.org")
+    page.keyboard.press("Enter")
+    page.get_by_role("link", name="value", exact=True).click()
+    expect(page.locator("[data-row] a")).to_have_text([str(thing_id)])
+    page.get_by_role("link", name="Remove the filter value").click()
+    expect(page.locator("[data-row]")).to_have_count(FAILED + 1)

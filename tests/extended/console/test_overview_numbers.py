@@ -108,7 +108,7 @@ def test_the_menu_begins_with_the_pages_for_an_incident(sampled):
     menu = client.get("/", headers=HTML).text.partition("<nav")[2].partition("</nav>")[0]
     first_group = menu.partition("<details")[0]
     paths = re.findall('href="(.*?)"', first_group)
-    assert paths == ["/", "/waiting", "/groups", "/processes", "/doctor"]
+    assert paths == ["/", "/waiting", "/groups", "/processes", "/doctor", "/aggregates"]
     assert menu.count("<a ") == 12
 
 

@@ -12,6 +12,7 @@ from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_VIEW_MESSAGE_BODIES
 from worker.operations import command_status
+from worker.operations.aggregate_list import text_filter_names
 from worker.operations.command_status import CommandReport
 from worker.operations.report_items import MAX_ITEMS_PER_REPORT_LIST
 
@@ -35,6 +36,9 @@ def show_command_status_page(request: ConsoleRequest) -> Response:
         "command.html",
         data,
         report=report,
+        text_fields={
+            each.name: text_filter_names(each) for each in request.app_state.component.aggregates
+        },
         now=datetime.now(UTC),
         unknown_command_hint=command_status.explain_unknown_command_id(request.app_state.settings),
         max_searched=MAX_SEARCHED_ROWS,
