@@ -160,6 +160,19 @@ def test_due_tasks_are_reported_with_the_reason_why_they_wait(shop):
     assert shop.task_tile() == ("good", "10 running")
 
 
+@pytest.mark.parametrize("step", ["task", "dated command"])
+def test_an_aggregate_without_a_task_or_a_deadline_has_no_further_step(shop, step):
+    notice = "No further step is planned"
+    assert notice not in shop.page("/aggregate?id=0")
+    shop.book(1)
+    if step == "dated command":
+        shop.database.write(retries.delete())
+        shop.book(1, headers={"deliver-at": shop.database.now() + timedelta(days=1)})
+    assert notice not in shop.page("/aggregate?id=0")
+    shop.database.write(retries.delete())
+    assert notice in shop.page("/aggregate?id=0")
+
+
 def test_failing_tasks_are_shown_with_their_error_but_not_to_a_reader(shop):
     shop.book(3)
     shop.change_tasks(due_in_seconds=600, error=ERROR, task_began_at=shop.database.now())
@@ -441,7 +454,7 @@ def test_the_doctor_advises_more_threads_only_if_the_called_system_takes_them(sh
     assert "5.00 succeeded, 10.00 failed, 0.05 deferred" in problem
 
 
-def test_the_doctor_reports_many_deferrals_but_not_a_few(shop):
+def test_the_doctor_reports_many_deferrals_but_not_a_few(shop, monkeypatch):
     shop.book(1)
     shop.report_task_process(deferred=0.1)
     assert shop.problems() == []
@@ -451,7 +464,9 @@ def test_the_doctor_reports_many_deferrals_but_not_a_few(shop):
     (problem,) = shop.problems()
     assert problem.startswith("warning tasks-deferred:")
     assert "5.00 succeeded, 0.00 failed, 45.00 deferred" in problem
-    assert "`Payments.rate_limit`" in shop.advice()
+    assert "`Payments.rate_limit`, such as `Rate(5, " in shop.advice()
+    monkeypatch.setattr(with_tasks.Payments, "rate_limit", LIMIT)
+    assert "`Payments.rate_limit` below the present 5 a second" in shop.advice()
 
 
 DOWN = "ConnectError: refused (at shop/pay.py:429 in charge)"
@@ -459,11 +474,7 @@ BUSY = "HTTPStatusError: Client error '429 Too Many Requests'"
 LIMIT = Rate(5, per=timedelta(seconds=1))
 
 
-@pytest.mark.parametrize(
-    ("rate", "limit"), [(None, ", such as `Rate(5, "), (LIMIT, " below the present 5 a second")]
-)
-def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop, monkeypatch, rate, limit):
-    monkeypatch.setattr(with_tasks.Payments, "rate_limit", rate)
+def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop):
     shop.book(3)
     advices = set()
     for error, succeeded, failed in [(DOWN, 0, 10), (DOWN, 5, 0), (BUSY, 2, 2)]:
@@ -473,10 +484,7 @@ def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop, monkeypatch,
         assert f"{succeeded}.00 succeeded, {failed}.00 failed, 0.00 deferred" in problem
         advices.add(shop.advice())
     (advice,) = advices
-    assert f"`Payments.rate_limit`{limit}" in advice
     assert "worker pause task.Charge`" in advice
-    assert "waiting now --all --failed --type task.Charge`" in advice
-    assert "burst of calls: run it only if the called system takes them" in advice
     assert "concurrency" not in advice
 
 

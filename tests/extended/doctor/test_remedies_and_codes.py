@@ -26,14 +26,14 @@ def test_the_code_of_foreign_aggregates_does_not_depend_on_the_headline(sqlite, 
 
 
 @pytest.mark.parametrize(
-    ("task_type", "can_be_slowed"),
+    ("task_type", "can_be_paused"),
     [("task.Charge", True), ("task.Charge:give-up", False), ("task.Unknown", False)],
 )
-def test_a_pause_or_a_rate_limit_is_advised_only_where_it_applies(sqlite, task_type, can_be_slowed):
+def test_a_pause_is_advised_only_where_it_applies(sqlite, task_type, can_be_paused):
     tasks = TaskTypeStatus(task_type, failing=1)
     work = replace(read_work_status(sqlite, "tests"), tasks=[tasks])
     handlers = dict.fromkeys(["task.Charge", "task.Charge:give-up"], Payments)
     (finding,) = with_code(check_tasks(work, handlers), "tasks-failing")
-    assert (f"pause {task_type}`" in finding.remedy) is can_be_slowed
-    assert ("rate_limit" in finding.remedy) is can_be_slowed
-    assert f"waiting now --all --failed --type {task_type}`" in finding.remedy
+    assert (f"pause {task_type}`" in finding.remedy) is can_be_paused
+    assert "runbooks.md#tasks-failing" in finding.remedy
+    assert len(f"{finding.sentence} {finding.remedy}".split()) < 25

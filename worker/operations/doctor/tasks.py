@@ -277,17 +277,16 @@ def _explain_failing_tasks(
 ) -> CheckFinding:
     """Create the warning about tasks of one type whose latest attempt has failed."""
     summary = describe_failing_tasks(tasks)
-    if tasks.failing_since:
-        summary += f" First attempt: {format_duration(work.age(tasks.failing_since))} ago."
-        if handler and not tasks.paused_at:
-            period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
-            gives_up_at = (tasks.failing_since + period).astimezone(UTC)
-            summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
+    if tasks.failing_since and handler and not tasks.paused_at:
+        period = handler.retry_for + timedelta(seconds=tasks.paused_seconds)
+        gives_up_at = (tasks.failing_since + period).astimezone(UTC)
+        summary += f" The oldest is retried until about {gives_up_at:%Y-%m-%d %H:%M} UTC."
+    if tasks.failing > 1:  # The rates tell whether all calls fail, or only some.
+        summary += f" {_describe_rates(recent_attempts(work.processes, [tasks.type]))}"
     return BACKLOG_CHECK_SUBJECT.warning(
         "tasks-failing",
-        f"{summary} {_describe_rates(recent_attempts(work.processes, [tasks.type]))}",
-        f"{_advise_on_failing_tasks(tasks, handler)} A task that still fails when its"
-        " retries end becomes a dead letter.",
+        summary,
+        f"{_advise_on_failing_tasks(tasks, handler)} See docs/how-to/runbooks.md#tasks-failing.",
         page=f"{page_of_type(tasks.type)}&failed=1",
         affected_commands=tasks.failing,
     ).with_error("Most frequent error", tasks.error)
@@ -296,20 +295,12 @@ def _explain_failing_tasks(
 def _advise_on_failing_tasks(tasks: TaskTypeStatus, handler: TaskHandlerClass | None) -> str:
     if tasks.paused_at:
         return "Repair the cause, and then resume the type. Paused time does not count."
-    retry = (
-        f"After the repair, `{_command_for_failed('now', tasks.type)}` retries them at once."
-        " That is a burst of calls: run it only if the called system takes them."
-    )
-    if is_give_up_type(tasks.type):  # Neither a pause nor a rate limit applies to it.
-        return f"Read the error of the method under `@on_give_up`. {retry}"
+    if is_give_up_type(tasks.type):  # It cannot be paused.
+        return "Repair the method under `@on_give_up`."
     if handler is None:
-        return retry
+        return "Repair the cause."
     pause = f"{cli_program_name()} pause {shlex.quote(tasks.type)}"
-    return (
-        f"Read the error. If the called system gets too many calls, {_deploy_limit(handler)}. If it"
-        f" is down, or a deployment has broken the task, `{pause}` stops the calls, so that no task"
-        f" is given up. {retry}"
-    )
+    return f"Repair the cause. If that takes long, run `{pause}`."
 
 
 def _command_for_failed(action: str, task_type: str) -> str:
