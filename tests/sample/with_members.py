@@ -1,7 +1,7 @@
 """Aggregates with every kind of field and id: `AGGREGATES=tests.sample.with_members`."""
 
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import Enum
 from typing import Annotated, Any, Literal
@@ -9,7 +9,7 @@ from uuid import UUID
 
 import sqlalchemy as sa
 
-from domain import AggregateRoot, CommandHandler, Meta
+from domain import AggregateRoot, CommandHandler, JsonValue, Meta
 from persistence.mapping import Mapping
 from worker.component import Aggregate
 
@@ -43,7 +43,9 @@ class MemberDTO:
     seen_at: datetime | None
     sponsor: UUID | None
     value: int | None
+    period: timedelta | None
     address: Address | None
+    extra: JsonValue
     version: int = 0
 
 

@@ -2,7 +2,7 @@
 
 import json
 import re
-from datetime import UTC, date, datetime
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from html import unescape
 from io import StringIO
@@ -89,6 +89,7 @@ def test_each_type_of_field_is_a_filter_and_an_empty_value_finds_none(client, da
         "after": ("2027-01-31", date(2027, 1, 31)),
         "seen_at": ("2027-01-31T13:00:00+01:00", NOON),
         "sponsor": (str(UUID(int=7)), UUID(int=7)),
+        "period": ("PT720H", timedelta(days=30)),
         "value": (str(2**63 - 1), 2**63 - 1),
     }
     store(database, members, 1, **{name: value for name, (_, value) in cases.items()})
@@ -127,6 +128,8 @@ def test_invalid_input_is_explained(client):
         "member colour=red": "no field 'colour'. Choose from: id, mail,",
         "member =red": "needs a field",
         "member address={}": "address cannot be a filter",
+        "member extra=1": "extra cannot be a filter",
+        "member period=P1M": "send days",
         "member state=gone": 'state: Not one of "open", "closed"',
         "member state=open state=closed": "given twice",
         "member is_paid=null": "is_paid: Not",

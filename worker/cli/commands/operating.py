@@ -196,6 +196,8 @@ send = lazy_cli_command(
     quantity=3. FIELD:=VALUE sets it to a JSON value. With - instead of fields, commands are read
     from standard input, one JSON object per line. With - instead of TYPE, each line has a `type`.
 
+    For a `JsonValue`, FIELD=VALUE gives a string, unless VALUE begins like an object or an array.
+
     Prints the command that was sent or, with --wait, its outcome. Exits with status 1 if a command
     is invalid, is refused by the broker, is rejected, fails, or has no outcome within the timeout.
     """,
