@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import fields
+from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
@@ -53,18 +54,50 @@ class ViewPageReader:
             UnfitFilter: A column cannot hold a value.
             PersistenceError: The database fails, or its deadline has passed.
         """
-        query = self._select.order_by(self._id).limit(limit)
-        for name, values in filters.items():
-            query = query.where(sa.or_(*(self._equals(name, value) for value in values)))
+        query = self._select.limit(limit)
         if after is not None:
             query = query.where(self._id > _parameter(after, self._id))
         with self._database.reading_until_deadline() as connection:
+            indexed_name = self._first_field_of_index(connection, filters)
+            for name, values in filters.items():
+                if name == indexed_name:
+                    query = self._through_index(query, name, values[0])
+                else:
+                    query = query.where(sa.or_(*(self._equals(name, value) for value in values)))
+            query = query.order_by(self._id)
             try:
                 return self._load(connection, query)
             except BaseException as error:  # The project's classes can raise anything.
                 as_load_error(error)
             ids = connection.scalars(query.with_only_columns(self._id)).all()
             return self._load_with_failures(connection, ids)
+
+    def _first_field_of_index(
+        self, connection: sa.Connection, filters: Mapping[str, Sequence[Any]]
+    ) -> str | None:
+        """Return the first field of PostgreSQL's index on all filtered fields and then the id."""
+        seeks_none = any(None in values for values in filters.values())
+        if not filters or seeks_none or not self._database.is_postgresql:
+            return None
+        name_by_column = {self._mapping.column(name).name: name for name in filters}
+        table = self._id.table
+        schema = connection.dialect.identifier_preparer.schema_for_object(table)
+        # Unlike `get_indexes`, this leaves the error for a missing table to the query.
+        found = sa.inspect(connection).get_multi_indexes(schema, [table.name])
+        for index in chain.from_iterable(found.values()):
+            *leading, last = map(str, index["column_names"][: len(filters) + 1])
+            # Such as a partial or a descending one, which may not serve the order.
+            is_special = "column_sorting" in index or any(index.get("dialect_options", {}).values())
+            if set(leading) == name_by_column.keys() and last == self._id.name and not is_special:
+                return name_by_column[leading[0]]
+        return None
+
+    def _through_index(self, query: Any, name: str, value: Any) -> Any:
+        # With `=`, the primary key has the right order too. For a frequent value the planner
+        # prefers it, and may pass most of the table.
+        column = self._columns[name]
+        parameter = self._bind(name, value)
+        return query.where(column.in_([parameter, parameter])).order_by(column)
 
     def _load(
         self, connection: sa.Connection, query: sa.Executable
@@ -90,10 +123,16 @@ class ViewPageReader:
         if value is None:
             return column.is_(None)
         try:
-            return column == _parameter(self._as_stored(name, value), column)
-        except Exception:  # A project's column type can raise anything, and quote the value.
+            return column == self._bind(name, value)
+        except UnfitFilter:
             if value == "":  # The filter for a missing value is valid for every column.
                 return sa.false()
+            raise
+
+    def _bind(self, name: str, value: Any) -> sa.ColumnElement[Any]:
+        try:
+            return _parameter(self._as_stored(name, value), self._columns[name])
+        except Exception:  # A project's column type can raise anything, and quote the value.
             raise UnfitFilter(f"{name}: Its column cannot hold this value.") from None
 
     def _as_stored(self, name: str, value: Any) -> Any:

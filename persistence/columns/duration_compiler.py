@@ -3,7 +3,8 @@
 As for decimals, the compiler converts a parameter that meets a duration, and refuses the rest.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
@@ -34,6 +35,8 @@ class DurationCompiler(DecimalCompiler):
             for column in statement.exported_columns:
                 if _has_duration([column]) and not is_duration(column.type):
                     raise _refusal(column)
+        if isinstance(statement, sa.Insert | sa.Update):
+            _check_stored_values(statement)
 
     visit_binary = _in_microseconds(DecimalCompiler.visit_binary)
     visit_case = _in_microseconds(DecimalCompiler.visit_case)
@@ -53,21 +56,43 @@ def _parameters_to_convert(element: Any) -> set[Any]:
     """Return the `timedelta` parameters beside a duration. Raise if anything else is there."""
     if _has_duration(_plain_arguments(element)):
         raise _refusal(element)
-    operands = operands_of(element)
-    if _is_comparison(element) and not isinstance(element.left, sa.Tuple):
-        operands = [element.left, element.right]
-    if not _has_duration(operands):
-        return set()
     parameters = set()
-    for source in sources_of(operands):
-        source_type = getattr(source, "type", sa.types.NULLTYPE)
-        is_untyped = isinstance(source_type, sa.types.NullType)
-        if is_untyped or is_duration(source_type) or operands_of(source):
+    groups = [peers for peers in _peers_in(element) if _has_duration(peers)]
+    for source in sources_of(chain.from_iterable(groups)):
+        if operands_of(source) or _has_duration([source]):
             continue
-        if not (isinstance(source, sa.BindParameter) and isinstance(source_type, sa.Interval)):
+        source_type = getattr(source, "type", sa.types.NULLTYPE)
+        if isinstance(source, sa.BindParameter) and isinstance(source_type, sa.Interval):
+            parameters.add(source)
+        elif isinstance(source, sa.Function) or not isinstance(source_type, sa.types.NullType):
             raise _refusal(element)
-        parameters.add(source)
     return parameters
+
+
+def _peers_in(element: Any) -> list[Sequence[Any]]:
+    """Return the groups of an expression's parts that must have one unit."""
+    if isinstance(element, sa.Case):
+        return [operands_of(element), [element.value, *(when for when, _ in element.whens)]]
+    if not _is_comparison(element):
+        return [operands_of(element)]
+    if isinstance(element.left, sa.Tuple):
+        others = element.right if isinstance(element.right, sa.Tuple) else ()
+        return list(zip(element.left, others, strict=False))
+    return [[element.left, element.right]]
+
+
+def _check_stored_values(statement: sa.Insert | sa.Update) -> None:
+    """Refuse to store an `Interval`, such as the difference of two times, as a `Duration`."""
+    # SQLAlchemy does not tell which value is for which column.
+    types = [column.type for column in statement.table.columns]
+    if not any(map(is_duration, types)):
+        return
+    for child in statement.get_children():
+        for value in child.selected_columns if isinstance(child, sa.Select) else [child]:
+            if isinstance(value, sa.Column):  # It may be a target, or a result.
+                continue
+            if isinstance(getattr(value, "type", None), sa.Interval) and not _has_duration([value]):
+                raise _refusal(value)
 
 
 def _plain_arguments(element: Any) -> list[Any]:
@@ -87,13 +112,19 @@ def _is_comparison(element: Any) -> bool:
     return isinstance(element, sa.BinaryExpression) and operators.is_comparison(element.operator)
 
 
-def _has_duration(elements: list[Any]) -> bool:
-    return any(is_duration(getattr(source, "type", None)) for source in sources_of(elements))
+def _has_duration(elements: Sequence[Any]) -> bool:
+    for source in sources_of(elements):
+        # The column of a subquery stands for an expression.
+        bases = source.base_columns if isinstance(source, sa.ColumnClause) else ()
+        expressions = [base for base in bases if not isinstance(base, sa.ColumnClause)]
+        if is_duration(getattr(source, "type", None)) or _has_duration(expressions):
+            return True
+    return False
 
 
 def _refusal(element: Any) -> TypeError:
     return TypeError(
         f"{element} would be wrong on SQLite, where a Duration is an integer of microseconds:"
-        " calculate it in Python, or store the result in a field. A function that returns one of"
-        " its arguments, such as lag, works with type_=Duration"
+        " calculate it in Python, or store the result in a field. An expression that only picks"
+        " one of several durations, such as lag or case, works in type_coerce(..., Duration)"
     )

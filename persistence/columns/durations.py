@@ -22,6 +22,9 @@ class Microseconds(sa.types.UserDefinedType[int]):
     def get_col_spec(self, **options: Any) -> str:
         return _NAME_ON_SQLITE
 
+    def literal_processor(self, dialect: sa.Dialect) -> Any:
+        return str
+
 
 # Alembic rebuilds a table from its reflection, which would otherwise turn the type into INTEGER.
 SQLiteDialect.ischema_names[_NAME_ON_SQLITE] = Microseconds
@@ -46,8 +49,9 @@ class Duration(sa.TypeDecorator[timedelta]):
     """A column type that stores a `timedelta` exactly, up to about 292,000 years.
 
     It is an `interval` on PostgreSQL, and an integer of microseconds on SQLite. On both, SQL can
-    compare, sort, add and sum durations. Anything else, such as adding one to a time, raises a
-    `TypeError` on the component's connections to SQLite. SQL text is not checked.
+    compare, sort, add and sum durations. Do all else in Python if you use SQLite. The component's
+    connections raise a `TypeError` there for usual mistakes, such as adding a duration to a time.
+    They check neither SQL text, nor a union or a copy of columns of different types.
 
     If other programs write the column, they must not use months or years. The driver reads those as
     30 and 365 days.

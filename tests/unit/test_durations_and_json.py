@@ -22,7 +22,7 @@ from persistence import Duration, Timestamp, ValueObject, steps
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
-from persistence.engine.errors import UnsuitableDatabase
+from persistence.engine.errors import StatementRefused, UnsuitableDatabase
 from persistence.schema.column_types import column_types_differ
 from persistence.schema.foreign_tables import check_foreign_tables
 from persistence.schema.rendering import render_column_type
@@ -131,6 +131,8 @@ def test_sql_that_sqlite_would_get_wrong_runs_only_on_postgresql(database):
         (NOON - PERIOD, NOON - HOUR),
         (sa.func.avg(PERIOD), HOUR),
         (sa.func.first_value(PERIOD).over(), HOUR),
+        (sa.select(sa.func.first_value(PERIOD).over().label("first")).subquery().c.first, HOUR),
+        (sa.func.date(START) + PERIOD > sa.func.date(START), True),
         (sa.extract("epoch", PERIOD), 3600),
     ]:
         if database.is_postgresql:
@@ -140,12 +142,31 @@ def test_sql_that_sqlite_would_get_wrong_runs_only_on_postgresql(database):
             database.read(sa.select(expression))
 
 
+def test_sqlite_stores_no_difference_of_times_as_a_duration(sqlite):
+    store_periods(sqlite, 1)
+    with pytest.raises(TypeError, match="would be wrong on SQLite"):
+        sqlite.write(PERIODS.update().values(period=START - NOON))
+    sqlite.write(PERIODS.update().values(period=PERIOD + HOUR))
+    assert sqlite.read(sa.select(PERIOD)) == [(2 * HOUR,)]
+
+
+def test_a_constraint_may_compare_a_duration(database):
+    period = sa.Column("period", Duration)
+    table = sa.Table("periods", sa.MetaData(), period, sa.CheckConstraint(period > HOUR))
+    table.create(database.engine)
+    database.write(table.insert().values(period=2 * HOUR))
+    with pytest.raises(StatementRefused):
+        database.write(table.insert().values(period=HOUR))
+
+
 def test_sql_compares_adds_and_sums_durations(database):
     store_periods(database, 25, -1, 9)
     is_long = PERIOD.between(HOUR, 30 * HOUR) & PERIOD.not_in([HOUR]) & PERIOD.is_not(None)
     query = sa.select(PERIOD + PERIOD, HOUR - PERIOD).where(is_long).order_by(PERIOD)
     assert database.read(query) == [(18 * HOUR, -8 * HOUR), (50 * HOUR, -24 * HOUR)]
     assert database.read(sa.select(sa.func.sum(PERIOD), sa.func.count(PERIOD))) == [(33 * HOUR, 3)]
+    query = sa.select(sa.case({25 * HOUR: "long"}, value=PERIOD))
+    assert database.read(query.where(sa.tuple_(PERIOD, 1) > sa.tuple_(9 * HOUR, 1))) == [("long",)]
     for default in (HOUR, 3 * HOUR):  # The second statement comes from SQLAlchemy's cache.
         total = sa.func.coalesce(sa.func.sum(PERIOD), default)
         query = sa.select(total, total > 2 * HOUR).where(sa.false())

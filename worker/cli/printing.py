@@ -15,7 +15,7 @@ from rich.text import Text
 
 from worker.amqp.shards import format_keys
 from worker.cli.shared_options import is_json_requested
-from worker.runtime.showing import escape_line, json_text
+from worker.runtime.showing import escape_line, json_text, with_iso_duration
 from worker.settings import Settings
 
 MIN_TRUNCATED_COLUMN_CHARACTERS = 28
@@ -124,7 +124,7 @@ def _format_value_unabridged(value: Any) -> str:
         return value.isoformat(" ", "seconds")
     if isinstance(value, str):
         return escape_line(value)
-    return escape_line(json_text(value).strip('"'))
+    return escape_line(json_text(with_iso_duration(value)).strip('"'))
 
 
 def format_table_cell(value: Any) -> str:

@@ -17,6 +17,7 @@ from worker.runtime.showing import (
     format_with_secrets_masked,
     json_text,
     pretty_json,
+    with_iso_duration,
 )
 from worker.runtime.units import format_count_with_noun, format_duration, format_utc_time
 from worker.tooling.contract.page import create_template_environment
@@ -42,7 +43,7 @@ def format_state_value(value: object) -> str:
     if value is None:
         return format_with_secrets_masked(value)
     try:
-        text = json_text(value)
+        text = json_text(with_iso_duration(value))
     except (TypeError, ValueError):  # A key of a dictionary, such as a date, has no JSON form.
         return format_with_secrets_masked(value)
     return format_with_secrets_masked(json.loads(text) if text.startswith('"') else text)

@@ -28,6 +28,7 @@ from schemas.fields.text import Text
 from worker.component import Aggregate
 from worker.operations.drafts import parse_json_or_keep_text
 from worker.runtime.exceptions import InvalidInput
+from worker.runtime.showing import json_text
 
 T = TypeVar("T")
 Filters = Sequence[tuple[str, str]]  # the name of each field, and the text of its value
@@ -186,6 +187,10 @@ def _describe(
     if isinstance(view, AggregateLoadFailure):
         reason = mask_secrets(f"Cannot load {view.place}: {view.cause}")
         return ListedAggregate(aggregate_id, error=reason)
+    try:
+        json_text(view)
+    except (TypeError, ValueError) as error:  # A project's column type can give any value.
+        return ListedAggregate(aggregate_id, error=f"Cannot write its fields as JSON: {error}")
     return ListedAggregate(aggregate_id, view)
 
 

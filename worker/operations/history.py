@@ -65,12 +65,14 @@ class History:
         id: Its id.
         entries: The oldest first, with each follow-up under its parent.
         notes: A sentence for each reason why something may be missing.
+        is_truncated: Whether the limit has left out any entry.
     """
 
     type: str | None
     id: AggregateId | None
     entries: list[CommandView]
     notes: list[str] = field(default_factory=list)
+    is_truncated: bool = False
 
     @property
     def audit_parameters(self) -> dict[str, object]:
@@ -83,8 +85,14 @@ class History:
     def subject(self) -> Subject | None:
         return subject_of(self.type, self.id)
 
+    @property
+    def may_have_work(self) -> bool:
+        """Whether an entry waits, or one that the limit has left out may do so."""
+        return self.is_truncated or any(entry.wait for entry in self.entries)
+
     def to_json(self) -> Json:
-        return vars(self) | {"entries": [entry_json(entry) for entry in self.entries]}
+        entries = [entry_json(entry) for entry in self.entries]
+        return {"type": self.type, "id": self.id, "entries": entries, "notes": self.notes}
 
 
 class Historian:
@@ -138,7 +146,7 @@ class Historian:
         if subject and (known := possible_aggregates(self._component, subject.id, subject.type)):
             return self.of_aggregate(known[0], including=rows)
         rows, notes = self._with_follow_ups(rows)
-        return History(None, None, _arrange(self._describe(rows, set())), notes)
+        return History(None, None, _arrange(self._describe(rows, set())), notes, bool(notes))
 
     def of_aggregate(
         self, aggregate: AggregateReference, including: Sequence[HistoryRow] = ()
@@ -160,12 +168,13 @@ class Historian:
             notes.append(f"Only the latest {self._limit:,} finished commands are shown.")
         if has_older_rows:
             notes.append(f"Waiting tasks are shown only among the latest {self._limit:,} entries.")
+        is_truncated = bool(notes)
         notes += [*self._explain_older_releases(ended, subject), self._explain_retention()]
         headers = {AGGREGATE_ID_HEADER: subject.id, AGGREGATE_TYPE_HEADER: subject.type}
         unsent_events = find_unsent_events(*self._scope, headers, self._limit)
         unsent_ids = {event.message_id for event in unsent_events}
         entries = _arrange(self._describe(rows, unsent_ids))
-        return History(aggregate.type, aggregate.id, entries, notes)
+        return History(aggregate.type, aggregate.id, entries, notes, is_truncated)
 
     def _with_follow_ups(self, rows: list[HistoryRow]) -> tuple[list[HistoryRow], list[str]]:
         """Add the follow-ups that belong elsewhere. Return each row once, and any note."""

@@ -4,11 +4,12 @@ import json
 import re
 from collections.abc import Callable, MutableMapping
 from dataclasses import fields, is_dataclass
-from datetime import date, time
+from datetime import date, time, timedelta
 from enum import Enum
 from typing import Any
 from uuid import uuid4
 
+from domain.durations import MAX_DURATION, format_iso_duration
 from persistence.config.masking import mask_secrets
 
 # Characters that control a terminal, or hide or reorder text: DEL and C1 controls, line and
@@ -89,6 +90,12 @@ def to_json_value(value: Any) -> Any:
     if is_dataclass(value):
         return {field.name: getattr(value, field.name) for field in fields(value)}
     return str(value)
+
+
+def with_iso_duration(value: Any) -> Any:
+    """Return a duration as `send` and `list` take it, and any other value unchanged."""
+    is_duration = type(value) is timedelta and abs(value) <= MAX_DURATION
+    return format_iso_duration(value) if is_duration else value
 
 
 def pretty_json(value: Any) -> str:

@@ -78,7 +78,8 @@ def all_rows(client, kind, *filters):
     pytest.fail("The pages do not end.")
 
 
-def test_each_type_of_field_is_a_filter_and_an_empty_value_finds_none(client, database):
+@pytest.mark.parametrize("is_indexed", [False, True])
+def test_each_type_of_field_is_a_filter_and_an_empty_value_finds_none(client, database, is_indexed):
     cases = {
         "mail": (MAIL, MAIL),
         "state": ("open", State.OPEN),
@@ -94,7 +95,10 @@ def test_each_type_of_field_is_a_filter_and_an_empty_value_finds_none(client, da
     }
     store(database, members, 1, **{name: value for name, (_, value) in cases.items()})
     store(database, members, 2)
+    assert ">P30D<" in ask(client, "member", headers=HTML).text
     for name, (text, _) in cases.items():
+        if is_indexed:
+            database.write(sa.text(f'CREATE INDEX by_{name} ON members ("{name}", id)'))
         assert found(client, "member", f"{name}={text}") == [1]
         assert found(client, "member", f"{name}=") == [2]
     store(database, members, 3, mail="", state=State.OPEN)
@@ -212,6 +216,17 @@ def test_a_view_that_raises_hides_no_other(client, database):
     store(database, badges, UUID(int=2))
     errors = [row["error"] for row in all_rows(client, "badge")]
     assert errors == ["Cannot load badges: RuntimeError: negative version", None]
+
+
+def test_a_view_without_a_form_in_json_hides_no_other(client, database, monkeypatch):
+    def use_time_as_key(view):
+        if view.version == 2:
+            vars(view)["version"] = {NOON: 2}
+
+    monkeypatch.setattr(with_members.BadgeView, "__post_init__", use_time_as_key)
+    store(database, badges, UUID(int=1), version=2)
+    store(database, badges, UUID(int=2))
+    assert [bool(row["error"]) for row in all_rows(client, "badge")] == [True, False]
 
 
 def test_a_user_without_bodies_learns_nothing(client, database):

@@ -40,6 +40,22 @@ def test_a_late_page_reads_no_more_rows_than_the_first(postgresql, aggregate):
     assert late == first == 51
 
 
+def test_an_index_serves_a_frequent_value_whose_rows_lie_together(postgresql):
+    def read_page(state, after, count):
+        with Database(postgresql.configured_url, read_only=True) as database:
+            page = list_aggregates(MEMBER, database, [("state", state)], after, 50)
+        assert len(page.aggregates) == count
+
+    metadata.create_all(postgresql.engine)
+    states = "CASE WHEN n < 1700000 THEN 'closed' ELSE 'open' END"
+    execute(postgresql.url, FILL.format(table="members", id="id").replace("'open'", states))
+    execute(postgresql.url, "CREATE INDEX ON members (state, id)")
+    execute(postgresql.url, "ANALYZE members")
+    postgresql.dispose()
+    for page in (("closed", None, 50), ("closed", "1699990", 9), ("open", None, 50)):
+        assert rows_read_on_postgresql(postgresql.url, partial(read_page, *page)) <= 51
+
+
 def test_a_slow_filter_ends_at_the_time_limit_and_names_an_index(database, monkeypatch):
     fill(database, LOCKER)
     execute(database.url, "ALTER TABLE lockers RENAME TO stored")

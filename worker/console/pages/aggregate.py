@@ -87,7 +87,7 @@ def _render_aggregate(
         data | {"history": history.to_json(), "events": _list_events(history)},
         report=report,
         timeline=history,
-        is_at_rest=report.is_at_rest and not any(entry.wait for entry in history.entries),
+        is_at_rest=report.is_at_rest and not history.may_have_work,
         other_tasks=[task for task in report.tasks if task.id not in shown_ids],
         other_letters=[letter for letter in report.letters if letter["id"] not in shown_ids],
         filter_fields=filter_fields_for(request.app_state.component, aggregate),

@@ -32,15 +32,16 @@ SENTENCES = {
     ),
     "A type that has no form on the wire": (
         "The message definitions are inconsistent: account.Open.limit has no form on the wire: use"
-        " str, int, float, Decimal, bool, date, datetime, UUID, an Enum or a Literal of texts, a"
+        " str, int, float, Decimal, bool, date, datetime, timedelta, UUID, JsonValue,"
+        " an Enum or a Literal of texts, a"
         " dataclass, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X] or X | None, or"
         " write a schema with this field."
     ),
     "A type that no column keeps": (
         "account.AccountDTO.limit has no column: <class 'complex'> cannot be stored exactly in a"
-        " ValueObject: use str, int, bool, float, Decimal, UUID, date, datetime, an Enum or a"
-        " Literal of texts, X | None, tuple[X, ...], list[X], set[X], frozenset[X], dict[str, X],"
-        " or a dataclass of them."
+        " ValueObject: use str, int, bool, float, Decimal, UUID, date, datetime, timedelta, an Enum"
+        " or a Literal of texts, JsonValue, X | None, tuple[X, ...], list[X], set[X], frozenset[X],"
+        " dict[str, X], or a dataclass of them."
     ),
     "Two schemas for one event": (
         "The message definitions are inconsistent: account.OpenedSchema and account.DepositedSchema"
