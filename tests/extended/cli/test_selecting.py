@@ -25,6 +25,7 @@ from tests.support.component import rows
 from tests.support.console import TestClient, console
 from tests.support.deferring import defer
 from tests.support.messages import message
+from tests.support.pages import page_path
 from worker.component import Component
 from worker.operations.doctor.tasks import check_tasks
 from worker.processing.decoding import CommandDecoder, DecodedMessage
@@ -128,11 +129,12 @@ def types_in(*words: str) -> list[str]:
     return sorted(item["type"] for item in as_json(*words))
 
 
-def test_the_doctors_advice_retries_failed_tasks_and_no_planned_one(firm):
+def test_the_runbooks_advice_retries_failed_tasks_and_no_planned_one(firm):
     firm.register(0, 0, 0, 30, 30, 30)
     failed = firm.fail_charges(3)
-    (advice,) = firm.advice(firm.component.handler_by_task_type)
-    assert "planned" not in run(*advice, "--yes")
+    runbook = page_path("how-to/runbooks.md").read_text()
+    (advice,) = set(re.findall(r"`shop (waiting now [^`]*) TYPE` retries them at once", runbook))
+    assert "planned" not in run(*advice.split(), CHARGE, "--yes")
     assert {str(task.command_id) for task in firm.claim(10)} == failed
     assert as_json("audit", "list")[0]["parameters"]["failed"] is True
 

@@ -14,6 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from marshmallow import ValidationError, validate
 
+from domain.durations import MAX_DURATION
 from domain.messages import Command
 from schemas import fields
 from schemas.base import CommandSchema
@@ -73,6 +74,11 @@ KINDS: dict[str, tuple[Any, st.SearchStrategy[Any]]] = {
     "Timestamp": (
         fields.Timestamp,
         st.datetimes(datetime(2000, 1, 1), datetime(9999, 12, 30), timezones=zones),
+    ),
+    "Duration": (fields.Duration, st.timedeltas(-MAX_DURATION, MAX_DURATION)),
+    "JsonValue": (  # Unlike the others, it allows null by default.
+        lambda **o: fields.JsonValue(**{"allow_none": False, **o}),
+        st.dictionaries(storable, st.lists(st.none() | st.integers() | storable)),
     ),
     "Uuid": (fields.Uuid, st.uuids()),
     "Enum": (lambda **o: fields.Enum(Status, **o), st.sampled_from(Status)),
