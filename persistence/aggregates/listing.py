@@ -68,7 +68,7 @@ class ViewPageReader:
             try:
                 return self._load(connection, query)
             except BaseException as error:  # The project's classes can raise anything.
-                as_load_error(error)
+                as_load_error(error)  # This raises unless a row is at fault.
             ids = connection.scalars(query.with_only_columns(self._id)).all()
             return self._load_with_failures(connection, ids)
 

@@ -97,5 +97,5 @@ def is_duration(column_type: object) -> bool:
 
 
 def to_interval_text(duration: timedelta) -> str:
-    """Write a duration as PostgreSQL reads it, whatever the session's `IntervalStyle`."""
+    """Format a duration as a PostgreSQL literal that is valid under every `IntervalStyle`."""
     return f"P{duration.days}DT{duration.seconds}.{duration.microseconds:06}S"

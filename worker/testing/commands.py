@@ -57,7 +57,7 @@ def _encode_each_field(schema: CommandSchema, command: Command) -> str:
             value = field.serialize(attribute, command)
         except Exception as error:  # A project's field can raise anything for an invalid value.
             if isinstance(error.__cause__, NoJsonType):
-                raise  # A `JsonValue` would accept whatever `to_json` makes of it.
+                raise  # Otherwise `to_json` would silently turn the value into valid JSON.
             value = getattr(command, attribute)
         content[field.data_key or name] = value
     return to_json(content)
