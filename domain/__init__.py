@@ -19,6 +19,7 @@ from domain.messages import (
     EventID,
     InternalCommand,
     Task,
+    message,
 )
 from domain.meta import Meta
 from domain.query_handler import QueryHandler, Views
@@ -48,6 +49,7 @@ __all__ = [
     "Task",
     "Views",
     "handles",
+    "message",
 ]
 
 _old_paths.register_old_paths(_old_paths.OLD_PATHS)

@@ -34,7 +34,7 @@ class AggregateRoot(Generic[D]):
 
     The type argument is the class of the DTO, from which the table is derived. A method of the
     aggregate checks the rules, changes the DTO, and returns a domain event. To reject a command,
-    it raises a `DomainError`. Domain events are frozen dataclasses in the body of the class.
+    it raises a `DomainError`. Domain events are classes under `@message` in its body.
 
     An event is published with all its fields, including those with `init=False`, but without its
     properties. It may use `slots=True`. A class that other events extend is a common base, and is
@@ -53,7 +53,7 @@ class AggregateRoot(Generic[D]):
     Example:
         ```python
         class Account(AggregateRoot[AccountDTO]):
-            @dataclass(frozen=True, kw_only=True)
+            @message
             class Deposited:
                 amount: int
 

@@ -6,18 +6,19 @@ from uuid import UUID, uuid4
 
 import domain
 from domain import AggregateRoot, Change, Command, handles
+from domain.messages import message
 
 EntityID = NewType("EntityID", UUID)
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Create(Command):
     """Create a new entity. The id is generated if the sender omits it."""
 
     entity_id: EntityID = field(default_factory=lambda: EntityID(uuid4()))
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class UpdateValue(Command):
     """Replace the value of an existing entity."""
 
@@ -40,11 +41,11 @@ class Entity(AggregateRoot[EntityDTO]):
     class Event:
         """The base class of this aggregate's events."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Created(Event):
         """The entity was created."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Updated(Event):
         """The value of the entity was replaced."""
 

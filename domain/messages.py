@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
 from random import Random
-from typing import Annotated, NewType
+from typing import Annotated, NewType, TypeVar, dataclass_transform
 from uuid import UUID, uuid4
 
 from domain.meta import Meta
@@ -29,6 +29,8 @@ _ERROR_CODE_FIELD_DESCRIPTION = (
 )
 _ERROR_REASON_FIELD_DESCRIPTION = "The cause, as a sentence for people."
 
+_Message = TypeVar("_Message")
+
 _utc_now = partial(datetime.now, UTC)
 
 # Event ids do not come from `uuid4`, which makes a system call for each id. The generator is
@@ -42,11 +44,27 @@ def _new_event_id() -> EventID:
     return EventID(UUID(int=_event_id_random_source.getrandbits(128), version=4))
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass_transform(frozen_default=True, kw_only_default=True, field_specifiers=(field,))
+def message(cls: type[_Message]) -> type[_Message]:
+    """Declare a command, a task or an event: short for `@dataclass(frozen=True, kw_only=True)`.
+
+    Type checkers treat both alike. For further options, such as `slots`, use `dataclass` itself.
+
+    Example:
+        ```python
+        @message
+        class Pay(Command):
+            order_id: int
+        ```
+    """
+    return dataclass(frozen=True, kw_only=True)(cls)
+
+
+@message
 class Command:
     """The base class of commands: requests to change one aggregate.
 
-    A subclass is a frozen dataclass with a field for the id of the aggregate. Its JSON schema is
+    A subclass has `@message`, and a field for the id of the aggregate. Its JSON schema is
     derived from its fields, and its docstring describes it in the catalogue.
 
     A `DomainError` in its `__post_init__` rejects the command. A sender that uses the class gets
@@ -60,7 +78,7 @@ class Command:
 
     Example:
         ```python
-        @dataclass(frozen=True, kw_only=True)
+        @message
         class Deposit(Command):
             account_id: UUID
             amount: int
@@ -71,7 +89,7 @@ class Command:
     timestamp: datetime = field(default_factory=_utc_now)
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class InternalCommand(Command):
     """The base class of commands that only the component itself sends, with `Change.then`.
 
@@ -85,14 +103,14 @@ class InternalCommand(Command):
 
     Example:
         ```python
-        @dataclass(frozen=True, kw_only=True)
+        @message
         class Expire(InternalCommand):
             order_id: int
         ```
     """
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Task(InternalCommand):
     """The base class of tasks: work outside the transaction, such as an HTTP call or a mail.
 
@@ -114,7 +132,7 @@ class Task(InternalCommand):
 
     Example:
         ```python
-        @dataclass(frozen=True, kw_only=True)
+        @message
         class Charge(Task):
             order_id: int
             amount: Decimal
@@ -122,7 +140,7 @@ class Task(InternalCommand):
     """
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class RunSchedule(InternalCommand):
     """Call the function of a schedule for one planned time. This command is built in."""
 
@@ -130,7 +148,7 @@ class RunSchedule(InternalCommand):
     planned_at: Annotated[datetime, Meta(description="The time for which the run was planned.")]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Event:
     """The base class of public events: the published results of commands.
 
@@ -148,14 +166,14 @@ class Event:
     timestamp: datetime = field(default_factory=_utc_now)
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class CommandAccepted(Event):
     """The command was applied, but had nothing to change, or no event to publish."""
 
     command_type: CommandType
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class CommandRejected(Event):
     """A business rule rejected the command, and nothing was changed."""
 
@@ -166,7 +184,7 @@ class CommandRejected(Event):
     ]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class CommandFailed(Event):
     """The command could not be processed, and was stored as a dead letter.
 
@@ -181,21 +199,21 @@ class CommandFailed(Event):
     ]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class CancelCommand(Command):
     """Cancel a waiting command. This command is built in, and belongs to no aggregate."""
 
     cancels: Annotated[CommandID, Meta(description="The command_id of the waiting command.")]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class CommandCancelled(Event):
     """A waiting command was cancelled, and counts as failed."""
 
     cancelled: Annotated[CommandID, Meta(description="The command_id of the cancelled command.")]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class SendSnapshot(Command):
     """Send the present state of aggregates to the queue in `reply_to`, and nowhere else.
 
@@ -205,19 +223,19 @@ class SendSnapshot(Command):
     aggregates: AggregateNames | None = None
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class SnapshotBegun(Event):
     """The request for a snapshot was accepted. The state of the aggregates follows."""
 
     aggregates: AggregateNames
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Snapshot(Event):
     """The present state of one aggregate. For a removed aggregate, the state is omitted."""
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class SnapshotSent(Event):
     """The whole snapshot has been sent."""
 

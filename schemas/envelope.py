@@ -27,7 +27,7 @@ class Envelope:
 
     Example:
         ```python
-        @dataclass(frozen=True, kw_only=True)
+        @message
         class Paid:
             order: int
             envelope: Envelope

@@ -176,7 +176,8 @@ def _check_has_dataclass_decorator(cls: type[Any]) -> None:
         if not is_constant and "__dataclass_fields__" not in vars(cls):
             raise DefinitionError(
                 f"{qualified_class_name(cls)}.{name} is not a field, because the class has no"
-                " decorator of its own. Put the `@dataclass(...)` of its base class before it."
+                " decorator of its own. Put `@message` before it, or the `@dataclass(...)` of its"
+                " base class."
             )
 
 

@@ -242,7 +242,7 @@ def test_an_event_that_is_no_dataclass_is_refused(basket):
 
         class Emptied(Event): ...
 
-    with pytest.raises(CatalogueError, match=r"Odd\.Emptied needs `@dataclass\("):
+    with pytest.raises(CatalogueError, match=r"Odd\.Emptied needs `@message`"):
         build_message_catalogue([replace(basket, aggregate=Odd)])
 
 

@@ -124,7 +124,7 @@ def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
     for event in events:
         if not is_dataclass(event) and event not in common_bases:
             name = qualified_class_name(event)
-            yield f"{name} needs `@dataclass(frozen=True, kw_only=True)` before it"
+            yield f"{name} needs `@message` before it"
 
 
 def _describe_missing_keys(entry: Aggregate) -> Iterator[str]:

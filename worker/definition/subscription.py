@@ -89,7 +89,7 @@ class Subscription:
 
     Example:
         ```python
-        @dataclass(frozen=True, kw_only=True)
+        @message
         class Dispatched:
             order_id: int
 

@@ -1,11 +1,11 @@
 """The events of shop that shipping acts on. The two projects share no code."""
 
-from dataclasses import dataclass
+from domain import message
 
 from shipping.domain.parcel import Item, Pack, ParcelID
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Paid:
     """The fields that shipping needs of the event `order.Paid`. Prices are ignored."""
 

@@ -3,12 +3,11 @@
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, ClassVar
 
 import httpx
-from domain import Command, Task, handles
+from domain import Command, Task, handles, message
 from worker import AsyncTaskHandler, Rate, RetryLater, on_give_up
 
 from shop.domain.order import (
@@ -30,7 +29,7 @@ CHARGES_PER_PAGE = 200
 RECONCILED_PERIOD = timedelta(days=7)  # more than a day, because an outage can skip nights
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Reconcile(Task):
     """Search one page of the provider's charges for those that their orders do not know."""
 
@@ -132,7 +131,7 @@ class Payments(AsyncTaskHandler[ShopSettings]):
         return order is None or charge_id not in order.charge_ids
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Dispatched:
     """The fields that shop needs of the event `parcel.Dispatched`."""
 

@@ -87,4 +87,5 @@ def identifiers_clashing_after_rename(source: str, name: NameSpellings) -> set[s
     renamed = {
         replace_sample_aggregate_name(identifier, name) for identifier in identifiers - unchanged
     }
-    return unchanged & renamed
+    # A local variable may hide the decorator `message`, which no function of the sample uses.
+    return (unchanged & renamed) - {"message"}

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import NewType
 
-from domain import AggregateRoot, Change, CommandHandler, InternalCommand, handles
+from domain import AggregateRoot, Change, CommandHandler, InternalCommand, handles, message
 
 ParcelID = NewType("ParcelID", int)  # the number of its order, so that no order gets two parcels
 
@@ -17,7 +17,7 @@ class Item:
     quantity: int
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Pack(InternalCommand):
     """Pack the items of a paid order."""
 
@@ -25,7 +25,7 @@ class Pack(InternalCommand):
     items: tuple[Item, ...]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Dispatch(InternalCommand):
     """Hand a parcel to the carrier."""
 
@@ -45,11 +45,11 @@ class ParcelDTO:
 class Parcel(AggregateRoot[ParcelDTO]):
     """The aggregate. Its methods change the state and return events."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Packed:
         """The parcel waits for the carrier."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Dispatched:
         """The parcel has left the warehouse."""
 

@@ -21,6 +21,7 @@ from domain import (
     Repository,
     Task,
     handles,
+    message,
 )
 
 OrderID = NewType("OrderID", int)  # the order's number, which the sender chooses
@@ -36,7 +37,7 @@ class Line:
     unit_price: Annotated[Decimal, Meta(digits=9, places=2, min=Decimal("0.01"))]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Place(Command):
     """Place an order, and charge its total to a card."""
 
@@ -45,7 +46,7 @@ class Place(Command):
     card: Annotated[str, Meta(min_length=1, max_length=100, description="The provider's token.")]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Pay(InternalCommand):
     """Record that the provider has taken the money."""
 
@@ -53,21 +54,21 @@ class Pay(InternalCommand):
     charge_id: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Decline(InternalCommand):
     """Record that the provider has declined the card."""
 
     order_id: OrderID
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Expire(InternalCommand):
     """End the order if it is still unpaid."""
 
     order_id: OrderID
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class RecordRefund(InternalCommand):
     """Record that the provider has returned the money of a charge."""
 
@@ -75,7 +76,7 @@ class RecordRefund(InternalCommand):
     charge_id: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class RecordFailedRefund(InternalCommand):
     """Record that the refund of a charge was given up."""
 
@@ -83,14 +84,14 @@ class RecordFailedRefund(InternalCommand):
     charge_id: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Ship(InternalCommand):
     """Record that the order's parcel has been dispatched."""
 
     order_id: OrderID
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Charge(Task):
     """Ask the provider to take the money."""
 
@@ -99,7 +100,7 @@ class Charge(Task):
     card: str
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Refund(Task):
     """Ask the provider to return the money of a charge."""
 
@@ -138,47 +139,47 @@ class OrderDTO:
 class Order(AggregateRoot[OrderDTO]):
     """The aggregate. Its methods check business rules, change the state and return events."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Placed:
         """The order was placed, and waits for its payment."""
 
         lines: tuple[Line, ...]
         total: Money
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Paid:
         """The order was paid in time, and can be packed."""
 
         lines: tuple[Line, ...]
         total: Money
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Declined:
         """The provider has declined the card."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Expired:
         """The order was not paid in time."""
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class RefundRequested:
         """A payment came when the order was no longer open, and will be returned."""
 
         charge_id: str
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Refunded:
         """A payment was returned."""
 
         charge_id: str
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class RefundFailed:
         """A payment may not have been returned. A person must check that with the provider."""
 
         charge_id: str
 
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Shipped:
         """The order is on its way to the customer."""
 
