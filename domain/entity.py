@@ -5,8 +5,7 @@ from typing import NewType
 from uuid import UUID, uuid4
 
 import domain
-from domain import AggregateRoot, Change, Command, handles
-from domain.messages import message
+from domain import AggregateRoot, Change, Command, handles, message
 
 EntityID = NewType("EntityID", UUID)
 

@@ -50,6 +50,12 @@ def message(cls: type[_Message]) -> type[_Message]:
 
     Type checkers treat both alike. For further options, such as `slots`, use `dataclass` itself.
 
+    Args:
+        cls: The class, with an annotation for each field.
+
+    Returns:
+        The same class, as a dataclass.
+
     Example:
         ```python
         @message

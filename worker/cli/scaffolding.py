@@ -1,5 +1,6 @@
 """The CLI commands that generate or delete a project's source files: `init`, `new` and `remove`."""
 
+import shlex
 import sys
 from pathlib import Path
 
@@ -19,6 +20,7 @@ from worker.tooling.scaffold.new_project import (
     check_project_name,
     find_pip_install_url,
     generate_project,
+    is_installed_from_folder,
     pinned_pip_requirement,
     to_pip_url,
 )
@@ -27,7 +29,8 @@ from worker.tooling.scaffold.removal import plan_aggregate_removal
 from worker.tooling.scaffold.sample import ID_TYPE_BY_OPTION_VALUE, adapt_sample_path_to_aggregate
 
 _UNKNOWN_GIT_REPOSITORY_WARNING = (
-    "The component's repository is unknown, so pyproject.toml requires {requirement}."
+    "The project works in this environment. But no repository is known to have the installed"
+    " ddd-component, so pyproject.toml requires {requirement}."
     " A colleague needs the wheel or folder that you installed, and installs it before the project."
     " To let colleagues, CI and `docker build` download it, replace that requirement with"
     " `ddd-component @ git+URL@COMMIT`."
@@ -36,21 +39,22 @@ _UNKNOWN_GIT_REPOSITORY_WARNING = (
 
 def init(name: str, component: str | None) -> None:
     """Create a project in a new folder. `component` is the repository URL of ddd-component."""
-    project_name = parse_name_spellings(name)
-    parent_folder = Path.cwd()
+    path = Path(name)
+    project_name = parse_name_spellings(path.name or name)
+    parent_folder = path.parent.resolve()
     check_project_name(project_name, parent_folder)
-    url = (
-        to_pip_url(component)
-        if component
-        else (find_pip_install_url() or _prompt_for_git_repository_url())
-    )
+    url = to_pip_url(component) if component else find_pip_install_url()
+    # A folder's own remote was already asked. A question would only swallow the next pasted line.
+    if not url and not is_installed_from_folder():
+        url = _prompt_for_git_repository_url()
     requirement = f"{DISTRIBUTION_NAME} @ {url}" if url else pinned_pip_requirement()
 
     files = generate_project(project_name, requirement)
     print_planned_file_changes(parent_folder, files)
     apply_file_changes(parent_folder, files)
     (parent_folder / project_name.package / ".env").chmod(0o600)  # It holds passwords.
-    click.echo(f'Next: `cd {project_name.package}`, `pip install -e ".[dev]"`, and read README.md.')
+    folder = shlex.quote(str(path.with_name(project_name.package)))
+    click.echo(f'Next: `cd {folder}`, `pip install -e ".[dev]"`, and read README.md.')
     if not url:
         click.echo(_UNKNOWN_GIT_REPOSITORY_WARNING.format(requirement=requirement), err=True)
 

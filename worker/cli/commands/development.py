@@ -84,9 +84,12 @@ init = lazy_cli_command(
     "scaffolding:init",
     help="""Create a project that uses ddd-component as a package.
 
-    NAME becomes the name of the project's directory and of its script. The project requires
-    ddd-component from its git repository, at the commit that is installed. If you have installed
-    it from a wheel or a folder, give --component: CI and `docker build` must download it.
+    NAME becomes the name of the project's directory and of its script. It may begin with a path,
+    as in ../shop.
+
+    The project requires ddd-component from its git repository, at the commit that is installed.
+    For a clone, that repository is its remote `origin`, if that has the commit. If none is known,
+    as for a wheel, give --component: CI and `docker build` must download it.
     """,
     params=[
         Argument(["name"]),

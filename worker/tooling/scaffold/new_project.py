@@ -7,6 +7,7 @@ from importlib.metadata import PackageNotFoundError, distribution
 from importlib.util import find_spec
 from pathlib import Path
 from secrets import token_hex
+from typing import Any
 from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
@@ -39,6 +40,8 @@ DISTRIBUTION_NAME = "ddd-component"
 def check_project_name(name: NameSpellings, parent_folder: Path) -> None:
     """Raise `InvalidInput` if a project with this name cannot be created, imported or run."""
     check_not_python_keyword_or_builtin(name)
+    if not parent_folder.is_dir():
+        raise InvalidInput(f"There is no folder {parent_folder}. Create it first.")
     package = name.package
     if (parent_folder / package).exists():
         raise InvalidInput(f"{parent_folder / package} already exists. Choose another name.")
@@ -107,17 +110,28 @@ def pinned_pip_requirement() -> str:
 
 def find_pip_install_url() -> str | None:
     """Return a URL from which others can install this version of ddd-component, or None."""
-    with suppress(PackageNotFoundError, OSError):
-        # pip records in this file from where it installed a distribution.
-        origin = json.loads(distribution(DISTRIBUTION_NAME).read_text("direct_url.json") or "{}")
-        url = str(origin.get("url", ""))
-        if "vcs_info" in origin:
-            return to_pip_url(url, origin["vcs_info"]["commit_id"])
-        if "dir_info" in origin:
+    origin = _read_origin()
+    url = str(origin.get("url", ""))
+    if "vcs_info" in origin:
+        return to_pip_url(url, origin["vcs_info"]["commit_id"])
+    if "dir_info" in origin:
+        with suppress(OSError):  # The folder is gone, or git is not installed.
             return _pushed_commit_url(Path(url2pathname(urlsplit(url).path)))
-        if url and not url.startswith("file:"):
-            return url
-    return None
+    return url if url and not url.startswith("file:") else None
+
+
+def is_installed_from_folder() -> bool:
+    """Return whether pip has installed ddd-component from a folder, such as a clone."""
+    return "dir_info" in _read_origin()
+
+
+def _read_origin() -> dict[str, Any]:
+    """Return pip's record of where ddd-component came from. It is empty for an index."""
+    try:
+        text = distribution(DISTRIBUTION_NAME).read_text("direct_url.json")
+    except PackageNotFoundError:
+        return {}
+    return dict(json.loads(text or "{}"))
 
 
 def _pushed_commit_url(clone: Path) -> str | None:

@@ -98,8 +98,6 @@ def adapt_sample_text_to_aggregate(text: str, name: names.NameSpellings) -> str:
         text = text.replace(
             '"COMPONENT_NAME", "component"', f'"COMPONENT_NAME", "{component_name}"'
         )
-        # Only a clone needs the long path: there, `domain.message` may be an aggregate's module.
-        text = text.replace("from domain.messages import", "from domain import")
         text = _SAMPLE_MODULE_PATTERN.sub(rf"{package}\2\1", text)
     return names.replace_sample_aggregate_name(text, name)
 

@@ -155,6 +155,22 @@ def test_a_person_is_asked_for_an_unknown_repository(folder, monkeypatch, answer
     assert dependencies_of(folder / "shop")[0] == expected
 
 
+def test_a_person_with_an_unpushed_clone_is_not_asked(folder, monkeypatch):
+    run_program(folder, "git", "init", "--quiet")
+    install_from(monkeypatch, {"url": folder.as_uri(), "dir_info": {}})
+    monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
+    assert command_line.worker("init", "shop", input="cd shop\n").exit_code == 0
+    assert dependencies_of(folder / "shop")[0] == "ddd-component==0.1.0+gabc"
+
+
+def test_a_project_is_created_in_another_folder_if_that_exists(folder):
+    told = message_for_user_fixable_error(worker("init", "my work/WebShop").exception)
+    assert f"There is no folder {folder / 'my work'}" in told
+    (folder / "my work").mkdir()
+    assert "`cd 'my work/web_shop'`" in worker("init", "my work/WebShop/").stdout
+    assert (folder / "my work/web_shop/web_shop/component.py").is_file()
+
+
 @pytest.mark.skipif(command_line.IS_OLD_CLICK, reason="its runner takes no input for an empty line")
 def test_an_aborted_question_writes_nothing(folder, monkeypatch):
     install_from(monkeypatch, {})
