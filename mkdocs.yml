@@ -4,12 +4,13 @@ site_name: ddd-component
 site_description: A DDD component behind a RabbitMQ command queue.
 docs_dir: docs
 site_dir: build/site
+watch: [README.md, CHANGELOG.md] # tools/docs_hooks.py adds them to the site
 use_directory_urls: false # so that the pages can be read from a folder, too
 
 theme:
   name: material
   font: false # Material's default is fetched from Google
-  features: [navigation.sections, navigation.top, search.highlight, toc.follow]
+  features: [content.code.copy, navigation.footer, navigation.sections, navigation.top, search.highlight, toc.follow]
   icon:
     logo: material/message-processing-outline
   palette:
@@ -51,10 +52,12 @@ validation:
   anchors: warn
 
 nav:
-  - Start here: index.md
+  - Start here: README.md
+  - Concepts: explanation/concepts.md
   - Tutorial:
       - Your first project: tutorial/first-project.md
       - Run the project on your servers: tutorial/run-the-project.md
+  - All pages: index.md
   - How-to guides:
       - Model:
           - Set a deadline: how-to/deadline.md
@@ -63,6 +66,7 @@ nav:
           - Find an aggregate by another key: how-to/index-aggregate.md
           - Let the service pick the number: how-to/numbering.md
           - Wait for many tasks: how-to/many-tasks.md
+          - Serve several tenants: how-to/tenants.md
       - Read:
           - Write a report: how-to/report.md
           - Store a list in its own table: how-to/child-rows.md
@@ -83,6 +87,7 @@ nav:
           - Add a setting: how-to/own-settings.md
           - Add logs, metrics and error reports: how-to/log-and-report-errors.md
           - Test every order of events: how-to/every-order.md
+          - Write scenarios in Gherkin: how-to/gherkin.md
           - Debug a handler: how-to/debug-a-handler.md
           - Change a class that has data: how-to/change-a-class.md
           - Change a message: how-to/change-a-message.md
@@ -128,6 +133,7 @@ nav:
       - Operation:
           - Settings: reference/settings.md
           - Command line: reference/command-line.md
+          - Keys of --json: reference/json-output.md
           - Waiting commands: reference/waiting-commands.md
           - Dead letters: reference/dead-letters.md
           - Processes: reference/processes.md
@@ -151,12 +157,12 @@ nav:
           - After a restore: reference/restore.md
           - On shards: reference/shards.md
   - Explanation:
-      - Concepts: explanation/concepts.md
       - Promises: explanation/promises.md
       - Reliability: explanation/reliability.md
       - Architecture: explanation/architecture.md
       - Benchmarks: explanation/benchmarks.md
   - Apart from the manual:
+      - Changelog: CHANGELOG.md
       - Older installations: how-to/older-installations.md
       - Decisions: decisions/README.md
 not_in_nav: decisions/0*.md # that page lists them

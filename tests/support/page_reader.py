@@ -5,8 +5,10 @@ Besides `file` and `run`, it knows the examples with these names:
     edit PATH        a diff to apply to the file
     finished PATH    the text that the file must have by now
     fails            commands that must exit with 1
-    keeps running    a command that starts the service in a terminal of its own
+    keeps running    commands of which the last starts the service in a terminal of its own
     output           lines that the last commands must have printed; `…` stands for any text
+    log              a line that the service must print soon, after the last such line
+    until TEXT       commands that are repeated until they print this text
 
 An example with any other name is run as commands.
 """
@@ -44,6 +46,7 @@ class Reader:
         self._environment = {**environment(**settings), "PATH": path, "PYTHONWARNINGS": ""}
         del self._environment["PYTHONPATH"]
         self._log = venv.parent / "service.log"
+        self._log_position = 0
         self._services: list[subprocess.Popen[bytes]] = []
 
     def export(self, **settings: str) -> None:
@@ -55,21 +58,27 @@ class Reader:
 
     def _follow(self, block: Block) -> None:
         assert block.marker, f"The block in line {block.line} has no marker."
-        action, _, path = block.argument.partition(" ")
+        action, _, operand = block.argument.partition(" ")
         if block.marker == "not run":
             return
         if block.marker == "file":
             (self.folder / block.argument).write_text(block.text)
         elif action == "edit":
-            file = self.folder / path
+            file = self.folder / operand
             file.write_text(edited(file.read_text(), block.text))
         elif action == "finished":
-            assert (self.folder / path).read_text() == block.text
+            assert (self.folder / operand).read_text() == block.text
         elif block.argument == "output":
             for line in block.text.splitlines():
                 assert re.search(re.escape(line).replace("…", ".*"), self.output), self.output
         elif block.argument == "keeps running":
-            self.start(block.text)
+            *preparation, command = block.text.splitlines()
+            self.run("\n".join(preparation))
+            self.start(command)
+        elif block.argument == "log":
+            self._wait_for_log(block.text.strip())
+        elif action == "until":
+            wait_for(lambda: operand in self.run(block.text), operand, 60)
         elif block.argument == "fails":
             self.run(block.text, exit_code=1)
         else:
@@ -105,7 +114,12 @@ class Reader:
                 start_new_session=True,
             )
         self._services.append(process)
-        wait_for(lambda: "consuming" in self._log.read_text(), "a consumer", 60)
+        self._log_position = 0
+        self._wait_for_log("consuming")
+
+    def _wait_for_log(self, text: str) -> None:
+        wait_for(lambda: text in self._log.read_text()[self._log_position :], repr(text), 120)
+        self._log_position = self._log.read_text().index(text, self._log_position) + len(text)
 
     def stop(self) -> None:
         """Press Ctrl-C in each terminal in which a service runs."""

@@ -8,10 +8,12 @@ from tests.support.project import PYTHON, ROOT
 
 
 def test_the_listings_pass_the_linter(tmp_path):
-    for page in sorted((ROOT / "docs").rglob("*.md")):
+    for page in [ROOT / "README.md", *(ROOT / "docs").rglob("*.md")]:
         blocks = re.findall(r"^ *```python.*\n([\s\S]*?)^ *```$", page.read_text(), re.M)
         for number, text in enumerate(blocks):
-            (tmp_path / f"{page.stem.replace('-', '_')}_{number}.py").write_text(dedent(text))
+            (tmp_path / f"{page.stem.lower().replace('-', '_')}_{number}.py").write_text(
+                dedent(text)
+            )
     settings = ("--no-cache", "--config", str(ROOT / "pyproject.toml"))
     first_party = "lint.isort.known-first-party = ['shop', 'bookings', 'cards', 'club', 'wallet']"
     for arguments in (

@@ -110,6 +110,16 @@ def test_the_reference_describes_every_public_name(site: Path, page: str, module
     assert [name for name in names if f'id="{module}.{name}"' not in html] == []
 
 
+def test_the_readme_is_the_front_page_and_its_links_lead_to_pages(site: Path) -> None:
+    front_page = (site / "index.html").read_text()
+    assert '<span class="filename">shop/component.py</span>' in front_page
+    assert '<a href="manual.html">manual</a>' in front_page
+    assert '<a href="CHANGELOG.html">Changelog</a>' in front_page
+    assert 'src="reference/console.png"' in front_page
+    stability = (site / "reference" / "stability.html").read_text()
+    assert '<a href="../CHANGELOG.html">changelog</a>' in stability
+
+
 def test_the_page_about_decisions_lists_each(site: Path) -> None:
     names = [page.stem for page in (ROOT / "docs" / "decisions").glob("0*.md")]
     page = (site / "decisions" / "index.html").read_text()

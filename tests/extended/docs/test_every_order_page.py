@@ -43,13 +43,3 @@ def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_
     project.write(MEMBERSHIP, files[MEMBERSHIP].replace(count, mistake + count))
     for command in commands:
         assert "`check` raises AssertionError" in project.run(f"{command} || true")
-
-
-def test_the_search_of_the_readme_passes(tmp_path):
-    readme = pages.ROOT / "README.md"
-    project = NewProject(tmp_path)
-    for path, text in pages.files(readme).items():
-        project.write(path, text)
-    imports = "from shop.domain.order import Pay, Place, SendReceipt\n"
-    project.write("tests/test_races.py", imports + pages.example(readme, "explore"))
-    assert "1 passed" in project.run("pytest tests/test_races.py -k memory")

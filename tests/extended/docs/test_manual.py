@@ -28,7 +28,7 @@ def files_with_links() -> list[Path]:
     return [path for path in paths if path.suffix in suffixes and "node_modules" not in path.parts]
 
 
-def resolves(page: str, anchor: str) -> bool:
+def resolves(page: str | Path, anchor: str) -> bool:
     if not (DOCS / page).is_file():
         return False
     headings = re.findall(r"^#+ (.+)$", (DOCS / page).read_text(), re.MULTILINE)
@@ -43,6 +43,19 @@ def test_every_link_to_the_manual_resolves():
     }
     assert any(source == "deploy/prometheus/rules.yml" for source, _, _ in links)
     assert sorted(link for link in links if not resolves(*link[1:])) == []
+
+
+def test_every_link_of_a_page_outside_the_site_resolves():
+    patterns = ("*.md", "*/README.md", "examples/*/README.md", "deploy/**/*.md")
+    links = [
+        (page.parent / (target or page.name), anchor)
+        for pattern in patterns
+        for page in ROOT.glob(pattern)
+        for target, anchor in re.findall(r"\]\(([\w./-]*)#?([\w-]*)\)", page.read_text())
+    ]
+    assert (ROOT / "examples/shop/README.md", "") in links
+    assert [path for path, _ in links if not path.exists()] == []
+    assert [(path, anchor) for path, anchor in links if anchor and not resolves(path, anchor)] == []
 
 
 def test_the_index_lists_every_page():

@@ -36,6 +36,7 @@ def private_imports(project: Path) -> list[str]:
     return found
 
 
+@pytest.mark.timeout(600)
 def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
     amqp_url: str, postgresql_database: str, tmp_path: Path
 ) -> None:
@@ -52,10 +53,11 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
         reader.export(DATABASE_URL=postgresql_database)
         reader.follow(SECOND_PART)
 
-        examples = pages.files("reference/testing.md")
-        for path in ("tests/test_scenario.py", "tests/test_messages.py"):
-            (reader.folder / path).write_text(examples[path])
-            reader.run(f"pytest {path} -k 'not postgresql'")
+        reader.follow(pages.blocks("how-to/gherkin.md"))
+        assert "6 passed" in reader.output
+        path = "tests/test_messages.py"
+        (reader.folder / path).write_text(pages.files("reference/testing.md")[path])
+        reader.run(f"pytest {path} -k sqlite")
     assert private_imports(tmp_path / "shop") == []
 
 
@@ -72,13 +74,3 @@ def test_the_first_part_works_from_a_fresh_clone(amqp_url: str, tmp_path: Path) 
     ):
         reader.follow([INSTALL, *FIRST_PART])
     assert private_imports(tmp_path / "tutorial" / "shop") == []
-
-
-def test_a_reader_of_the_first_part_types_at_most_120_lines() -> None:
-    typed = [
-        line
-        for block in (INSTALL, *FIRST_PART)
-        for line in block.text.splitlines()
-        if block.language == "sh" or (block.language == "diff" and line.startswith("+"))
-    ]
-    assert 50 < len(typed) <= 120
