@@ -30,13 +30,14 @@ plugins:
         python:
           paths: [.]
           options:
-            filters: ["!^_"]
+            filters: ["!.*"] # a member is shown, and so is public, only if its page lists it in `members`
+            inherited_members: true # lets `members` name an inherited one
             preload_modules: [domain, schemas, persistence, worker]
             show_root_heading: true
             show_source: false
             show_signature_annotations: true
             separate_signature: true
-            members_order: source
+            group_by_category: false # keeps the order of `members`
             docstring_section_style: list
 hooks: [tools/docs_hooks.py]
 markdown_extensions:

@@ -45,8 +45,6 @@ class Change:
     until the method has returned it.
 
     Attributes:
-        store: The method of the repository that stores the change: `save` or `remove`. None if
-            nothing changes.
         aggregate: The aggregate that was created, changed or removed, if any.
         domain_events: The events that the aggregate returned, in order.
         follow_ups: The commands that `then` has added, in order.

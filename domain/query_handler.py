@@ -70,9 +70,6 @@ def check_filter_names(kind: str, field_names: Collection[str], names: Collectio
 class QueryHandler(Generic[V]):
     """Answers queries about the aggregates of one kind, without changing them.
 
-    Args:
-        views: The source of the views.
-
     Attributes:
         views: The source of the views. Use `views.list` to read several.
     """

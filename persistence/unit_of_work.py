@@ -37,24 +37,11 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     Each segment of a batch has a unit of work of its own, so a factory can be called several times
     in one transaction.
 
-    It is a context manager: leaving the block without `commit` rolls back. Every method that reads
-    or writes may raise a `PersistenceError`.
-
-    Args:
-        database: The database to use.
-        component: The name of the component, which marks its rows in the shared tables.
-        alive: A heartbeat that is called before each write, because each may be slow. It may raise
-            to abort the transaction.
+    Every method that reads or writes may raise a `PersistenceError`.
 
     Attributes:
         context: The `CommandContext` of the running command. Read it in the listener itself: its
             factory serves many commands.
-        inbox: The record of the commands that were processed.
-        outbox: The messages to publish after the commit.
-        incoming: The rows of the commands that applications have sent in their transactions.
-        waiting: The commands that wait to be applied later.
-        tasks: The rows of tasks, for recording their attempts.
-        dead_letters: The messages that could not be processed.
 
     Example:
         ```python
@@ -75,6 +62,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
     def __init__(
         self, database: Database, component: str, alive: Callable[[], None] = lambda: None
     ) -> None:
+        """Create a context manager: leaving its block without `commit` rolls back.
+
+        Args:
+            database: The database to use.
+            component: The name of the component, which marks its rows in the shared tables.
+            alive: A heartbeat that is called before each write, because each may be slow. It may
+                raise to abort the transaction.
+        """
         self._join(Batch(database, component, alive))
 
     def _join(self, batch: Batch) -> None:

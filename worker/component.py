@@ -37,13 +37,6 @@ class Component:
     Attributes:
         settings: The settings of the process.
         aggregates: The entries of `AGGREGATES`.
-        aggregate_by_command: The entry of the aggregate that handles each command class.
-        definition: All parts that the project lists, such as its `TASK_HANDLERS`.
-        handler_by_task: The task handler class that runs each task class.
-        codec: Converts commands and events from and to JSON.
-        why_not_allowed: Takes a command type and a broker user. Returns the reason why the user
-            may not send that type, or None if the user may.
-        tracing: Creates OpenTelemetry spans.
         database: The database that commands change. It connects when it is first used.
 
     Example:

@@ -44,9 +44,6 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
 
     Attributes:
         invalid: The error message for a value that the field refuses.
-        writes_null: Whether None may be serialized. False in a field that is derived from a type
-            without `| None`.
-        is_derived: Whether the field was derived from an annotation, and not written in a schema.
 
     Example:
         ```python
@@ -74,7 +71,9 @@ class Field(fields.Field, ABC, Generic[T]):  # type: ignore[type-arg]  # generic
     """
 
     invalid = "Not a valid value."
+    # False in a field that is derived from a type without `| None`.
     writes_null = True
+    # Whether the field was derived from an annotation, and not written in a schema.
     is_derived = False
 
     def __init__(self, **options: Any) -> None:

@@ -176,7 +176,7 @@ class Aggregate:
             text: The id as text. A text id is taken as it is, including its case and spaces.
 
         Returns:
-            The id, as an instance of `id_type`.
+            The id, as a `UUID`, an `int` or a `str`.
 
         Raises:
             ValueError: No aggregate of this kind can have that id.

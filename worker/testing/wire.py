@@ -53,10 +53,6 @@ class Wire:
 
     The fixture `wire` provides it, on SQLite and on PostgreSQL.
 
-    Args:
-        database: A migrated database. The caller closes it.
-        aggregates: The name of the module that defines `AGGREGATES`.
-
     Attributes:
         component: The component that handles the commands.
 
@@ -69,6 +65,12 @@ class Wire:
     """
 
     def __init__(self, database: Database, aggregates: str) -> None:
+        """Compose the component of a test.
+
+        Args:
+            database: A migrated database. The caller closes it.
+            aggregates: The name of the module that defines `AGGREGATES`.
+        """
         settings = read_test_settings(database)
         self.component = compose_definition(settings, read_definition(import_module(aggregates)))
         self.component.database.dispose()
