@@ -1,4 +1,4 @@
-"""Writes the parts of the reference that come from the code: commands, settings and tables.
+"""Writes the parts of the reference that come from the code: commands, JSON, settings and tables.
 
 `make reference` runs this. With `--check`, which `make lint` uses, it only reports outdated pages.
 The pages are committed, so that they can be read without building the site.
@@ -11,7 +11,7 @@ import re
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import redirect_stderr
-from inspect import cleandoc, getdoc, getsource
+from inspect import cleandoc, getsource
 from pathlib import Path
 from unittest.mock import patch
 
@@ -19,6 +19,8 @@ import click
 import sqlalchemy as sa
 
 from persistence import tables
+from tools import json_keys
+from tools.json_keys import read_attributes
 from worker.cli.commands import cli, options
 from worker.console.settings import ConsoleSettings
 from worker.settings import Settings, read_settings
@@ -102,9 +104,30 @@ def _refer_to_options(shared: list[click.Option], sections: dict[click.Option, s
     return f"Also takes {'; '.join(parts)}."
 
 
+def describe_json_output() -> list[str]:
+    """Return what each command prints with `--json`, and a section for each shape of object."""
+    names = [
+        " ".join(words)
+        for words, command in _walk_commands(cli, ())
+        if any("--json" in each.opts for each in command.params)
+    ]
+    if unmatched := set(names) ^ set(json_keys.OUTPUTS):
+        raise ValueError(f"Update OUTPUTS in tools/json_keys.py for {sorted(unmatched)}.")
+    outputs = [[f"`{name}`", json_keys.link_shapes(json_keys.OUTPUTS[name])] for name in names]
+    blocks = ["## Commands", _table(["Command", "Prints"], outputs)]
+    for title, shape in json_keys.SHAPES.items():
+        blocks.append(f"## {title.capitalize()}")
+        if shape.base:
+            blocks.append(
+                json_keys.link_shapes(f"Has the keys of [{shape.base}]. It adds or redefines:")
+            )
+        blocks += [_table(["Key", "Type", "Meaning"], shape.rows()), *shape.value_lists()]
+    return blocks
+
+
 def describe_settings() -> list[str]:
     """Return the settings, with the meanings in their classes' docstrings and their defaults."""
-    variables = {name: name.upper() for name in _read_attributes(Settings) if name != "team"}
+    variables = {name: name.upper() for name in read_attributes(Settings) if name != "team"}
     defaults = _read_defaults(variables)
     console_defaults = {
         name: _as_variable(getattr(ConsoleSettings(), name)) for name in _CONSOLE_VARIABLES
@@ -137,18 +160,11 @@ def _read_settings_with(variables: dict[str, str]) -> Settings:
 def _setting_rows(
     documented: type, variables: dict[str, str], defaults: dict[str, str]
 ) -> list[list[str]]:
-    meanings = _read_attributes(documented)
+    meanings = read_attributes(documented)
     return [
         [f"`{variable}`", f"`{defaults[name]}`" if defaults[name] else "unset", meanings[name]]
         for name, variable in variables.items()
     ]
-
-
-def _read_attributes(documented: type) -> dict[str, str]:
-    """Return the entries of the section `Attributes` of a class's docstring."""
-    section = (getdoc(documented) or "").partition("\nAttributes:\n")[2]
-    unwrapped = re.sub(r"\n {8}", " ", section)
-    return dict(re.findall(r"^ {4}(\w+): (.+)$", unwrapped, re.MULTILINE))
 
 
 def _as_variable(value: object) -> str:
@@ -219,6 +235,7 @@ def _table(header: list[str], rows: list[list[str]]) -> str:
 
 PAGES: dict[str, Callable[[], list[str]]] = {
     "command-line.md": describe_commands,
+    "json-output.md": describe_json_output,
     "settings.md": describe_settings,
     "tables.md": describe_tables,
 }

@@ -38,7 +38,7 @@ class DeadLetterGroup:
     The note is kept when the dead letters are deleted, and is shown again if the cause returns.
 
     Attributes:
-        id: The hash of the cause (the column `fingerprint`).
+        id: The hash of the cause (the column `fingerprint`), which `--group` takes.
         count: The number of dead letters.
         kind: The kind of failure, such as `"invalid"` or `"failed"`.
         type: The message type, if the messages have one.

@@ -64,7 +64,23 @@ class DeadLetter:
 
 @dataclass(frozen=True)
 class DeadLetterView:
-    """A stored dead letter, for display. `body` may be truncated; `body_bytes` is its full size."""
+    """A stored dead letter, for display.
+
+    Attributes:
+        id: The number of the dead letter.
+        died_at: When the message became a dead letter.
+        kind: The kind of failure, such as `invalid` or `failed`.
+        reason: The description of the failure.
+        type: The message type, if it could be read.
+        command_id: The id of the command, if it could be read.
+        errors: The validation errors of each field, by its name.
+        traceback: The traceback of the last exception.
+        attempts: The times of the failed attempts.
+        body: The body of the message. It may be truncated.
+        body_bytes: The full size of the body.
+        properties: The AMQP properties of the message, with its headers.
+        fingerprint: The id of its cause, which groups dead letters.
+    """
 
     id: int
     kind: str

@@ -48,7 +48,7 @@ class WaitingCommandGroup(NamedTuple):
     Attributes:
         id: The hash of the cause.
         type: The message type.
-        reason: Why the commands wait.
+        reason: Why the commands wait: `lock`, `attempt`, `date`, `turn` or `task`.
         error: The most frequent wording of their error.
         commands: The number of commands.
         since: When the first of them began to wait.

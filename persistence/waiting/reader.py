@@ -90,12 +90,13 @@ class WaitingCommandView(NamedTuple):
         error: The error of the previous attempt, if that one failed: its first line, and the
             innermost place in the project's code.
         command: The body and the properties of the message.
-        may_have_run: Whether it is a task that was ever claimed or replayed.
+        may_have_run: Whether it is a task that a process has ever claimed, or that was replayed.
+            Its work may then have been done, and cancelling it does not stop or undo that.
         blocked_by: The first command of its wait list, if it has to wait for that one.
         unfinished_starts: For a poison message, how often it was started without a result; else 0.
         has_failed: Whether it has failed, and waits for another attempt.
-        wait_state: The state under which it is counted.
-        overdue: The seconds since `due_at`, if that has passed and it is not paused.
+        wait_state: `due`, `running`, `retrying`, `blocked`, `planned` or `paused`.
+        overdue: The seconds since `due_at`, if that has passed and it is not paused; else 0.
     """
 
     id: UUID

@@ -79,6 +79,15 @@ def list_senders() -> None:
     Each process counts up to 200 names, and the rest as `(others)`. The counts are approximate: a
     repeated command counts twice, and a process that is killed loses the counts of its last five
     seconds.
+
+    JSON keys:
+        id (string): The type, the version and the sender, joined by slashes.
+        type (string): The type of the commands.
+        version (integer): Their schema version.
+        sender (string): Their `app_id`, or else their `user_id`.
+        first_seen (time): When the first of them was counted.
+        last_seen (time): When the latest of them was counted.
+        commands (integer): Their approximate number.
     """
     with open_read_only_database() as (database, component_name):
         rows = read_sender_counts(database, component_name)

@@ -55,7 +55,14 @@ def list_causes(limit: int, **filters: Any) -> None:
 
 
 def annotate_and_show_cause(group_id: str, **annotations: Any) -> None:
-    """Update the note, owner or alert hold of a group of dead letters, and print the group."""
+    """Update the note, owner or alert hold of a group of dead letters, and print the group.
+
+    JSON keys:
+        aggregates (integer): The number of aggregates that its newest 100 dead letters affect.
+        most_hit (object): How many of those each of the three most affected aggregates has. A key
+            is a UUID, or a type and an id such as `order 7`.
+        senders (object): How many of those each of the five most affected senders has, by name.
+    """
     changes = {name: value for name, value in annotations.items() if value is not None}
     with open_operator_actions(is_audited=bool(changes)) as actions:
         if changes:

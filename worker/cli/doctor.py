@@ -115,8 +115,13 @@ def _mask_secrets(finding: CheckFinding) -> CheckFinding:
 def _print_doctor_report_as_json(report: DoctorReport, missing_by_format: dict[str, str]) -> None:
     """Print the report as one JSON object, whose keys are a public format.
 
-    Beside `exit_code`, `findings` has all findings, also those that are `ok`. If `DECLARE` is
-    false, `missing` has the objects that an administrator has to declare.
+    JSON keys:
+        exit_code (integer): 1 if a finding is `wrong`, else 2 if one is `unknown`, else 0.
+        findings (array of [finding]): All findings, also those that are `ok`.
+        missing (object): What an administrator has to declare on the broker. It has no keys unless
+            `DECLARE` is false and something is missing.
+        missing.definitions (object): The missing objects, in RabbitMQ's format for definitions.
+        missing.topology-operator (string): The same as YAML, for RabbitMQ's topology operator.
     """
     findings = [_mask_secrets(finding).to_dict() for finding in report.findings]
     missing: dict[str, Any] = dict(missing_by_format)

@@ -47,14 +47,20 @@ def erase_personal_data(
 ) -> None:
     """Find the rows that contain an id or a text, and erase them after asking for confirmation.
 
-    These keys of the JSON have what the question shows:
-
-    - `rows`: the number of matching rows in each table of the component.
-    - `errors`: the number of other rows, in which only an error matches, by table.
-    - `aggregates`: the number of matching rows in each table of an aggregate. These stay.
-    - `words`: the commonest words that match, with their numbers.
-    - `waiting`: the aggregates whose commands are cancelled, with the number of these.
-    - `follow_ups`: the number of follow-ups among the cancelled commands, by type.
+    JSON keys:
+        rows (object): The number of matching rows in each table of the component.
+        errors (object): The number of other rows, in which only an error matches, by table.
+        words (object): The ten commonest words that match, with their numbers.
+        aggregates (object): The number of matching rows in each table of an aggregate. These stay.
+        waiting (array of object): The aggregates whose commands the erasure cancels.
+        waiting[].aggregate_type (string): The type of the aggregate.
+        waiting[].aggregate_id (string): Its id. Even an integer id is a string.
+        waiting[].commands (integer): The number of its commands that the erasure cancels.
+        follow_ups (object): The number of follow-ups among the cancelled commands, by type.
+        forgotten (boolean): Whether the data was erased.
+        unsent (integer or null): The number of matching messages that the relay has not sent in
+            time. If there are any, commands were cancelled, but nothing was erased. It is null in a
+            dry run, and if there is nothing to erase.
     """
     search_text = text.strip()
     if aggregate_type is None and len(search_text) < MIN_SEARCH_CHARACTERS:

@@ -57,6 +57,9 @@ def show_handover(since: PastTime | None) -> None:
 
     On a terminal, the problems that `doctor` finds now come first. The JSON has only the incidents,
     and after them the next run of each schedule.
+
+    JSON keys:
+        id (integer): The position in this output, from 1.
     """
     with open_read_only_database() as (database, component_name):
         period = handover.DEFAULT_HANDOVER_REPORT_PERIOD if since is None else since

@@ -110,6 +110,18 @@ def _confirm_and_send(actions: OperatorActions, republication: Republication) ->
 
 
 def _print_result(republication: Republication, *, is_dry_run: bool) -> None:
+    """Print how many events were found and republished.
+
+    JSON keys:
+        events (integer): The number of events found. Each published version of an event counts.
+        republished (integer): The number that were put into the outbox; 0 in a dry run.
+        forgotten (integer): The number of applied commands in the period whose events `forget` has
+            erased.
+        incomplete (integer): The number of commands of which an older release has kept only one
+            message.
+        purged_before (time or null): If the period begins before the inbox's retention, the time
+            from which commands are stored.
+    """
     if is_json_requested():
         result = {
             "events": republication.planned,
@@ -125,6 +137,11 @@ def _print_result(republication: Republication, *, is_dry_run: bool) -> None:
 
 
 def _dismiss() -> None:
+    """Stop reporting the events that the broker has returned.
+
+    JSON keys:
+        dismissed (integer): The number of returned events that are no longer reported.
+    """
     with open_operator_actions() as actions:
         returned = sum_up_returns(read_routes_with_returns(*actions.scope))
         count = returned.events if returned else 0

@@ -92,6 +92,15 @@ class SendResultPrinter:
         _print_line_to_stderr(f"{self}.")
 
     def _print_result(self, command: CommandDraft, outcome: ReceivedMessage | None = None) -> None:
+        """Print a command that was sent, or its outcome.
+
+        JSON keys:
+            line (integer): The number of its line in the input; 1 for a single command.
+            type (string): The message type.
+            command_id (string): The id of the command.
+            body (object): The fields that were sent.
+            outcome ([message] or null): Its outcome; null without `--wait`.
+        """
         if self.as_json:
             item = {
                 "line": command.line,

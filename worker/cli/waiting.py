@@ -155,8 +155,7 @@ def _group_for_terminal(group: WaitingCommandGroup) -> dict[str, Any]:
 def list_schedules() -> None:
     """Print each schedule with its next and its last run.
 
-    `cron` and `zone` are those of the schedule. `id`, `planned_at`, `due_at` and `state` describe
-    the run for the next planned time. Its `state` is one of these:
+    `state` is one of these:
 
     - `waiting`: The run is stored.
     - `not stored`: No consumer has stored it yet. If this lasts, no consumer with this schedule may
@@ -166,8 +165,19 @@ def list_schedules() -> None:
 
     After the last two, the following run is stored when the planned time has passed.
 
-    `last_run`, `last_id` and `last_state` are the planned time, the id and the state of the
-    `LastRun`. They are null if the inbox has no run for the last `MAX_SEARCHED_RUNS` planned times.
+    JSON keys:
+        id (string): The `command_id` of the next run.
+        schedule (string): The name of the schedule.
+        cron (string): Its cron expression.
+        zone (string): The time zone of that expression.
+        planned_at (time): The next planned time.
+        state (string): The state of the run for that time.
+        due_at (time or null): When that run is due, if it waits. An operator may have moved it.
+        last_run (time or null): The planned time of the last run; null if the inbox has no run for
+            the last 100 planned times.
+        last_state (string or null): The state of the last run: `applied`, `failed`, `cancelled`,
+            `waiting`, or `retrying` after a failed attempt.
+        last_id (string or null): The `command_id` of the last run.
     """
     component = compose(load_settings_and_logging())
     with open_read_only_database(component.settings) as (database, component_name):

@@ -40,7 +40,13 @@ class SlowFilter(ErrorWithRemedy):
 
 @dataclass(frozen=True)
 class ListedAggregate:
-    """An aggregate with either the fields of its view, or the reason why they are unreadable."""
+    """An aggregate with either the fields of its view, or the reason why they are unreadable.
+
+    Attributes:
+        id: The id of the aggregate.
+        view: The fields of its view; None if they cannot be read.
+        error: Why they cannot be read.
+    """
 
     id: AggregateId
     view: ViewFields | None = None
@@ -52,7 +58,9 @@ class AggregatePage:
     """A page of the list. The field names are keys of the JSON output.
 
     Attributes:
-        next_after: The id after which the next page begins; None on the last page.
+        type: The type of the aggregates.
+        aggregates: The aggregates on this page.
+        next_after: The id after which the next page begins, for `--after`; None on the last page.
     """
 
     type: str

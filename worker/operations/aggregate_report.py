@@ -46,11 +46,18 @@ class AggregateReport:
     """An aggregate's state and work. The field names are keys of the JSON output.
 
     Attributes:
+        type: The type of the aggregate.
+        id: Its id.
         view: The fields of its state; None if it does not exist, or if `is_view_unreadable`.
+        is_view_unreadable: Whether the query for its state has timed out, as at a locked table.
         running: Its commands whose handlers are slow or have timed out.
         waiting: The next ones of its `waiting_count` waiting commands.
+        waiting_count: The number of its waiting commands.
         lock_holders: A sentence for each session that may hold the lock for which they wait.
         tasks: The unfinished tasks that name it.
+        has_unsearched_tasks: Whether too many tasks are planned to search them all, so that a
+            planned one may be missing.
+        lacks_task_process: Whether it has unfinished tasks, and no task process is running.
         letters: Its dead letters, and those that name it.
         commands: Its latest ended commands and tasks, the newest first.
     """
@@ -115,6 +122,16 @@ class AggregateReport:
             yield "Too many tasks are planned to search them all. A planned one may be missing."
 
     def to_json(self) -> Json:
+        """Return the fields, with each command in its form for JSON.
+
+        JSON keys:
+            running (array of [slow command]): Its commands whose handlers are slow or have timed
+                out.
+            waiting (array of [waiting command]): The next ones of its waiting commands.
+            tasks (array of [waiting command]): The unfinished tasks that name it.
+            commands (array of [command status]): Its latest ended commands and tasks, the newest
+                first.
+        """
         return vars(self) | {
             "running": [running_json(each) for each in self.running],
             "waiting": [waiting_json(each) for each in self.waiting],

@@ -110,6 +110,21 @@ class CommandReport:
         return parameters
 
     def to_json(self) -> Json:
+        """Return the report as `command` prints it.
+
+        JSON keys:
+            id (string): The `command_id`, or the searched text if no command has it.
+            running ([slow command] or null): Set if a process reports that its handler is slow or
+                has timed out.
+            is_incoming (boolean): Whether it was sent in a transaction, and no consumer has taken
+                it yet. Its `state` is then `unknown`.
+            unsent_events (array of [message]): Its events that are still in the outbox.
+            dead_letters (array of [dead letter summary]): Its dead letters, or those that the
+                search has found.
+            commands (array of [command status]): The commands that the search has found, if no
+                command has the id.
+            aggregates (array of [aggregate report]): Each aggregate that has the searched id.
+        """
         return status_json(self.command) | {
             "running": self.running and running_json(self.running),
             "is_incoming": self.is_incoming,

@@ -71,7 +71,17 @@ class CommandOrigin(NamedTuple):
 
 @dataclass(frozen=True)
 class HistoryEvent:
-    """An event that a command has saved. The field names are keys of the JSON output."""
+    """An event that a command has saved. The field names are keys of the JSON output.
+
+    Attributes:
+        type: The message type.
+        event_id: The id of the event.
+        aggregate_type: The type of its aggregate.
+        aggregate_id: The id of that aggregate. Even an integer id is a string.
+        version: The version of the aggregate after the event.
+        body: The fields of the event.
+        is_waiting: Whether it is still in the outbox.
+    """
 
     type: str
     event_id: str
@@ -79,7 +89,7 @@ class HistoryEvent:
     aggregate_id: str
     version: int
     body: dict[str, Any] | None
-    is_waiting: bool  # in the outbox
+    is_waiting: bool
 
     @property
     def subject(self) -> Subject:

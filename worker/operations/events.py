@@ -62,7 +62,15 @@ def event_matches_filters(
 
 
 def describe_message(event: ReceivedOrStoredEvent) -> dict[str, Any]:
-    """Return an event or an outcome as a dict for display, with its body parsed."""
+    """Return an event or an outcome as a dict for display, with its body parsed.
+
+    JSON keys:
+        type (string or null): The message type.
+        message_id (string or null): The id of the message.
+        correlation_id (string or null): Its AMQP property `correlation_id`.
+        headers (object): Its headers, by name.
+        body (any): Its parsed body, or the text of a body that is not JSON.
+    """
     return {
         "type": event.type,
         "message_id": event.message_id,

@@ -32,7 +32,15 @@ _COMMAND_STATE_TEXT_BY_INBOX_STATUS: dict[str, str] = {
 
 
 def event_origin_fields(message: ReceivedMessage) -> dict[str, str | None]:
-    """Return `exchange` and `routing_key` of a stored event or of its command; else two Nones."""
+    """Return `exchange` and `routing_key` of a stored event or of its command; else two Nones.
+
+    Every user of the console can see these.
+
+    JSON keys:
+        exchange (string or null): For a foreign event or its command, where the event was
+            published.
+        routing_key (string or null): Its routing key there.
+    """
     origin = message.origin
     # An edited export can have only some of the headers.
     is_complete = encode_headers(origin=origin).items() <= message.headers.items()

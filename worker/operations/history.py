@@ -91,6 +91,15 @@ class History:
         return self.is_truncated or any(entry.wait for entry in self.entries)
 
     def to_json(self) -> Json:
+        """Return the timeline as `history` prints it.
+
+        JSON keys:
+            type (string or null): The type of the aggregate; null for a command that has none.
+            id (string or integer or null): The id of the aggregate.
+            entries (array of [timeline entry]): The oldest first, with each follow-up after its
+                parent.
+            notes (array of string): A sentence for each reason why something may be missing.
+        """
         entries = [entry_json(entry) for entry in self.entries]
         return {"type": self.type, "id": self.id, "entries": entries, "notes": self.notes}
 

@@ -170,14 +170,16 @@ class _EventReplaySimulation:
 def describe_dead_letter(letter: DeadLetterView) -> dict[str, Any]:
     """Return a dead letter as a dict for display, with its body as text, and its origin.
 
-    The origin is in these keys:
-
-    - `cause_id`: the parent of a follow-up.
-    - `schedule`: the name of the schedule, for one of its runs.
-    - `exchange`, `routing_key`: where a foreign event was published. Every user of the console can
-      see these.
-    - `is_event`: true if the dead letter holds that event, which could not be read or translated.
-      It is false if it holds the event's command, which has failed, or was internal and rejected.
+    JSON keys:
+        group (string or null): The id of its cause, which `--group` takes.
+        body (string): The body as text, which may be truncated. Bytes that are not UTF-8 are
+            escaped with a backslash.
+        properties (object): The AMQP properties of the message, with its headers.
+        cause_id (string or null): For a follow-up, the command that has caused it.
+        is_event (boolean): True if it holds a foreign event, which could not be read or translated.
+            False if it holds any other message, also the command of such an event.
+        is_internal (boolean): Whether it holds an internal command.
+        schedule (string or null): For a run of a schedule, the name of that schedule.
     """
     values = asdict(letter)
     values["group"] = values.pop("fingerprint")

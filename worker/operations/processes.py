@@ -49,15 +49,27 @@ _REPORTING_GAPS = (ProcessState.NO_DATABASE, ProcessState.FROZEN)
 def describe_process(process: ProcessStatus) -> dict[str, Any]:
     """Return a worker process's status as a dict for display, with its activity and duration.
 
-    These are among the keys of the JSON:
-
-    - `state`: `active`, `standby`, `stopped`, or `gone` if it has exited abnormally or has stopped
-      reporting.
-    - `activity`: what it is doing, and `seconds`: for how long.
-    - `held`: the number of a consumer's unacknowledged messages, or of the tasks that a task
-      process is running.
-    - `busy`: the share of its time that it has spent working.
-    - `release`: the version of ddd-component. That of the project is `project_release`.
+    JSON keys:
+        id (string): A new id for each start of a process.
+        name (string): The name under which it is shown.
+        role (string): `consumer`, `relay` or `tasks`.
+        state (string): `active`, `standby`, `stopped`, or `gone` if it has exited abnormally or has
+            stopped reporting.
+        held (integer): The number of a consumer's unacknowledged messages, or of the tasks that a
+            task process is running.
+        command (string or null): The id of the command in whose handler it is stuck.
+        command_type (string or null): The type of that command.
+        host (string): The host name.
+        pid (integer): The operating system's process id.
+        release (string): The version of ddd-component.
+        project_release (string or null): The package name and version of the project.
+        release_label (string): The project's release for display, or else that of ddd-component.
+        began_at (time): The time of its first report.
+        doing (string): What keeps it from working, such as `without the broker`, or else its state.
+        activity (string): The same in words for people, or `timed out` after a handler has hung.
+        seconds (number or null): For how long that has been so, if it is known.
+        busy (number): The share of its time or its threads that is in use, from 0 to 1.
+        is_reporting (boolean): Whether it still reports. If not, `held` and `busy` are out of date.
     """
     period = _current_period(process)
     current = period or StatePeriod(process.state, 0.0)

@@ -45,7 +45,16 @@ MAX_ITEMS_PER_REPORT_LIST = 50
 
 
 class LetterSummary(TypedDict):
-    """The fields that a list shows of a dead letter. They are keys of the JSON output."""
+    """The fields that a list shows of a dead letter. They are keys of the JSON output.
+
+    Attributes:
+        id: The number of the dead letter.
+        died_at: When the message became a dead letter.
+        kind: The kind of failure, such as `invalid` or `failed`.
+        reason: The description of the failure.
+        type: The message type, if it could be read.
+        cause_id: For a follow-up, the command that has caused it.
+    """
 
     id: int
     died_at: datetime

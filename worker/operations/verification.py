@@ -47,8 +47,7 @@ def aggregate_problem_to_json(
 ) -> dict[str, Any]:
     """Return a problem with a stored aggregate as the JSON object that `verify` prints.
 
-    It has the keys `aggregate`, `table`, `id`, `field`, `problem` and `reason`. The reason may
-    quote a stored value. `problem` is one of these:
+    `problem` is one of these:
 
     - `cannot-be-loaded`: Typical causes are a new part without a default, a removed member of an
       enum, and a stricter `__post_init__` of a value object. Each attempt of the aggregate's
@@ -60,6 +59,14 @@ def aggregate_problem_to_json(
       for every row.
     - `wrong-shard`: The aggregate was stored before `SHARD_KEYS` was set. No command reaches it,
       and its owner can create it again.
+
+    JSON keys:
+        aggregate (string): The type of the aggregate.
+        table (string): The table that has the value.
+        id (string or integer or null): The id of the aggregate; null if every row has the problem.
+        field (string or null): The field that has the value, if it is known.
+        problem (string): The kind of problem.
+        reason (string): Its description, which may quote a stored value.
     """
     if isinstance(problem, UnknownStoredJsonKeys):
         kind = PROBLEM_UNKNOWN_STORED_FIELDS

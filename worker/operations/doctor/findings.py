@@ -68,9 +68,16 @@ class CheckFinding(NamedTuple):
     def to_dict(self) -> dict[str, str]:
         """Return this check result as a dictionary for JSON output and templates.
 
-        The keys are a public format. `code`, `subject` and `state` are the attributes of these
-        names. `sentence` is the description, and `headline` and `facts` are its two parts.
-        `way_out` is the remedy, and `page` is the console's page about the problem.
+        JSON keys:
+            code (string): The name of the problem or of the passed check, such as `no-consumer`. It
+                stays the same when the wording changes.
+            subject (string): The area that was checked, such as `broker`.
+            state (string): `ok`, `warning`, `wrong`, or `unknown` if the check could not run.
+            sentence (string): The whole description.
+            headline (string): Its first sentence.
+            facts (string): The rest of it, which may be empty.
+            way_out (string): What to do about it. It may be empty.
+            page (string): The path of the console's page with the details. It may be empty.
         """
         return {
             "code": self.code,
