@@ -134,7 +134,7 @@ nav:
       - Operation:
           - Settings: reference/settings.md
           - Command line: reference/command-line.md
-          - Keys of --json: reference/json-output.md
+          - JSON output: reference/json-output.md
           - Waiting commands: reference/waiting-commands.md
           - Dead letters: reference/dead-letters.md
           - Processes: reference/processes.md
