@@ -9,7 +9,7 @@ from uuid import UUID
 
 from sqlalchemy import Engine
 
-from domain import AggregateRoot, Change, Command, CommandHandler, InternalCommand, handles
+from domain import AggregateRoot, Change, Command, CommandHandler, InternalCommand, handles, message
 from persistence import Mapping
 from persistence.table_derivation import table
 from tests.support import pages
@@ -72,7 +72,7 @@ def _subscriptions_of_page() -> tuple[Subscription, ...]:
     if "PAGE" not in os.environ:
         return ()
     listing = pages.example(os.environ["PAGE"], os.environ["EXAMPLE"])
-    names = {each.__name__: each for each in (dataclass, UUID, Deposit, Envelope, Subscription)}
+    names = {each.__name__: each for each in (message, UUID, Deposit, Envelope, Subscription)}
     namespace = {"__name__": __name__, **names}
     exec(listing.replace("shop.events", os.environ["EVENT_EXCHANGE"]), namespace)
     return namespace["SUBSCRIPTIONS"]

@@ -53,8 +53,9 @@ class Subscription:
 
     **Matching.** The version is compared last, so an event in another version does not go on to a
     subscription with another name. If the component also publishes to the exchange, its own events
-    match only by name, so that they cannot cause each other without end. A shard takes every event
-    there for its own whose type it publishes.
+    match only by name, so that they cannot cause each other without end. On shards, this rule
+    covers every event on that exchange whose type the component can publish, whoever has sent it,
+    because it may come from another shard.
 
     **Versions.** To read two versions, list two subscriptions with the same exchange and name. The
     `command_id` is derived from the exchange, the name and the text form of the event's id, and not

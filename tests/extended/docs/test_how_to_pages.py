@@ -37,6 +37,7 @@ JOINED_PAGES = (
     "report",
     "second-aggregate",
     "sizing",
+    "tenants",
     "two-aggregates",
 )
 # tests/extended/docs/test_web_api_page.py runs the last page, which needs a broker.
