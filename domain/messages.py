@@ -50,6 +50,9 @@ def message(cls: type[_Message]) -> type[_Message]:
 
     Type checkers treat both alike. For further options, such as `slots`, use `dataclass` itself.
 
+    A default such as `= uuid4()` is computed only once, so write `field(default_factory=uuid4)`.
+    Linters that report this mistake under `@dataclass`, as ruff's RUF009 does, miss it here.
+
     Args:
         cls: The class, with an annotation for each field.
 

@@ -64,7 +64,8 @@ def message_for_user_fixable_error(error: Exception) -> str | None:
     """Return the message for an error that the user can correct, or None for any other error."""
     for error_class, template in _MESSAGE_TEMPLATE_BY_ERROR_CLASS.items():
         if isinstance(error, error_class):
-            return template.format(error)
+            adds_period = "{}." in template
+            return template.format(str(error).removesuffix(".") if adds_period else error)
     return explain_failed_import(error)
 
 

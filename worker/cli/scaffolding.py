@@ -20,6 +20,7 @@ from worker.tooling.scaffold.new_project import (
     check_project_name,
     find_pip_install_url,
     generate_project,
+    has_uncommitted_changes,
     is_installed_from_folder,
     pinned_pip_requirement,
     to_pip_url,
@@ -34,6 +35,10 @@ _UNKNOWN_GIT_REPOSITORY_WARNING = (
     " A colleague needs the wheel or folder that you installed, and installs it before the project."
     " To let colleagues, CI and `docker build` download it, replace that requirement with"
     " `ddd-component @ git+URL@COMMIT`."
+)
+_UNCOMMITTED_CHANGES_WARNING = (
+    "The installed ddd-component has uncommitted changes, which the commit in pyproject.toml lacks."
+    " To keep them, install the project with `--no-deps`."
 )
 
 
@@ -54,9 +59,11 @@ def init(name: str, component: str | None) -> None:
     apply_file_changes(parent_folder, files)
     (parent_folder / project_name.package / ".env").chmod(0o600)  # It holds passwords.
     folder = shlex.quote(str(path.with_name(project_name.package)))
-    click.echo(f'Next: `cd {folder}`, `pip install -e ".[dev]"`, and read README.md.')
+    click.echo(f'Next: `cd {folder}`, `pip install -e ".[dev]"`, and read its README.md.')
     if not url:
         click.echo(_UNKNOWN_GIT_REPOSITORY_WARNING.format(requirement=requirement), err=True)
+    elif has_uncommitted_changes():
+        click.echo(_UNCOMMITTED_CHANGES_WARNING, err=True)
 
 
 def _is_interactive() -> bool:
@@ -91,7 +98,8 @@ def new_migration(text: str, dry_run: bool) -> None:
         return
     for step in differences.steps:
         click.echo(f"{'found':>12}  {step}")
-    next_steps = f"Next: review the migration, and run `{cli_program_name()} migrate`."
+    program = cli_program_name()
+    next_steps = f"Next: review the migration, and run `{program} dev` or `{program} migrate`."
     _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
 
 

@@ -110,6 +110,8 @@ class CodeChangeReloader:
                 if not changes:
                     raise
                 dev_terminal_output.print(Text.assemble(("✗ ", "red"), str(error)))
+                if self._worker is not None:
+                    dev_terminal_output.print("[dim]The previous code keeps running.[/]")
                 saved_during_start = set()
                 # The cause may be a migration that the user has to apply by hand.
                 changes = self._wait_for_reason_to_restart(
@@ -130,31 +132,30 @@ class CodeChangeReloader:
         Returns:
             The names of the files that were saved before the new processes became ready.
         """
+        if is_starting:
+            # Processes that are still importing would load the unchecked file.
+            self._stop_processes()
+        # The spinner ends before processes stop and start, whose logs would run into its line.
         with show_progress_spinner(
             dev_terminal_output, "Checking the code and migrating the database"
-        ) as show_status:
-            if is_starting:
-                # Processes that are still importing would load the unchecked file.
-                self._stop_processes()
+        ):
             trial_output = processes.run_worker_command(self._worker_environment, "dev", "--trial")
-            readiness_urls = list(self._readiness_urls)
-            if processes.HAS_TASK_HANDLERS_LINE in trial_output:
-                readiness_urls.append(self._task_readiness_url)
-            self._stop_processes()
-            self._worker = processes.start_worker_process("run", self._worker_environment)
-            self._console = processes.start_worker_process("console", self._console_environment)
-            show_status("Starting the component")
-            saved_during_start = self._wait_until_ready_or_file_saved(readiness_urls)
-            if saved_during_start:
-                show_status("A file was saved during the start")
-            elif changes:
-                show_status(f"Restarted with {', '.join(sorted(changes))}")
-            else:
-                show_status("Started")
-        if self._unprinted_welcome is not None and not saved_during_start:
+        readiness_urls = list(self._readiness_urls)
+        if processes.HAS_TASK_HANDLERS_LINE in trial_output:
+            readiness_urls.append(self._task_readiness_url)
+        self._stop_processes()
+        self._worker = processes.start_worker_process("run", self._worker_environment)
+        self._console = processes.start_worker_process("console", self._console_environment)
+        saved_during_start = self._wait_until_ready_or_file_saved(readiness_urls)
+        if saved_during_start:
+            dev_terminal_output.print("[dim]A file was saved during the start[/]")
+            return saved_during_start
+        status = f"Restarted with {', '.join(sorted(changes))}" if changes else "Started"
+        dev_terminal_output.print(Text.assemble(("✓ ", "green"), status))
+        if self._unprinted_welcome is not None:
             dev_terminal_output.print(self._unprinted_welcome)
             self._unprinted_welcome = None
-        return saved_during_start
+        return set()
 
     def _wait_until_ready_or_file_saved(self, readiness_urls: Sequence[str]) -> set[str]:
         """Wait until the worker is ready. If files are saved first, return their names at once."""

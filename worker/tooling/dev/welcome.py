@@ -41,7 +41,9 @@ def build_welcome_banner(
     settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
 ) -> Group:
     """Build a panel with the component's addresses, followed by shell commands to try."""
-    lines = example_shell_lines(environment, *import_aggregate_definitions())
+    lines = list(example_shell_lines(environment, *import_aggregate_definitions()))
+    export_count = sum(line.startswith("export ") for line in lines)
+    lines.insert(export_count, "")  # The exports are to be pasted, and the rest only to be tried.
     indented_lines = "".join(f"    {line}\n" for line in lines)
     examples = Text.assemble(("In another terminal:\n\n", "dim"), indented_lines)
     return Group(_build_service_urls_panel(settings, console_url, readiness_url), examples)

@@ -125,6 +125,11 @@ def is_installed_from_folder() -> bool:
     return "dir_info" in _read_origin()
 
 
+def has_uncommitted_changes() -> bool:
+    """Return whether ddd-component was built from an edited clone. Its version then has a date."""
+    return re.search(r"\.d\d{8}$", release()) is not None
+
+
 def _read_origin() -> dict[str, Any]:
     """Return pip's record of where ddd-component came from. It is empty for an index."""
     try:
@@ -142,7 +147,7 @@ def _pushed_commit_url(clone: Path) -> str | None:
 
     remote = git("remote", "get-url", "origin")
     commit = git("rev-parse", f"{_commit_hash_from_version()}^{{commit}}")
-    if remote and git("branch", "--remotes", "--contains", commit):
+    if remote and git("branch", "--remotes", "--contains", commit, "--list", "origin/*"):
         return to_pip_url(remote, commit)
     return None
 

@@ -116,7 +116,7 @@ def test_what_runs_goes_on_where_a_saved_file_is_wrong(monkeypatch, capsys):
     system = FakeSystem(monkeypatch, [set(), {"a.py"}, set()], trials=[None, "a.py, line 3: No."])
     system.keep_running()
     assert system.calls == [*BEGIN, "refused", *END]
-    assert "✗ a.py, line 3: No.\n" in capsys.readouterr().out
+    assert "✗ a.py, line 3: No.\nThe previous code keeps running.\n" in capsys.readouterr().out
 
 
 def test_what_is_only_starting_does_not_read_a_file_that_is_saved_meanwhile(monkeypatch, capsys):
@@ -156,7 +156,7 @@ def test_all_starts_anew_once_somebody_has_applied_the_migration_that_waited(mon
     system = FakeSystem(monkeypatch, changes, trials=[None, "0002_size.py waits."])
     system.keep_running()
     assert system.calls == [*BEGIN, "refused", *END, *BEGIN, *END]
-    assert "Restarted with 0002_size " in capsys.readouterr().out
+    assert "Restarted with 0002_size\n" in capsys.readouterr().out
 
 
 def test_a_restart_waits_for_the_task_process_while_the_code_has_task_handlers(monkeypatch):

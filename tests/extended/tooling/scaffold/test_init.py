@@ -91,6 +91,7 @@ def test_a_project_needs_the_very_commit_that_is_installed(folder, monkeypatch):
     assert source() is None  # it came from an index, where others may find something else
     assert source(url=clone.as_uri(), dir_info={}) is None
     run_program(clone, "git", "remote", "add", "origin", url)
+    run_program(clone, "git", "update-ref", "refs/remotes/upstream/main", commit)
     assert source(url=clone.as_uri(), dir_info={}) is None, "others cannot get what was not pushed"
     run_program(clone, "git", "update-ref", "refs/remotes/origin/main", commit)
     expected = f"git+ssh://git@git.test/team/ddd.git@{commit}"
@@ -161,6 +162,12 @@ def test_a_person_with_an_unpushed_clone_is_not_asked(folder, monkeypatch):
     monkeypatch.setattr(scaffolding, "_is_interactive", lambda: True)
     assert command_line.worker("init", "shop", input="cd shop\n").exit_code == 0
     assert dependencies_of(folder / "shop")[0] == "ddd-component==0.1.0+gabc"
+
+
+@pytest.mark.parametrize(("suffix", "warns"), [("", False), (".d20270131", True)])
+def test_init_warns_of_changes_that_the_pinned_commit_lacks(monkeypatch, suffix, warns):
+    monkeypatch.setattr(new_project, "release", lambda: f"0.1.0+gabc{suffix}")
+    assert ("uncommitted changes" in worker("init", "shop").stderr) is warns
 
 
 def test_a_project_is_created_in_another_folder_if_that_exists(folder):
