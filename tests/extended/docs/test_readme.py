@@ -43,7 +43,11 @@ def test_the_service_reserves_a_seat_once(reader: Reader, tmp_path: Path) -> Non
 @pytest.mark.timeout(1500)
 @pytest.mark.parametrize("origin", ["clone", "wheel", "git"])
 def test_the_service_works_after_a_real_installation(reader: Reader, origin: str) -> None:
-    requirement = ".[project]" if origin == "clone" else installed.package(reader.folder, origin)
+    requirement = ".[project]"
+    if origin == "wheel":
+        requirement = f"{installed.built(reader.folder, 'wheel')}[project]"
+    if origin == "git":
+        requirement = f"ddd-component[project] @ git+file://.{reader.folder}"
     reader.run(INSTALL.text.replace(".[project]", requirement))
     build_and_try_the_service(reader)
 

@@ -120,7 +120,9 @@ def test_a_shard_goes_on_after_its_schema_has_moved_to_another_server(create_sha
         connect(url) as connection,
     ):
         run_tool("pg_restore", url, dump)
+        shard.execute("ALTER SCHEMA shop1 RENAME TO shop1_moved")
+        shard.start("consume").wait_for_log("migrate")  # With the old URL, it refuses to start.
         shard.work(DATABASE_URL=as_worker(url))
         query = text("SELECT id FROM shop1.orders ORDER BY id")
         wait_for(lambda: connection.scalars(query).all() == HIGH_ORDERS, "both orders")
-    assert shard.count("shop1.orders") == 1
+    assert shard.count("shop1_moved.orders") == 1
