@@ -38,7 +38,7 @@ _UNKNOWN_GIT_REPOSITORY_WARNING = (
 )
 _UNCOMMITTED_CHANGES_WARNING = (
     "The installed ddd-component has uncommitted changes, which the commit in pyproject.toml lacks."
-    " To keep them, install the project with `--no-deps`."
+    " To keep them, run `pip install --no-deps -e .` instead."
 )
 
 

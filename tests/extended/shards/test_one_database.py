@@ -119,9 +119,9 @@ def test_a_shard_goes_on_after_its_schema_has_moved_to_another_server(create_sha
         server.database() as url,
         connect(url) as connection,
     ):
-        run_tool("pg_restore", url, dump)
-        shard.execute("ALTER SCHEMA shop1 RENAME TO shop1_moved")
-        shard.start("consume").wait_for_log("migrate")  # With the old URL, it refuses to start.
+        run_tool("pg_restore", url, "--single-transaction", dump)
+        shard.execute("ALTER SCHEMA shop1 RENAME TO shop1_moved; CREATE SCHEMA shop1")
+        assert shard.start("consume").wait() == 1  # With the old URL, it refuses to start.
         shard.work(DATABASE_URL=as_worker(url))
         query = text("SELECT id FROM shop1.orders ORDER BY id")
         wait_for(lambda: connection.scalars(query).all() == HIGH_ORDERS, "both orders")

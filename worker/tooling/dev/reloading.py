@@ -143,6 +143,7 @@ class CodeChangeReloader:
         readiness_urls = list(self._readiness_urls)
         if processes.HAS_TASK_HANDLERS_LINE in trial_output:
             readiness_urls.append(self._task_readiness_url)
+        dev_terminal_output.print("[dim]Starting the component …[/]")
         self._stop_processes()
         self._worker = processes.start_worker_process("run", self._worker_environment)
         self._console = processes.start_worker_process("console", self._console_environment)
