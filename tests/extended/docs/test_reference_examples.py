@@ -418,7 +418,8 @@ def test_prometheus_accepts_the_configuration(tmp_path):
     subprocess.run([promtool, "check", "config", tmp_path / "prometheus.yml"], check=True)
 
 
-def test_a_cancelled_coroutine_ends_its_program_and_the_children_of_that(tmp_path):
+@pytest.mark.parametrize("turns", [2, 100], ids=["while it starts", "while it runs"])
+def test_a_cancelled_coroutine_ends_its_program_and_the_children_of_that(tmp_path, turns):
     names = {}
     exec(listing("tasks", "program"), names)
     output_of = names["output_of"]
@@ -426,7 +427,9 @@ def test_a_cancelled_coroutine_ends_its_program_and_the_children_of_that(tmp_pat
 
     async def cancel_program():
         attempt = asyncio.create_task(output_of("sh", "-c", script))
-        await asyncio.to_thread(wait_for, (tmp_path / "begun").exists, "the child")
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        wait_for((tmp_path / "begun").exists, "the child")  # The loop stands still meanwhile.
         attempt.cancel()
         await attempt
 
