@@ -135,7 +135,7 @@ class CodeChangeReloader:
         if is_starting:
             # Processes that are still importing would load the unchecked file.
             self._stop_processes()
-        # The spinner ends before processes stop and start, whose logs would run into its line.
+        # Only the check has a spinner: the logs of a restart would run into the same line.
         with show_progress_spinner(
             dev_terminal_output, "Checking the code and migrating the database"
         ):
