@@ -157,7 +157,9 @@ def _publish(system: System, count: int, *, first: bool = False) -> None:
     before = system.waiting()
     with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
         channel = connection.channel()
-        for command in commands:
+        for number, command in enumerate(commands, start=1):
+            if number == count:  # The connection must stay open until the queue has them all.
+                channel.confirm_delivery()
             properties = pika.BasicProperties(type=command.type, delivery_mode=2)
             channel.basic_publish("", system.queue, json.dumps(command.body).encode(), properties)
     if first and before == 0:

@@ -44,14 +44,15 @@ def test_an_event_that_arrives_twice_takes_effect_once(either_system):
         with_subscriptions.make_table(database.engine)
     with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
         channel = connection.channel()
+        channel.confirm_delivery()
         channel.exchange_declare(exchange, "fanout", auto_delete=True)
         consumer = system.work(AGGREGATES=with_subscriptions.__name__, CARRIER_EXCHANGE=exchange)
-        consumer.wait_for_log("reading subscribed events")
+        consumer.wait_for_log(READING)
         events = [("1", "Brno"), ("1", "Linz"), ("2", ""), ("3", 7), ("3", 7), ("4", "Graz")]
         for message_id, place in events:
             properties = pika.BasicProperties(type="parcel.Scanned", message_id=message_id)
             body = json.dumps({"parcel": 5, "place": place, "driver": "unknown"})
-            channel.basic_publish(exchange, "", body, properties)
+            channel.basic_publish(exchange, "", body, properties, mandatory=True)
     wait_for(lambda: len(subscriber.all()) >= 2, "both events")
 
     assert consumer.stop() == 0

@@ -54,7 +54,8 @@ def _create(entities: int, system: System) -> None:
             body = json.dumps({"command_id": str(uuid4())})
             properties = pika.BasicProperties(type="entity.Create")
             channel.basic_publish("", system.queue, body, properties)
-    wait_for(lambda: system.waiting() == expected, "the commands in the queue")
+        # The broker may drop unconfirmed messages when their connection closes.
+        wait_for(lambda: system.waiting() == expected, "the commands in the queue")
 
 
 @contextmanager

@@ -189,7 +189,9 @@ def publish_as_the_management_api(system: System, request: dict[str, Any]) -> No
     properties = pika.BasicProperties(**request["properties"])
     with pika.BlockingConnection(pika.URLParameters(system.amqp_url)) as connection:
         body = request["payload"].encode()
-        connection.channel().basic_publish("", request["routing_key"], body, properties)
+        channel = connection.channel()
+        channel.confirm_delivery()
+        channel.basic_publish("", request["routing_key"], body, properties)
 
 
 @pytest.mark.long
