@@ -102,7 +102,8 @@ class ConsumerMetrics:
 
         If a sender's clock is behind, its commands look older than they are.
         """
-        age = self._database.now().timestamp() - (published or 0)
+        # `now()` may have to connect, but metrics are needed during an outage too.
+        age = self._database.last_known_time().timestamp() - (published or 0)
         return (
             max(0.0, age)
             if -MAX_TIMESTAMP_SECONDS_IN_FUTURE < age < MAX_PLAUSIBLE_MESSAGE_AGE_SECONDS

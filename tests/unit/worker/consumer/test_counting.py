@@ -1,13 +1,17 @@
 """What a consumer shows of what it has, and of what it has settled."""
 
+from contextlib import closing
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from sqlalchemy import make_url
+from sqlalchemy.exc import OperationalError
 
 from persistence.engine.database import Database
 from persistence.inbox.results import CommandResult
 from tests.support.messages import codec, message, read
+from tests.support.proxy import Proxy
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
 from worker.consumer.counting import ConsumerMetrics
@@ -117,3 +121,21 @@ def test_a_consumer_that_holds_messages_and_settles_none_says_so(harness):
     assert harness.health.states() == {"active": 0, "holding messages without settling any": 20}
     harness.health.activity.note_batch(0.02, 0.01)
     assert harness.health.states() == {"active": 0}
+
+
+def test_ages_are_known_while_the_database_is_away(migrated_postgresql_url, monkeypatch):
+    url = make_url(migrated_postgresql_url)
+    with (
+        closing(Proxy(url.port)) as proxy,
+        Database(url.set(port=proxy.port).render_as_string(hide_password=False)) as database,
+    ):
+        harness = CountingHarness(database, monkeypatch)
+        harness.has(Delivery(1, False, message("t", {}, timestamp=harness.now - 60), arrived=990.0))
+        proxy.down()
+        database.engine.dispose()
+        with pytest.raises(OperationalError):
+            database.engine.connect()
+
+        assert 60 <= harness.shown("oldest_waiting_command_seconds") < 90
+        harness.settle("applied", age=60)
+        assert harness.shown("command_age_seconds_count") == 1
