@@ -6,13 +6,14 @@ from typing import Any, NamedTuple
 from uuid import UUID, uuid5
 
 from domain.ids import AggregateId
-from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotSent
+from domain.messages import CommandID, Event, EventID, Snapshot, SnapshotBegun, SnapshotSent
 from persistence.aggregates.load_errors import AggregateLoadFailure, as_load_error
 from persistence.aggregates.snapshot_pages import SnapshotPageReader
 from persistence.engine.errors import PersistenceError, StatementRefused
 from persistence.operations.replays import OperationStore, SnapshotRequest
 from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import DONE, STOPPED
+from persistence.outbox.store import has_unsent_reply
 from persistence.relay_session import RelaySession
 from persistence.stored_messages import OutgoingMessage
 from schemas import EventSchema
@@ -168,12 +169,17 @@ class SnapshotSource:
         self._operation_id, request, progress = running
         self._queue = request.queue
         try:
+            if self._would_overtake_outcome(progress):
+                self._postpone_snapshot(SNAPSHOT_REQUEST_POLL_SECONDS)
+                self.request_read()
+                return []
             return self._build_next_messages(
                 request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE)
             )
         except Exception as error:  # This release may lack a kind of aggregate, for example.
             if isinstance(error, PersistenceError) and not isinstance(error, StatementRefused):
-                self._postpone_snapshot(error)
+                self._postpone_snapshot(SNAPSHOT_RETRY_DELAY_SECONDS)
+                self._log_database_error_once(error)
             else:
                 self._mark_snapshot_stopped(f"{type(error).__name__}: {error}")
             return []
@@ -200,6 +206,13 @@ class SnapshotSource:
 
     def close(self) -> None:
         self._database.dispose()
+
+    def _would_overtake_outcome(self, progress: SnapshotProgress) -> bool:
+        """Tell whether the first page must wait for `SnapshotBegun`, which is sent as a reply."""
+        if any(progress.counts.values()):
+            return False
+        name = self._component.settings.component_name
+        return has_unsent_reply(self._database, name, self._queue, SnapshotBegun.__name__)
 
     def _build_next_messages(
         self, request: SnapshotRequest, progress: SnapshotProgress, limit: int
@@ -268,10 +281,9 @@ class SnapshotSource:
         else:
             self._logged_errors.clear()
 
-    def _postpone_snapshot(self, error: Exception) -> None:
-        """Postpone the current snapshot after a database error, so that other snapshots go on."""
-        self._postponed_until[self._operation_id] = monotonic() + SNAPSHOT_RETRY_DELAY_SECONDS
-        self._log_database_error_once(error)
+    def _postpone_snapshot(self, seconds: float) -> None:
+        """Postpone the current snapshot, so that other snapshots go on."""
+        self._postponed_until[self._operation_id] = monotonic() + seconds
 
     def _postponed_snapshot_ids(self) -> list[int]:
         now = monotonic()

@@ -66,7 +66,22 @@ def test_a_queue_is_sent_the_state_of_all_aggregates_and_of_removed_ones(either_
     assert gone.headers["aggregate-version"] == 2
     assert gone.body.keys() == {"event_id", "command_id", "timestamp"}
     # Everybody hears that it has begun, and nobody else has any of it.
+    wait_for(lambda: events.of_type("SnapshotBegun"), "the event", 20)
     assert [event.type for event in events.all()[7:]] == ["SnapshotBegun"]
+
+
+def test_a_snapshot_does_not_overtake_its_outcome_in_a_backlog_of_replies(either_system) -> None:
+    system: System = either_system
+    system.start("consume", ALLOWED_SENDERS="SendSnapshot=guest")
+    late = system.replies()
+    things = [SentCommand("thing.Create", create().body, {"reply_to": "gone"}) for _ in range(2500)]
+    system.sender().send([*things, snapshot(late.queue)])
+    wait_for(lambda: system.count("operations") == 1, "the request")
+
+    system.start("relay")
+
+    wait_for(lambda: late.of_type("thing.Snapshot"), "the first page")
+    assert late.heard[0].type == "SnapshotBegun"
 
 
 def test_who_is_not_named_gets_no_snapshot(system: System) -> None:
