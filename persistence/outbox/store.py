@@ -105,10 +105,15 @@ SELECT_LOWEST_OUTBOX_ID = select_filtered_by_component(outbox, sa.func.min(outbo
 DELETE_OUTBOX_ROWS_BY_ID = outbox.delete().where(ColumnInListCondition(outbox.c.id))
 
 
-def has_unsent_reply(database: Database, component_name: str, queue: str, type_: str) -> bool:
-    """Tell whether a reply of this type waits for a queue. Raises `PersistenceError`."""
+def has_unsent_reply(
+    database: Database, component_name: str, *, queue: str, type_: str, correlation_id: str
+) -> bool:
+    """Tell whether such a reply is still in the outbox. Raises `PersistenceError`."""
     exists = sa.exists().where(
-        outbox.c.component == component_name, outbox.c.reply_to == queue, outbox.c.type == type_
+        outbox.c.component == component_name,
+        outbox.c.reply_to == queue,
+        outbox.c.type == type_,
+        outbox.c.correlation_id == correlation_id,
     )
     with translate_driver_errors(), database.autocommit_connection() as connection:
         return bool(connection.scalar(sa.select(exists)))

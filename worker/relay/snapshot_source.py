@@ -152,7 +152,7 @@ class SnapshotSource:
         self._columns_after_page: dict[str, Any] = {}
 
     def wake_up(self) -> None:
-        """Do nothing: snapshots are polled, and do not use the outbox."""
+        """Do nothing: snapshots are polled, and their messages are not in the outbox."""
 
     def request_read(self) -> None:
         self.next_read_at = 0.0
@@ -169,9 +169,8 @@ class SnapshotSource:
         self._operation_id, request, progress = running
         self._queue = request.queue
         try:
-            if self._would_overtake_outcome(progress):
-                self._postpone_snapshot(SNAPSHOT_REQUEST_POLL_SECONDS)
-                self.request_read()
+            if self._would_overtake_outcome(request, progress):
+                self._let_other_snapshots_go_first()
                 return []
             return self._build_next_messages(
                 request, progress, min(limit, AGGREGATES_PER_SNAPSHOT_PAGE)
@@ -207,12 +206,23 @@ class SnapshotSource:
     def close(self) -> None:
         self._database.dispose()
 
-    def _would_overtake_outcome(self, progress: SnapshotProgress) -> bool:
+    def _would_overtake_outcome(self, request: SnapshotRequest, progress: SnapshotProgress) -> bool:
         """Tell whether the first page must wait for `SnapshotBegun`, which is sent as a reply."""
         if any(progress.counts.values()):
             return False
-        name = self._component.settings.component_name
-        return has_unsent_reply(self._database, name, self._queue, SnapshotBegun.__name__)
+        return has_unsent_reply(
+            self._database,
+            self._component.settings.component_name,
+            queue=request.queue,
+            type_=SnapshotBegun.__name__,
+            correlation_id=request.correlation_id,
+        )
+
+    def _let_other_snapshots_go_first(self) -> None:
+        self._postpone_snapshot(SNAPSHOT_REQUEST_POLL_SECONDS)
+        self.request_read()
+        # Snapshots take turns by the time at which their row was last updated.
+        self._update_snapshot_row({})
 
     def _build_next_messages(
         self, request: SnapshotRequest, progress: SnapshotProgress, limit: int

@@ -15,7 +15,8 @@ from persistence.operations.replays import (
     SnapshotRequest,
     insert_replay_or_snapshot_row,
 )
-from persistence.tables import operations
+from persistence.stored_messages import OutgoingMessage
+from persistence.tables import operations, outbox
 from tests.sample.order_table import metadata
 from tests.support.component import rows
 from tests.support.messages import message
@@ -47,8 +48,9 @@ class Shop:
         batch = [decoder.decode(message(f"order.{name}", body)) for body in bodies]
         assert Processor(self.component).apply(batch).counts == {"applied": len(numbers)}
 
-    def begin_snapshot(self, *kinds: str) -> int:
-        row = SnapshotRequest("late", "c", {}).to_operation_row("tests", "ann", uuid4(), kinds)
+    def begin_snapshot(self, *kinds: str, correlation_id: str = "c") -> int:
+        request = SnapshotRequest("late", correlation_id, {})
+        row = request.to_operation_row("tests", "ann", uuid4(), kinds)
         now = self.database.now()
         with self.database.engine.begin() as connection:
             return insert_replay_or_snapshot_row(connection, now, row)
@@ -95,6 +97,20 @@ def test_stored_and_removed_aggregates_are_sent_in_the_order_of_their_ids(shop, 
     assert shop.finish(page_size) == {"order": 4}
     assert shop.ids == [1, 2, 3, 4]
     assert ["aggregate-removed" in item.headers for item in shop.published] == [True, False] * 2
+
+
+def test_a_snapshot_that_waits_for_its_reply_holds_up_no_other(shop, monkeypatch):
+    # In a busy relay, a postponement may be over by the next turn.
+    monkeypatch.setattr("worker.relay.snapshot_source.SNAPSHOT_REQUEST_POLL_SECONDS", 0)
+    shop.begin_snapshot("order", correlation_id="waiting")
+    reply = OutgoingMessage("SnapshotBegun", "{}", "1", "waiting", 0, {})
+    with shop.database.engine.begin() as connection:
+        row = {"component": "tests", "reply_to": "late", **reply._asdict()}
+        connection.execute(outbox.insert(), row)
+    shop.begin_snapshot("order", correlation_id="ready")
+
+    assert shop.finish() == {"order": 4}
+    assert {item.message.correlation_id for item in shop.published} == {"ready"}
 
 
 def test_a_removed_aggregate_that_is_created_again_meanwhile_is_not_missed(shop):
