@@ -235,7 +235,7 @@ class OperationStore:
     def next_snapshot(
         self, excluded_ids: Collection[int]
     ) -> tuple[int, SnapshotRequest, SnapshotProgress] | None:
-        """Pick the running snapshot that has made no progress for the longest time.
+        """Pick the running snapshot whose row was updated longest ago.
 
         Args:
             excluded_ids: The ids of snapshots that must not be picked.
