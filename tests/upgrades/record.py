@@ -23,7 +23,7 @@ from typing import Any
 from uuid import uuid4
 
 import pika
-from sqlalchemy import NullPool, create_engine
+from sqlalchemy import NullPool, create_engine, make_url
 
 from persistence.engine.database import Database
 from tests.sample import order_table
@@ -49,6 +49,18 @@ YEAR_SECONDS = 365 * 24 * 3600
 PAUSED_TYPE = "task.Charge"
 # Those of a finished task, of a task that was given up, and of foreign events.
 HISTORIES = "booking 1", "booking 4", f"delivery {PARCEL_ID}"
+# The project's harmless trigger, for each kind of database.
+COPY = "INSERT INTO copies VALUES (NEW.id, NEW.balance)"
+UPSERT = f"{COPY} ON CONFLICT (card_id) DO UPDATE SET balance = NEW.balance"
+TRIGGER = "CREATE TRIGGER copy_balance AFTER UPDATE ON cards FOR EACH ROW"
+COPY_BALANCE = {
+    "sqlite": f"{TRIGGER} BEGIN {UPSERT}; END",
+    "postgresql": f"""
+        CREATE FUNCTION write_copy() RETURNS trigger LANGUAGE plpgsql
+        AS $$ BEGIN {UPSERT}; RETURN NULL; END $$;
+        {TRIGGER} EXECUTE FUNCTION write_copy()
+    """,
+}
 
 
 class Scene:
@@ -261,12 +273,15 @@ class ProjectScene:
         shop.call("new", "migration", "cards")
         for command in ("migrate", "declare"):
             shop.call(command)
+        system.execute(COPY_BALANCE[make_url(system.database_url).get_backend_name()])
         shop.top_up(1)
         self._work_until("tills", "cents = 1", "consume", "tasks")
         shop.top_up(2, 4)
         self._work_until("cards", "version = 3", "consume")
         shop.top_up(8, -1, 16)
-        body = json.dumps({"command_id": str(uuid4()), "card_id": 1, "cents": 32})
+        details = {"32": [32, 1.5, True, None, {"city": "Žilina"}]}
+        fields = {"card_id": 1, "cents": 32, "extension": "P32DT0.000001S", "details": details}
+        body = json.dumps({"command_id": str(uuid4()), **fields})
         headers = json.dumps({"user-id": "ann"})
         for _ in range(2):  # Another program inserts its command, and repeats it.
             system.execute(
@@ -275,6 +290,7 @@ class ProjectScene:
             )
         return {
             "amounts": [1, 2, 4, 8, 16, 32],
+            "states": {name: json.loads(shop.call("show", name, "1")) for name in ("card", "till")},
             "histories": {
                 subject: json.loads(shop.call("history", *subject.split(), "--json"))["entries"]
                 for subject in ("card 1", "till 1")

@@ -5,7 +5,8 @@ dump (`.sql`), and what it knew of its commands, with the messages in its queues
 people of its tables (`.json`). A release that has tasks has a second pair, `-stored-work`, with
 unfinished deadlines, tasks, runs of schedules and foreign events. From 0.6 on, that pair also has
 a pause, a give-up task, histories and shard keys. From 0.7 on, a third pair, `-project`, has the
-files and the database of a project, with incoming commands and a private aggregate.
+files and the database of a project, with incoming commands and a private aggregate. From 0.8 on,
+that project has durations, free JSON, an `AsyncTaskHandler` and a harmless trigger.
 """
 
 import base64

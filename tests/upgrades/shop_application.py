@@ -2,6 +2,7 @@
 
 import os
 import sys
+from datetime import timedelta
 
 from shop import component
 from sqlalchemy import NullPool, create_engine
@@ -10,5 +11,8 @@ from worker import Client
 
 engine = create_engine(os.environ["DATABASE_URL"], poolclass=NullPool)
 with Client() as client, engine.begin() as connection:
-    for cents in sys.argv[1:]:
-        client.send(component.TopUp(card_id=1, cents=int(cents)), connection=connection)
+    for cents in map(int, sys.argv[1:]):
+        extension = timedelta(days=cents, microseconds=1)
+        details = {str(cents): [cents, 1.5, True, None, {"city": "Žilina"}]}
+        command = component.TopUp(card_id=1, cents=cents, extension=extension, details=details)
+        client.send(command, connection=connection)

@@ -4,7 +4,8 @@ Do not import this file, because it adds tables to the component's metadata.
 """
 
 import asyncio
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from datetime import timedelta
 from pathlib import Path
 
 from sqlalchemy import BigInteger, Column, Table, Uuid
@@ -18,18 +19,27 @@ from domain import (
     DomainError,
     Event,
     InternalCommand,
+    JsonValue,
     Listener,
     Repository,
     Task,
     handles,
+    message,
 )
 from persistence import UnitOfWork, metadata
-from worker import Aggregate, TaskHandler
+from worker import Aggregate, AsyncTaskHandler
 
 balances = Table(
     "balances",
     metadata,
     Column("event_id", Uuid, primary_key=True),
+    Column("balance", BigInteger, nullable=False),
+)
+# The trigger `copy_balance` keeps this table up to date.
+copies = Table(
+    "copies",
+    metadata,
+    Column("card_id", BigInteger, primary_key=True),
     Column("balance", BigInteger, nullable=False),
 )
 
@@ -45,21 +55,27 @@ class Receipt(Base):
     cents: Mapped[int]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class TopUp(Command):
     card_id: int
     cents: int
+    extension: timedelta
+    details: dict[str, JsonValue]
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Charge(Task):
     cents: int
+    extension: timedelta
+    details: JsonValue
 
 
-@dataclass(frozen=True, kw_only=True)
+@message
 class Collect(InternalCommand):
     till_id: int
     cents: int
+    extension: timedelta
+    details: JsonValue
 
 
 class NegativeAmount(DomainError):
@@ -72,24 +88,30 @@ class NegativeAmount(DomainError):
 class CardDTO:
     id: int
     balance: int = 0
+    validity: timedelta = timedelta(0)
+    details: dict[str, JsonValue] = field(default_factory=dict)
     version: int = 0
 
 
 class Card(AggregateRoot[CardDTO]):
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class ToppedUp:
         balance: int
+        extension: timedelta
+        details: dict[str, JsonValue]
 
 
 @dataclass
 class TillDTO:
     id: int
     cents: int = 0
+    extensions: tuple[timedelta, ...] = ()
+    details: JsonValue = None
     version: int = 0
 
 
 class Till(AggregateRoot[TillDTO]):
-    @dataclass(frozen=True, kw_only=True)
+    @message
     class Collected:
         cents: int
 
@@ -107,8 +129,11 @@ class CardHandler(CommandHandler[Card]):
             raise NegativeAmount("The amount is negative.")
         card = self.repository.find(command.card_id) or Card(CardDTO(command.card_id))
         card.dto.balance += command.cents
-        change = self.saved(card, Card.ToppedUp(balance=card.dto.balance))
-        return change.then(Charge(cents=command.cents))
+        card.dto.validity += command.extension
+        card.dto.details = {**card.dto.details, **command.details}
+        values = {"extension": command.extension, "details": command.details}
+        change = self.saved(card, Card.ToppedUp(balance=card.dto.balance, **values))
+        return change.then(Charge(cents=command.cents, **values))
 
 
 class TillHandler(CommandHandler[Till]):
@@ -116,14 +141,16 @@ class TillHandler(CommandHandler[Till]):
     def collect(self, command: Collect) -> Change:
         till = self.repository.find(command.till_id) or Till(TillDTO(command.till_id))
         till.dto.cents += command.cents
+        till.dto.extensions += (command.extension,)
+        till.dto.details = [*(till.dto.details or ()), command.details]
         return self.saved(till, Till.Collected(cents=command.cents))
 
 
-class Payments(TaskHandler):
+class Payments(AsyncTaskHandler):
     @handles(Charge)
     async def charge(self, task: Charge) -> Collect:
         await asyncio.sleep(0)
-        return Collect(till_id=1, cents=task.cents)
+        return Collect(till_id=1, cents=task.cents, extension=task.extension, details=task.details)
 
 
 def record_balances(unit_of_work: UnitOfWork) -> Listener:
@@ -146,3 +173,4 @@ AGGREGATES = (
     Aggregate(name="till", handler=TillHandler, publish=False),
 )
 TASK_HANDLERS = (Payments,)
+HARMLESS_TRIGGERS = ("copy_balance",)

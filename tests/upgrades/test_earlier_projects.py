@@ -47,12 +47,13 @@ INIT_OPTIONS = "--component", "https://git.test/ddd"
 LAST_WITHOUT_PARTS = Origin(Release("7b8521ac"), INIT_OPTIONS, extend_derived_order)
 OLDEST = Origin(Release("17cdd0c"), (), extend_explicit_order)
 RELEASE_0_6 = Origin(Release("ac803f46"), INIT_OPTIONS, extend_derived_order)
-NEWEST = Origin(Release("3563cb7d"), INIT_OPTIONS, extend_derived_order)
+NEWEST = Origin(Release("507c41b5"), INIT_OPTIONS, extend_derived_order)
 ORIGINS = [
     OLDEST,
     Origin(Release("9cf2ed87"), INIT_OPTIONS, extend_derived_order),
     LAST_WITHOUT_PARTS,
     RELEASE_0_6,
+    Origin(Release("3563cb7d"), INIT_OPTIONS, extend_derived_order),
     NEWEST,
 ]
 IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]

@@ -1,6 +1,7 @@
 """A recorded project keeps working: its SQL, coroutine, private aggregate and incoming rows."""
 
 import json
+from collections import ChainMap
 from contextlib import closing
 from itertools import accumulate
 
@@ -8,13 +9,14 @@ import pytest
 
 from tests.support.system import ROOT, System
 from tests.support.waiting import wait_for
-from tests.upgrades.release import PROJECT, RELEASES, as_parameters
+from tests.upgrades.release import PROJECT, RELEASES, Release, as_parameters
 from tests.upgrades.shop import Shop
 
 pytestmark = pytest.mark.parametrize(
     "release", as_parameters(release for release in RELEASES if release.has_project)
 )
 ROLES = "consume", "relay", "tasks"
+WITH_DURATIONS = RELEASES[RELEASES.index(Release("507c41b5")) :]
 
 
 @pytest.fixture
@@ -54,9 +56,23 @@ def assert_each_took_effect_once(system, subscriber, amounts):
     assert "till.Collected" not in {event.type for event in events}
 
 
+def assert_durations_and_json_are_whole(shop, subscriber, amounts):
+    extensions = [f"P{cents}DT0.000001S" for cents in amounts]
+    details = [{str(cents): [cents, 1.5, True, None, {"city": "Žilina"}]} for cents in amounts]
+    card, till = (json.loads(shop.call("show", name, "1")) for name in ("card", "till"))
+    events = [event.body for event in subscriber.of_type("card.ToppedUp")]
+    assert [event["extension"] for event in events] == extensions
+    assert [event["details"] for event in events] == details
+    assert card["validity"] == f"P{sum(amounts)}DT0.{len(amounts):06}S"
+    assert card["details"] == dict(ChainMap(*details))
+    # The results of tasks have no order.
+    assert sorted(till["extensions"]) == sorted(extensions)
+    assert sorted(till["details"], key=list) == sorted(details, key=list)
+
+
 @pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
 def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
-    system, known, tmp_path
+    release, system, known, tmp_path
 ):
     assert (system.count("incoming_commands"), system.count("retries")) == (5, 2)
     shop, subscriber = Shop(system, tmp_path, ROOT), system.subscriber()
@@ -67,6 +83,8 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
         history = json.loads(shop.call("history", *subject.split(), "--json"))
         pairs = zip(history["entries"], recorded, strict=True)
         assert [{name: now[name] for name in then} for now, then in pairs] == recorded
+    for name, recorded in known.get("states", {}).items():
+        assert json.loads(shop.call("show", name, "1")) == recorded
 
     # The clock of this machine may be behind that of the recording.
     shop.call("waiting", "now", "--all", "--yes")
@@ -81,6 +99,10 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
     for process in processes:
         assert process.stop() == 0, process.log()
         assert "attempt failed" not in process.log()
+    if release in WITH_DURATIONS:
+        assert_durations_and_json_are_whole(shop, subscriber, amounts)
+        assert system.query("SELECT balance FROM copies") == [(sum(amounts),)]
+        assert "copy_balance" not in processes[0].log(), "a harmless trigger is no reason to log"
 
 
 @pytest.mark.parametrize("kind", ["postgresql"])
