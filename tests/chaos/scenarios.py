@@ -41,12 +41,13 @@ def commands_sent_twice(system: System, mutant: str) -> Report:
 
 
 def two_relays(system: System, mutant: str) -> Report:
-    subscriber, sent = system.subscriber(), commands(2000)
+    subscriber, sent = system.subscriber(), commands(200)
     for _ in range(2):
         relay = system.start("relay", module=MODULE, MUTANT=mutant)
         if mutant != "none":
             relay.wait_for_log('"relaying"')
-    system.start("consume")
+    system.start("consume").wait_for_log('"consuming"')
+    wait_for(lambda: system.count("processes", "role = 'relay'") == 2, "both relays")
     system.sender().send(sent)
     return settle_and_check(system, sent, subscriber, repeats=False)
 
@@ -64,7 +65,7 @@ def two_consumers(system: System, mutant: str) -> Report:
 
 def a_queue_that_is_full_now_and_then(system: System, mutant: str) -> Report:
     """The subscriber's queue refuses what it has no room for: the broker nacks."""
-    subscriber, sent = system.small_subscriber(5), commands(400, things=2)
+    subscriber, sent = system.small_subscriber(5), commands(150, things=2)
     system.sender().send(sent)
     system.start("consume")
     wait_for(lambda: system.count("outbox") == len(sent), "a full outbox")

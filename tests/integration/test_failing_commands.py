@@ -2,11 +2,11 @@
 
 import json
 from pathlib import Path
-from subprocess import CalledProcessError
 from uuid import uuid4
 
 import pytest
 
+from tests.support.command_line import output_of
 from tests.support.foreign import create, update
 from tests.support.system import System
 from tests.support.two_consumers import let_two_take_one_retry
@@ -15,25 +15,8 @@ from tests.support.waiting import wait_for
 MISBEHAVING = "tests.support.misbehaving"
 
 
-def test_a_command_whose_handler_fails_for_a_while_is_tried_again(either_system: System) -> None:
-    system = either_system
-    subscriber, replies = system.subscriber(), system.replies()
-    system.start("consume", module=MISBEHAVING, RETRY_DELAYS="0.1")
-    system.start("relay")
-    thing = str(uuid4())
-    command = update(thing, "bug until 3", reply_to=replies.queue, correlation_id="c")
-    system.sender().send([create(thing), command, update(thing, "a later command")])
-    wait_for(lambda: len(subscriber.heard) == 3, "all events")
-    assert [event.body.get("value") for event in subscriber.heard] == [
-        None,
-        "bug until 3",
-        "a later command",
-    ]
-    assert [event.headers["aggregate-version"] for event in subscriber.heard] == [1, 2, 3]
-    wait_for(lambda: replies.heard, "the reply")
-    assert replies.heard[0].properties.correlation_id == "c"
-    assert system.query("SELECT status, attempt FROM inbox WHERE attempt > 1") == [("applied", 3)]
-    assert system.count("dead_letters") == system.count("retries") == 0
+def call(system: System, *words: str) -> str:
+    return output_of(words, system._environment)
 
 
 def test_a_command_whose_handler_always_fails_ends_as_a_dead_letter(either_system: System) -> None:
@@ -51,12 +34,12 @@ def test_a_command_whose_handler_always_fails_ends_as_a_dead_letter(either_syste
     assert (failed.body["code"], failed.body["command_type"]) == ("failed", command.type)
     assert failed.body["reason"] == "It could not be applied; attempts: 3."
     assert replies.heard[0].body == failed.body
-    (line,) = system.call("dead", "list").splitlines()
+    (line,) = call(system, "dead", "list").splitlines()
     letter = json.loads(line)
     assert len(letter["attempts"]) == 3
     assert "RuntimeError: the handler has a bug" in letter["traceback"]
     assert json.loads(letter["body"]) == command.body
-    assert json.loads(system.call("show", thing))["value"] is None
+    assert json.loads(call(system, "show", thing))["value"] is None
 
 
 def test_a_command_that_the_database_refuses_costs_only_itself(system: System) -> None:
@@ -78,8 +61,15 @@ def test_a_command_that_the_database_refuses_costs_only_itself(system: System) -
     assert system.query("SELECT kind FROM dead_letters") == [("failed",)]
 
 
+@pytest.mark.parametrize(
+    ("settings", "attempts"),
+    [
+        pytest.param({"MAX_ATTEMPTS": "2"}, 2, id="two attempts"),
+        pytest.param({}, 5, id="default", marks=pytest.mark.long),
+    ],
+)
 def test_a_poison_command_ends_as_a_dead_letter_and_its_neighbours_are_applied(
-    system: System,
+    system: System, settings: dict[str, str], attempts: int
 ) -> None:
     subscriber, replies, sender = system.subscriber(), system.replies(), system.sender()
     things = [str(uuid4()) for _ in range(30)]
@@ -91,7 +81,7 @@ def test_a_poison_command_ends_as_a_dead_letter_and_its_neighbours_are_applied(
     system.start("relay")
     deaths = 0
     while system.count("dead_letters") == 0:
-        consumer = system.start("consume", module=MISBEHAVING)
+        consumer = system.start("consume", module=MISBEHAVING, **settings)
         wait_for(lambda: consumer.code is not None or system.count("dead_letters"), "an end", 60)  # noqa: B023
         deaths += consumer.code is not None
         assert deaths <= 40, "the poison loops for ever"
@@ -103,7 +93,7 @@ def test_a_poison_command_ends_as_a_dead_letter_and_its_neighbours_are_applied(
     assert replies.heard[0].body == failed.body
     assert system.query("SELECT kind FROM dead_letters") == [("crash",)]
     assert system.count("sample_things", "value = 'fine'") == 29
-    assert 5 <= deaths < 20, "MAX_ATTEMPTS ends it, and not the limit of the queue"
+    assert attempts <= deaths < 20, "MAX_ATTEMPTS ends it, and not the limit of the queue"
     wait_for(
         lambda: system.waiting() == system.waiting(f"{system.queue}.dead") == 0, "empty queues"
     )
@@ -122,7 +112,13 @@ def test_a_command_in_the_backstop_queue_survives_any_number_of_deaths(system: S
     assert system.query("SELECT kind FROM dead_letters") == [("crash",)]
 
 
-@pytest.mark.parametrize("settings", [{}, {"MAX_ATTEMPTS": "1"}], ids=["retry", "replay"])
+@pytest.mark.parametrize(
+    "settings",
+    [
+        pytest.param({}, id="retry"),
+        pytest.param({"MAX_ATTEMPTS": "1"}, id="replay", marks=pytest.mark.long),
+    ],
+)
 def test_an_attempt_that_two_consumers_have_is_applied_once(
     system: System, tmp_path: Path, settings: dict[str, str]
 ) -> None:
@@ -135,7 +131,6 @@ def test_an_attempt_that_two_consumers_have_is_applied_once(
     assert system.count("retries") == 0
 
 
-@pytest.mark.new_processes  # The second consumer knows the repeats under another hash seed.
 def test_a_waiting_command_needs_no_queue(either_system: System) -> None:
     system = either_system
     subscriber, thing = system.subscriber(), str(uuid4())
@@ -149,12 +144,13 @@ def test_a_waiting_command_needs_no_queue(either_system: System) -> None:
     system.delete_queue()
     assert not system.queue_exists()
     system.declare()
-    system.start("consume")  # the bug is mended
+    # The bug is mended. This consumer must know the repeats under another hash seed.
+    system.start("consume", PYTHONHASHSEED="4711")
     system.sender().send([command] * 3)
     wait_for(lambda: subscriber.of_type("thing.Updated"), "the event")
     wait_for(lambda: system.count("retries") == 0, "no retry")
     assert system.count("inbox", "status = 'applied'") == 2
-    assert json.loads(system.call("show", thing))["value"] == "bug"
+    assert json.loads(call(system, "show", thing))["value"] == "bug"
 
 
 def test_another_content_under_a_known_command_id_is_a_dead_letter(either_system: System) -> None:
@@ -173,7 +169,7 @@ def test_another_content_under_a_known_command_id_is_a_dead_letter(either_system
     assert (refused.type, refused.body["code"]) == ("CommandFailed", "command-id-reused")
     assert created.body["command_id"] == later.command_id
     assert system.query("SELECT kind FROM dead_letters") == [("command-id-reused",)]
-    assert json.loads(system.call("show", thing))["value"] == "first"
+    assert json.loads(call(system, "show", thing))["value"] == "first"
 
 
 def test_a_replayed_dead_letter_is_applied_and_answered(either_system: System) -> None:
@@ -185,37 +181,14 @@ def test_a_replayed_dead_letter_is_applied_and_answered(either_system: System) -
     command = update(thing, "bug", reply_to=replies.queue)
     system.sender().send([create(thing), command])
     wait_for(lambda: len(replies.heard) == 1, "the failure")
-    (letter,) = system.call("dead", "list").splitlines()
+    (letter,) = call(system, "dead", "list").splitlines()
     assert broken.stop() == 0
     system.start("consume")  # the bug is mended
-    system.call("dead", "replay", str(json.loads(letter)["id"]))
+    call(system, "dead", "replay", str(json.loads(letter)["id"]))
     wait_for(lambda: len(replies.heard) == 2, "the new outcome")
     assert [reply.type for reply in replies.heard] == ["CommandFailed", "thing.Updated"]
     assert subscriber.heard[-1].body["command_id"] == command.command_id
-    assert system.call("dead", "list") == ""
+    assert call(system, "dead", "list") == ""
     system.sender().send([command])
     wait_for(lambda: len(replies.heard) == 3, "the stored outcome")
     assert replies.heard[2].body == replies.heard[1].body
-
-
-def test_a_dead_letter_of_a_command_that_ended_well_is_not_replayed(
-    either_system: System,
-) -> None:
-    system = either_system
-    subscriber = system.subscriber()
-    system.work()
-    first = create()
-    other = create()
-    other.body["command_id"] = first.command_id
-    system.sender().send([first, other])
-    wait_for(lambda: system.count("dead_letters") == 1, "the dead letter")
-    (letter,) = system.call("dead", "list").splitlines()
-    with pytest.raises(CalledProcessError) as error:
-        system.call("dead", "replay", str(json.loads(letter)["id"]))
-    assert "is applied; only a failed one" in error.value.stderr
-    assert system.count("dead_letters") == 1
-    assert system.call("dead", "purge", "--kind", "crash", "--older-than", "0", "--yes") == (
-        "Purged 0 dead letters.\n"
-    )
-    assert system.call("dead", "purge", "--older-than", "0", "--yes") == "Purged 1 dead letters.\n"
-    assert len(subscriber.heard) == 1

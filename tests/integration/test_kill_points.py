@@ -12,19 +12,30 @@ from tests.support.system import System
 from tests.support.waiting import wait_for
 
 WAVE = 20
+POINTS = (*CONSUMER_POINTS, *RELAY_POINTS)
 # At the others nothing is written yet, or all is over: one state for a file.
 WRITTEN = ("before commit", "after commit before ack", "after confirm before delete")
 
 
+def killed_thrice(database: str, point: str) -> object:
+    """Return a case in which a process is also killed while it recovers from the last kill."""
+    name = f"{database}-{point}-thrice"
+    return pytest.param(database, point, [1, 2, 3], id=name, marks=pytest.mark.long)
+
+
 @pytest.mark.parametrize(
-    ("either_system", "point"),
-    [("postgresql", point) for point in (*CONSUMER_POINTS, *RELAY_POINTS)]
-    + [pytest.param("sqlite", point, marks=pytest.mark.long) for point in WRITTEN],
+    ("either_system", "point", "arrivals"),
+    [
+        *(pytest.param("postgresql", point, [2], id=f"postgresql-{point}") for point in POINTS),
+        *(killed_thrice("postgresql", point) for point in POINTS),
+        *(killed_thrice("sqlite", point) for point in WRITTEN),
+    ],
     indirect=["either_system"],
 )
 def test_processes_killed_anywhere_lose_nothing_and_double_nothing(
-    either_system: System, tmp_path: Path, point: str
+    either_system: System, tmp_path: Path, point: str, arrivals: list[int]
 ) -> None:
+    """For each of `arrivals`, one process dies when it has reached the point that often."""
     system = either_system
     subscriber, sender = system.subscriber(), system.sender()
     victim, other = ("consume", "relay") if point in CONSUMER_POINTS else ("relay", "consume")
@@ -32,13 +43,13 @@ def test_processes_killed_anywhere_lose_nothing_and_double_nothing(
     sent: list[SentCommand] = [create(thing) for thing in things]
     sender.send(sent)
     system.start(other, BATCH_SIZE="10")
-    for kill in (1, 2, 3):
-        mark = tmp_path / f"mark {kill}"
+    for arrival in arrivals:
+        mark = tmp_path / f"mark {arrival}"
         killed = system.start(
             victim,
             module="tests.support.kill_points",
             KILL_POINT=point,
-            KILL_AT=str(kill),
+            KILL_AT=str(arrival),
             KILL_MARK=str(mark),
             BATCH_SIZE="10",
             PREFETCH_COUNT="20",

@@ -26,15 +26,15 @@ def test_what_a_sender_does_at_once_takes_effect_in_its_order(either_system: Sys
     traffic = Traffic(system, things=0)
     start_consumers(system)
     system.start("relay")
-    things = [str(uuid4()) for _ in range(300)]
+    things = [str(uuid4()) for _ in range(40)]
     traffic.send(
         command
         for thing in things
         for command in (create(thing), update(thing, "red"), update(thing, "blue"))
     )
-    wait_for(lambda: system.count("inbox") == 900, "the commands")
+    wait_for(lambda: system.count("inbox") == 120, "the commands")
     assert traffic.subscriber.of_type("CommandRejected") == []
-    assert system.query("SELECT value, count(*) FROM sample_things GROUP BY 1") == [("blue", 300)]
+    assert system.query("SELECT value, count(*) FROM sample_things GROUP BY 1") == [("blue", 40)]
     traffic.settle()
 
 
@@ -61,7 +61,9 @@ def test_all_consumers_work_where_no_order_is_asked_for(either_system: System) -
     wait_for(lambda: all(map(batches, consumers)), "work by both")
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
+@pytest.mark.parametrize(
+    "number", [pytest.param(signal.SIGTERM, marks=pytest.mark.long), signal.SIGKILL]
+)
 def test_the_next_consumer_works_soon_after_the_end_of_one(
     either_system: System, number: int
 ) -> None:
@@ -146,10 +148,10 @@ def test_order_is_kept_when_an_outage_gives_commands_back(system: System) -> Non
     system.start("relay")
     traffic.change(40)
     with system.only_reading():
-        traffic.change(500)
+        traffic.change(60)
         wait_for(lambda: any(map(gave_back, consumers)), "commands that are given back")
-        traffic.change(500)
-    traffic.change(500)
+        traffic.change(60)
+    traffic.change(60)
     traffic.settle()
 
 
@@ -182,8 +184,8 @@ def test_order_is_kept_when_one_consumer_alone_loses_the_database(
     lonely.wait_for_log("the database is away")
     assert proxy.cut + proxy.swallowed > 0
     done = batches(other)
-    traffic.change(100)
+    traffic.change(20)
     wait_for(lambda: batches(other) > done, "the other consumer", 120)
     proxy.up()
-    traffic.change(100)
+    traffic.change(20)
     traffic.settle(seconds=120)

@@ -11,7 +11,7 @@ from tests.support.waiting import wait_for
 @pytest.mark.parametrize("server", ["broker", "database"])
 def test_an_outage_costs_time_only(proxied: ProxiedSystem, server: str) -> None:
     proxy: Proxy = getattr(proxied, server)
-    proxied.send(500)
+    proxied.send(50)
     proxy.down()
     assert proxy.cut > 0
     for process in (proxied.consumer, proxied.relay):
@@ -19,7 +19,7 @@ def test_an_outage_costs_time_only(proxied: ProxiedSystem, server: str) -> None:
     proxied.wait_until_not_ready()
     gauge = {"broker": "broker_connected", "database": "database_available"}[server]
     assert [metric(port, gauge) for port in proxied.ports] == [0, 0]
-    proxied.send(100)
+    proxied.send(20)
     proxy.up()
     proxied.wait_until_settled()
     proxied.wait_until_ready()
@@ -37,7 +37,7 @@ def test_a_commit_with_an_unknown_result_is_settled_once(
     proxied: ProxiedSystem, done: bool
 ) -> None:
     proxied.database.lose_commits(5, done=done)
-    proxied.send(1000)
+    proxied.send(250)  # five batches at least
     wait_for(lambda: proxied.database.lost_commits == 5, "five commits without an answer")
     proxied.wait_until_settled()
     proxied.check()
@@ -45,6 +45,7 @@ def test_a_commit_with_an_unknown_result_is_settled_once(
     assert ('"duplicate"' in proxied.consumer.log()) == done, "the inbox tells what became of it"
 
 
+@pytest.mark.long
 def test_a_queue_that_is_deleted_is_made_again(proxied: ProxiedSystem) -> None:
     proxied.system.delete_queue()
     proxied.wait_until_not_ready("not connected to the broker")

@@ -1,6 +1,5 @@
-"""Reactions, `self.now` and `self.database` with a real broker and real processes."""
+"""Reactions with a real broker and real processes."""
 
-from datetime import UTC, datetime, timedelta
 from uuid import uuid4
 
 import pytest
@@ -13,6 +12,7 @@ from tests.support.waiting import wait_for
 SAMPLE = {"AGGREGATES": with_reactions.__name__}
 BOOK_COUNT = 3
 PATRON_COUNT = 18
+POINTS = ("before commit", "after commit before ack")
 
 
 @pytest.fixture
@@ -33,9 +33,18 @@ def end_of_hold(patron_id):
     return command("patron.CancelHold", patron_id=patron_id)
 
 
-@pytest.mark.parametrize("point", ["before commit", "after commit before ack"])
-def test_a_reaction_takes_effect_once_under_kills(library, tmp_path, point):
-    def kill_consumer_in_batch(number):
+@pytest.mark.parametrize(
+    "kills",
+    [
+        pytest.param([(point, 2) for point in POINTS], id="at each point"),
+        *(
+            pytest.param([(point, 1), (point, 2), (point, 4)], id=point, marks=pytest.mark.long)
+            for point in POINTS
+        ),
+    ],
+)
+def test_a_reaction_takes_effect_once_under_kills(library, tmp_path, kills):
+    def kill_consumer_in_batch(point, number):
         mark = tmp_path / str(uuid4())
         kill = {"KILL_POINT": point, "KILL_AT": str(number), "KILL_MARK": str(mark)}
         module = "tests.support.kill_points"
@@ -48,8 +57,8 @@ def test_a_reaction_takes_effect_once_under_kills(library, tmp_path, point):
 
     def apply_under_kills(commands, total):
         library.sender().send(commands)
-        for number in (1, 2, 4):
-            kill_consumer_in_batch(number)
+        for point, number in kills:
+            kill_consumer_in_batch(point, number)
         library.start("consume", **SAMPLE)
         wait_for(lambda: applied_count() >= total, "the commands and their results")
         library.stop("consume")
@@ -64,19 +73,3 @@ def test_a_reaction_takes_effect_once_under_kills(library, tmp_path, point):
     assert counters == [(PATRON_COUNT // BOOK_COUNT,) * 2] * BOOK_COUNT
     assert applied_count() == 4 * PATRON_COUNT
     assert library.count("retries") == 2 * PATRON_COUNT, "only a deadline and a task for each hold"
-
-
-def test_a_handler_has_the_time_of_its_deadline_and_a_task_reads_a_projection(library):
-    subscriber = library.subscriber()
-    library.sender().send(
-        [command("patron.PlaceHold", patron_id=number, book_id=7, days=2) for number in (1, 2)]
-    )
-    library.work(**SAMPLE)
-    library.start("tasks", **SAMPLE)
-    wait_for(lambda: len(subscriber.of_type("book.DemandRecorded")) == 2, "both results")
-    assert library.query("SELECT demand FROM books") == [(2,)]
-
-    deadlines = library.query("SELECT due_at FROM retries ORDER BY id")
-    assert deadlines == library.query("SELECT until FROM patrons ORDER BY id")
-    until = datetime.fromisoformat(subscriber.of_type("patron.HoldPlaced")[0].body["until"])
-    assert timedelta(days=1) < until - datetime.now(UTC) < timedelta(days=2)

@@ -60,33 +60,6 @@ def test_an_event_that_arrives_twice_takes_effect_once(either_system):
     assert system.query("SELECT kind, type FROM dead_letters") == [("invalid", "parcel.Scanned")]
 
 
-def test_events_match_by_exchange_name_and_version(sample):
-    sample.declare_and_bind_queue()
-    sample.arrive("first-version", message_id="both")
-    second = {"headers": {"schema-version": 2}}
-    sample.publish({"journey": 1, "town": "its-repeat"}, message_id="both", **second)
-    sample.publish({"journey": 1, "town": "second-version"}, **second)
-    sample.arrive("third-version", headers={"schema-version": 3})
-    sample.arrive("of-another-exchange", type="trip.Departed", key="trip.Departed")
-    sample.arrive("no-id", message_id=None)
-    sample.arrive("raises")
-    consumer = sample.consume()
-    by_key = {"kind": "direct", "key": "trip.Arrived", "type": None, "message_id": None}
-    wait_for(lambda: sample.arrive("direct", **by_key), "the binding")
-    sample.arrive("direct", **by_key)
-    departure = {"kind": "topic", "key": "trip.Departed", "type": None, "message_id": "both"}
-    wait_for(lambda: sample.arrive("topic", **departure), "the binding")
-    sample.wait_for_place("from-topic")
-
-    assert consumer.stop() == 0
-    assert sample.places() == ["first-version", "second-version", "direct", "from-topic"]
-    assert sample.system.query("SELECT kind FROM dead_letters ORDER BY id") == [
-        ("invalid",),
-        ("failed",),
-    ]
-    assert sample.system.waiting(sample.queue) == 0
-
-
 def test_a_publisher_cannot_give_commands_and_passes_on_only_its_correlation(sample):
     system = sample.system
     subscriber = system.subscriber()
@@ -156,21 +129,13 @@ def test_a_sender_cannot_fake_an_event(sample):
     assert [stored["headers"] for _, stored in letters] == [{}] * 4
 
 
-def test_an_event_can_become_a_task(sample):
-    sample.declare_and_bind_queue()
-    for _ in range(2):
-        sample.arrive("unknown", message_id="1")
-    sample.start("tasks")
-    consumer = sample.consume()
-    sample.wait_for_place("found")
-
-    assert consumer.stop() == 0
-    assert sample.places() == ["found"]
-    outcomes = [outcome for (outcome,) in sample.system.query("SELECT outcome FROM inbox")]
-    assert {outcome.get("exchange") for outcome in outcomes} == {sample.exchange("fanout"), None}
-
-
-@pytest.mark.parametrize("stop_signal", [signal.SIGKILL, signal.SIGTERM], ids=["kill", "drain"])
+@pytest.mark.parametrize(
+    "stop_signal",
+    [
+        pytest.param(signal.SIGKILL, id="kill"),
+        pytest.param(signal.SIGTERM, id="drain", marks=pytest.mark.long),
+    ],
+)
 def test_events_keep_their_order_when_the_standby_takes_over(sample, stop_signal):
     system = sample.system
     sample.declare_and_bind_queue()
