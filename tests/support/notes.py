@@ -50,7 +50,9 @@ class Notes:
         note_id: The note that commands are for, unless a test names another.
     """
 
-    def __init__(self, database: Database, aggregate: Aggregate = scripted.NOTE) -> None:
+    def __init__(
+        self, database: Database, aggregate: Aggregate = scripted.NOTE, **changes: Any
+    ) -> None:
         self.database = database
         self.note_id = uuid4()
         self.table = aggregate.mapping.table
@@ -60,7 +62,7 @@ class Notes:
         scripted.HEARD.clear()
         scripted.metadata.create_all(database.engine, [self.table, scripted.journal])
         self._aggregate = aggregate
-        self.restart()
+        self.restart(**changes)
 
     def restart(self, aggregates: Sequence[Aggregate] = (), **changes: Any) -> None:
         """Start a new consumer, with other settings or other aggregates."""

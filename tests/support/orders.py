@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import replace
+from copy import copy
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -51,7 +51,10 @@ def _mischievous(aggregate: Aggregate, mischief: Mischief) -> Aggregate:
             mischief(command, self._unit.session)
             return events
 
-    return replace(aggregate, handler=Handler, dependencies=lambda unit, _: {"unit": unit})
+    changed = copy(aggregate)  # `replace` would derive the same schemas anew
+    object.__setattr__(changed, "handler", Handler)
+    object.__setattr__(changed, "dependencies", lambda unit, _: {"unit": unit})
+    return changed
 
 
 class OrdersHarness:
@@ -67,7 +70,6 @@ class OrdersHarness:
 
     def close(self) -> None:
         event.remove(self.database.engine, "before_cursor_execute", self._note)
-        metadata.drop_all(self.database.engine)
 
     def apply(self, *messages: ReceivedMessage) -> Counter[str]:
         """Apply these messages as one batch, and count them by result."""

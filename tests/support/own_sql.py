@@ -1,7 +1,9 @@
 """A component whose handler and listener run a test's functions with the unit of work."""
 
 from collections.abc import Callable
+from copy import copy
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any
 from uuid import uuid4
 
@@ -235,6 +237,14 @@ _MAPPING_OF_SAFES = Mapping(
 )
 
 
+@cache
+def _aggregates() -> tuple[Aggregate, ...]:
+    return (
+        Aggregate(name="till", handler=TillHandler, mapping=_MAPPING_OF_TILLS),
+        Aggregate(name="safe", handler=SafeHandler, mapping=_MAPPING_OF_SAFES),
+    )
+
+
 class OwnSqlHarness:
     """Applies scripts as one batch of a consumer, which gives each command a single attempt.
 
@@ -249,14 +259,7 @@ class OwnSqlHarness:
         self.scripts: list[Script] = []
         self.runs = 0
         self.statements: list[str] = []
-        common = {
-            "dependencies": lambda unit, _: {"unit": unit, "harness": self},
-            "listeners": (self._listener,),
-        }
-        aggregates = (
-            Aggregate(name="till", handler=TillHandler, mapping=_MAPPING_OF_TILLS, **common),
-            Aggregate(name="safe", handler=SafeHandler, mapping=_MAPPING_OF_SAFES, **common),
-        )
+        aggregates = map(self._with_own_factories, _aggregates())
         url = database.url.render_as_string(hide_password=False)
         self._component = compose(settings(url, max_attempts=1), aggregates)
         self._component.database.dispose()
@@ -314,6 +317,12 @@ class OwnSqlHarness:
     def failure(self) -> str:
         (letter,) = rows(self.database, dead_letters)
         return letter["reason"]
+
+    def _with_own_factories(self, aggregate):
+        own = copy(aggregate)  # `replace` would derive the same schemas anew
+        object.__setattr__(own, "dependencies", lambda unit, _: {"unit": unit, "harness": self})
+        object.__setattr__(own, "listeners", (self._listener,))
+        return own
 
     def _listener(self, unit):
         return lambda saved: self.scripts[saved.script].listener(unit)

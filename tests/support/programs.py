@@ -37,7 +37,7 @@ from worker.consumer.pending import BatchSizer
 
 OK, REJECTED, FAILED = "applied", "rejected", "failed"
 _TYPE_COUNT = 6
-# Entries are slow to build, so all runners share them.
+# Components are slow to build, so all runners share them.
 _RUNNER = ContextVar("runner", default=None)
 
 
@@ -215,6 +215,14 @@ def _build_entry(kind, mapping_name=None):
     )
 
 
+@cache
+def _build_component(mapping_name, harmless_triggers):
+    entries = _build_entry("cart", mapping_name), _build_entry("kiosk")
+    component = compose(settings(max_attempts=1), entries, harmless_triggers=harmless_triggers)
+    component.database.dispose()  # Each run brings its own.
+    return component
+
+
 _FIRST_ROWS = """
     INSERT INTO receipts (id, amount) VALUES (1, 1), (2, 1);
     INSERT INTO carts (id, total, tags, version) VALUES (1, 0, '[]', 1), (2, 0, '[]', 1);
@@ -306,12 +314,10 @@ class Runner:
     """
 
     def __init__(self, database):
-        self._url = as_worker(database.url.render_as_string(hide_password=False))
-        self.database = Database(self._url)
+        self.database = Database(as_worker(database.url.render_as_string(hide_password=False)))
         share_compiled(self.database.engine)
         if not database.is_postgresql:
             turn_off_fsync(self.database)
-        self._component_for = cache(self._compose)
         self.schema = ProgramSchema(database.url)
 
     def in_batches(self, program):
@@ -326,19 +332,10 @@ class Runner:
         self.database.dispose()
         self.schema.close()
 
-    def _compose(self, mapping, harmless_triggers):
-        entries = _build_entry("cart", mapping), _build_entry("kiosk")
-        component = compose(
-            settings(self._url, max_attempts=1), entries, harmless_triggers=harmless_triggers
-        )
-        component.database.dispose()
-        component.database = self.database
-        return component, entries[0]
-
     def _run(self, program, apply):
-        self._component, self.cart_entry = self._component_for(
-            program.mapping, program.harmless_triggers
-        )
+        self._component = _build_component(program.mapping, program.harmless_triggers)
+        self._component.database = self.database
+        self.cart_entry = _build_entry("cart", program.mapping)
         _RUNNER.set(self)
         self.plans = [*program.earlier, *program.batch, *program.later]
         self.factory, self.scopes, self.kept = program.factory, {}, {}
@@ -413,12 +410,24 @@ def check(database, program, outcomes=None, stored=None):
     assert results[0] == results[1], f"one by one: {results[0]}\nin batches: {results[1]}"
 
 
-def cases(names, *, both=None, postgresql=None):
-    """Parametrize a test by dicts of named cases: for both databases, and for PostgreSQL alone."""
-    tables = ("sqlite", both), ("postgresql", both), ("postgresql", postgresql)
+def cases(names, *, both=None, either=None, postgresql=None):
+    """Parametrize a test by dicts of named cases.
+
+    Args:
+        both: The cases for both databases.
+        either: Those that go the same way on both. On PostgreSQL they are `long`.
+        postgresql: Those for PostgreSQL alone.
+    """
+    tables = [
+        ("sqlite", both, ()),
+        ("sqlite", either, ()),
+        ("postgresql", both, ()),
+        ("postgresql", either, pytest.mark.long),
+        ("postgresql", postgresql, ()),
+    ]
     parameters = [
-        pytest.param(database, *values, id=f"{database}-{name}")
-        for database, table in tables
+        pytest.param(database, *values, id=f"{database}-{name}", marks=marks)
+        for database, table, marks in tables
         for name, values in (table or {}).items()
     ]
     return pytest.mark.parametrize(("database", *names), parameters, indirect=["database"])

@@ -70,7 +70,7 @@ class WaitListHarness:
         self.locked = {thing}
         for _ in range(length):
             self.send(thing)
-            self.take()
+        self.take()
         assert len(self.waiting()) == length
         self.locked.clear()
 
