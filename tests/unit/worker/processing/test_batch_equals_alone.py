@@ -1,6 +1,7 @@
 """Whatever a project does with the unit of work, a batch ends as its commands would one by one.
 
-The programs are generated from seeds. `BATCH_SEEDS=0:5000` chooses another range of them.
+The programs are generated from seeds. CI has one seed for each danger, and `long` has 80 on both
+databases. `BATCH_SEEDS=0:5000` chooses another range, which replaces all of these.
 
 A batch full of dangers would run one command at a time, and so test nothing. Therefore a program
 has one or two dangers, each with its own type of command, and its other commands are harmless.
@@ -13,6 +14,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from functools import cache
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from sqlalchemy import exists, func, select, text
@@ -84,8 +86,8 @@ from tests.support.programs import (
     Runner,
 )
 
-SEEDS = range(*map(int, os.environ.get("BATCH_SEEDS", "0:80").split(":")))
 SEEDS_PER_TEST = 40
+FIRST_DANGEROUS_TYPE = 2
 CART_IDS = (1, 1, 1, 2, 3, 3)  # The cart 3 does not exist at first.
 WITH_LINES = ("lines", "foreign lines")
 USUAL_MAPPINGS = ("plain", "plain", "foreign", *WITH_LINES)
@@ -268,10 +270,10 @@ class Generator:
         steps = random.sample(self._harmless, random.randint(0, 2))
         if kind == "cart" and CARTS[self._mapping].parts:
             steps += random.sample(LINES, random.randint(0, 1))
-        type_ = random.randrange(2)
+        type_ = random.randrange(FIRST_DANGEROUS_TYPE)
         beside = self._needed("beside")
         if random.random() < 0.45:
-            type_, name = random.choice(list(enumerate(self.dangers, start=2)))
+            type_, name = random.choice(list(enumerate(self.dangers, FIRST_DANGEROUS_TYPE)))
             for _ in range(random.randint(1, 2)):
                 steps.append(random.choice(self._draw_dangers()[name].steps))
             if name == "order":  # A kiosk has no lines.
@@ -285,12 +287,37 @@ class Generator:
         return Plan(kind, id, *steps[:cut], listener=steps[cut:], type=type_)
 
 
-@pytest.mark.parametrize("first_seed", SEEDS[::SEEDS_PER_TEST])
-def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alone(
-    database, first_seed
-):
+PORTABLE_NAMES = list(portable_dangers(4, 1))
+ALL_NAMES = [*PORTABLE_NAMES, *POSTGRESQL_DANGERS]
+SEEDS_IN_CI = {
+    "sqlite": range(len(PORTABLE_NAMES)),
+    "postgresql": range(len(PORTABLE_NAMES), len(ALL_NAMES)),
+}
+
+
+def run_on(database, seeds, marks=()):
+    return pytest.param(database, seeds, id=f"{database}-{seeds.start}:{seeds.stop}", marks=marks)
+
+
+def runs_on_both(seeds, marks=()):
+    return [
+        run_on(database, seeds[start : start + SEEDS_PER_TEST], marks)
+        for database in ("sqlite", "postgresql")
+        for start in range(0, len(seeds), SEEDS_PER_TEST)
+    ]
+
+
+def runs():
+    if chosen := os.environ.get("BATCH_SEEDS"):
+        return runs_on_both(range(*map(int, chosen.split(":"))))
+    in_ci = [run_on(database, seeds) for database, seeds in SEEDS_IN_CI.items()]
+    return in_ci + runs_on_both(range(80), pytest.mark.long)
+
+
+@pytest.mark.parametrize(("database", "seeds"), runs(), indirect=["database"])
+def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alone(database, seeds):
     with closing(Runner(database)) as runner:
-        for seed in range(first_seed, SEEDS.stop)[:SEEDS_PER_TEST]:
+        for seed in seeds:
             program = Generator(seed, database).program()
             try:
                 runner.schema.create(program)
@@ -298,3 +325,14 @@ def test_a_batch_leaves_the_same_outcomes_events_and_tables_as_its_commands_alon
             except Exception as error:
                 error.add_note(f"BATCH_SEEDS={seed}:{seed + 1}\n{program}")
                 raise
+
+
+def test_each_danger_has_a_command_in_a_batch_of_ci():
+    reached = set()
+    for database, seeds in SEEDS_IN_CI.items():
+        for seed in seeds:
+            generator = Generator(seed, SimpleNamespace(is_postgresql=database == "postgresql"))
+            types = {plan.type for plan in generator.program().batch}
+            numbered = enumerate(generator.dangers, FIRST_DANGEROUS_TYPE)
+            reached |= {name for type_, name in numbered if type_ in types}
+    assert reached == set(ALL_NAMES)

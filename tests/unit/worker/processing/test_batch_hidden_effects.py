@@ -8,6 +8,7 @@ from sqlalchemy import exists, func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from sqlalchemy.orm import column_property, registry
 
+from tests.support.databases import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     CARTS_SUM,
     LEDGER_SUM,
@@ -64,6 +65,8 @@ from tests.support.programs import (
     kiosk,
 )
 
+__all__ = ["sqlite_in_ci"]
+
 SUBQUERY = CARTS_SUM.scalar_subquery()
 ENTRY = insert(ledger, amount=1)
 ENTRY_BY_STATEMENT = insert_by_statement(ledger, amount=1)
@@ -107,23 +110,25 @@ def ask_driver(scope):
     ("read", "schema"),
     both={
         "their table": (ask(CARTS_SUM), []),
+        "text": (ask(text(SUM_SQL)), []),
+        "a view": (ask_sum("totals.amount"), [VIEW_OF_CARTS]),
+        "the driver": (ask_driver, []),
+    },
+    either={
         "another Table of that name": (ask_sum("carts.total"), []),
         "a lightweight table": (
             ask(select(func.sum(sa.table("carts", sa.column("total")).c.total))),
             [],
         ),
-        "text": (ask(text(SUM_SQL)), []),
         "a literal column": (ask(select(sa.literal_column(f"({SUM_SQL})"))), []),
         "text in a condition": (ask(select(receipts.c.id).where(text(f"id = ({SUM_SQL})"))), []),
         "a suffix": (ask(select(trail).suffix_with(f"UNION {SUM_SQL}")), []),
         "a mapped subquery": (ask(select(Summary.total)), []),
-        "a view": (ask_sum("totals.amount"), [VIEW_OF_CARTS]),
         "a table that a trigger fills": (
             ask(select(func.max(trail.c.amount))),
             [CARTS_ARE_AUDITED],
         ),
         "a kept connection": (ask_connection, []),
-        "the driver": (ask_driver, []),
     },
     postgresql={
         "a quoted view in a schema": (
@@ -189,6 +194,8 @@ def test_a_read_sees_the_rows_of_earlier_commands_through(database, column, sche
     ("write", "schema"),
     both={
         "a subquery": (execute(trail.insert().values(amount=SUBQUERY)), []),
+    },
+    either={
         "a query as a default": (insert(audit_with_default(SUBQUERY)), []),
         "a default that queries": (
             insert(audit_with_default(lambda context: context.connection.scalar(CARTS_SUM))),
@@ -220,13 +227,15 @@ def test_a_function_sees_earlier_commands_in_the_check_of(database, constraint, 
     ("write", "schema"),
     both={
         "an update": (execute(DOUBLE), []),
-        "text": (execute(text(DOUBLE_SQL)), []),
         "the trigger of a row": (ENTRY, [LEDGER_DOUBLES]),
-        "the trigger of a statement": (ENTRY_BY_STATEMENT, [LEDGER_DOUBLES]),
         "the trigger of another aggregate": (
             tag("a"),
             [trigger("AFTER UPDATE ON kiosks", DOUBLE_SQL)],
         ),
+    },
+    either={
+        "text": (execute(text(DOUBLE_SQL)), []),
+        "the trigger of a statement": (ENTRY_BY_STATEMENT, [LEDGER_DOUBLES]),
     },
     postgresql={
         "a writing CTE": (execute(trail.insert().values(amount=1).add_cte(DOUBLE.cte())), []),
@@ -260,18 +269,6 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
 @cases(
     ("program", "outcomes"),
     both={
-        "a child finds its new parent": (
-            Program([cart(id=3), kiosk(require(exists().where(carts.c.id == 3)))]),
-            [OK, OK],
-        ),
-        "a rule sees a freed seat": (
-            Program([cart(FREE), cart(*TAKE_FREE_SEAT, id=2)], earlier=[cart(TAKE)]),
-            [OK, OK, OK],
-        ),
-        "a rule sees a taken seat": (
-            Program([cart(*TAKE_FREE_SEAT), cart(*TAKE_FREE_SEAT, id=2)]),
-            [OK, REJECTED],
-        ),
         "a unique index sees a taken seat": (
             Program(SEAT_IS_TAKEN_TWICE, [UNIQUE_SEAT]),
             [OK, FAILED, OK],
@@ -290,14 +287,6 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
             ),
             [OK, FAILED, OK],
         ),
-        "a unique index sees the seat of a new aggregate": (
-            Program([cart(TAKE, id=3), cart(TAKE, id=4), cart(FREE, id=3)], [UNIQUE_SEAT]),
-            [OK, FAILED, OK],
-        ),
-        "a unique index sees a seat whose holder is removed later": (
-            Program([cart(TAKE, id=3), cart(remove())], [UNIQUE_SEAT], earlier=[cart(TAKE)]),
-            [OK, FAILED, OK],
-        ),
         "a unique index sees a child row in between": (
             Program(
                 [cart(add_line("tea")), cart(add_line("tea"), id=2), cart(drop_line("tea"))],
@@ -308,20 +297,6 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
         ),
         "a check sees a state in between": (
             Program([cart(TAKE), cart(FREE)], [redefine("carts.seat", "CHECK (seat <> 1)")]),
-            [FAILED, OK],
-        ),
-        "a check with a comment sees a state in between": (
-            Program(
-                [cart(TAKE), cart(FREE)], [redefine("carts.seat", "CHECK\r\n/* */ (seat <> 1)")]
-            ),
-            [FAILED, OK],
-        ),
-        "a check sees a child row in between": (
-            Program(
-                [cart(add_line("tea")), cart(drop_line("tea"))],
-                [redefine("cart_lines.count", "CHECK (name <> 'tea')")],
-                "lines",
-            ),
             [FAILED, OK],
         ),
         "a foreign key sees a state in between": (
@@ -346,10 +321,6 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
             ),
             [OK, OK, [0]],
         ),
-        "a statement cannot refer to a removed aggregate": (
-            Program([cart(remove()), kiosk(insert_by_statement(ledger, id=1))], [KEY_TO_CARTS]),
-            [OK, FAILED],
-        ),
         "a statement can refer to a new aggregate": (
             Program([cart(id=3), kiosk(insert_by_statement(ledger, id=3))], [KEY_TO_CARTS]),
             [OK, OK],
@@ -357,17 +328,6 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
         "a row cannot refer to a later aggregate": (
             Program([kiosk(insert(ledger, id=3)), cart(id=3)], [KEY_TO_CARTS]),
             [FAILED, OK],
-        ),
-        "a row cannot refer to a later row": (
-            Program(
-                [
-                    cart(insert(receipts, id=3)),
-                    cart(insert(ledger, id=4)),
-                    cart(insert(receipts, id=4)),
-                ],
-                [redefine("ledger.id", "REFERENCES receipts")],
-            ),
-            [OK, FAILED, OK],
         ),
         "a row cannot refer to a later child row": (
             Program(
@@ -381,23 +341,10 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
             ),
             [FAILED, OK],
         ),
-        "an object cannot refer to a later object": (
-            Program(
-                [cart(add(Receipt, id=3, corrects_id=4)), cart(add(Receipt, id=4, corrects_id=1))]
-            ),
-            [FAILED, OK],
-        ),
         "an aggregate cannot refer to a later aggregate": (
             Program(
                 [kiosk(assign(seat=3), id=2), cart(id=3)],
                 [redefine("kiosks.seat", "REFERENCES carts")],
-            ),
-            [FAILED, OK],
-        ),
-        "an aggregate cannot refer to a later row": (
-            Program(
-                [cart(assign(seat=3), id=3), kiosk(insert_by_statement(receipts, id=3))],
-                [redefine("carts.seat", "REFERENCES receipts")],
             ),
             [FAILED, OK],
         ),
@@ -421,6 +368,70 @@ SEAT_IS_TAKEN_TWICE = [cart(TAKE), cart(TAKE, id=2), cart(FREE)]
             [OK, OK, OK, ["3"]],
         ),
     },
+    either={
+        "a child finds its new parent": (
+            Program([cart(id=3), kiosk(require(exists().where(carts.c.id == 3)))]),
+            [OK, OK],
+        ),
+        "a rule sees a freed seat": (
+            Program([cart(FREE), cart(*TAKE_FREE_SEAT, id=2)], earlier=[cart(TAKE)]),
+            [OK, OK, OK],
+        ),
+        "a rule sees a taken seat": (
+            Program([cart(*TAKE_FREE_SEAT), cart(*TAKE_FREE_SEAT, id=2)]),
+            [OK, REJECTED],
+        ),
+        "a unique index sees the seat of a new aggregate": (
+            Program([cart(TAKE, id=3), cart(TAKE, id=4), cart(FREE, id=3)], [UNIQUE_SEAT]),
+            [OK, FAILED, OK],
+        ),
+        "a unique index sees a seat whose holder is removed later": (
+            Program([cart(TAKE, id=3), cart(remove())], [UNIQUE_SEAT], earlier=[cart(TAKE)]),
+            [OK, FAILED, OK],
+        ),
+        "a check with a comment sees a state in between": (
+            Program(
+                [cart(TAKE), cart(FREE)], [redefine("carts.seat", "CHECK\r\n/* */ (seat <> 1)")]
+            ),
+            [FAILED, OK],
+        ),
+        "a check sees a child row in between": (
+            Program(
+                [cart(add_line("tea")), cart(drop_line("tea"))],
+                [redefine("cart_lines.count", "CHECK (name <> 'tea')")],
+                "lines",
+            ),
+            [FAILED, OK],
+        ),
+        "a statement cannot refer to a removed aggregate": (
+            Program([cart(remove()), kiosk(insert_by_statement(ledger, id=1))], [KEY_TO_CARTS]),
+            [OK, FAILED],
+        ),
+        "a row cannot refer to a later row": (
+            Program(
+                [
+                    cart(insert(receipts, id=3)),
+                    cart(insert(ledger, id=4)),
+                    cart(insert(receipts, id=4)),
+                ],
+                [redefine("ledger.id", "REFERENCES receipts")],
+            ),
+            [OK, FAILED, OK],
+        ),
+        "an object cannot refer to a later object": (
+            Program(
+                [cart(add(Receipt, id=3, corrects_id=4)), cart(add(Receipt, id=4, corrects_id=1))]
+            ),
+            [FAILED, OK],
+        ),
+        "an aggregate cannot refer to a later row": (
+            Program(
+                [cart(assign(seat=3), id=3), kiosk(insert_by_statement(receipts, id=3))],
+                [redefine("carts.seat", "REFERENCES receipts")],
+            ),
+            [FAILED, OK],
+        ),
+    },
     postgresql={
         "the expression of an index sees a state in between": (
             Program([cart(assign(seat=0)), cart(FREE)], ["CREATE INDEX ON carts ((10 / seat))"]),
@@ -436,6 +447,7 @@ def test_rules_and_keys_hold_for_each_command(database, program, outcomes):
     check(database, program, outcomes)
 
 
+@both_in_ci
 def test_an_id_that_returns_inherits_no_rows(database):
     program = Program(
         [cart(remove()), cart()], [KEY_TO_CARTS], earlier=[cart(insert(ledger, id=1))]
@@ -466,14 +478,6 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
     both={
         "a trigger of aggregates": (Program([cart()] * 3, [CARTS_ARE_AUDITED]), [1, 2, 3]),
         "a trigger of rows": (Program([cart(ENTRY)] * 3, [LEDGER_IS_AUDITED]), [1, 2, 3]),
-        "a trigger of child rows": (
-            Program(
-                [cart(add_line("tea"))] * 3,
-                [trigger("AFTER UPDATE ON cart_lines", "INSERT INTO trail VALUES (NEW.count)")],
-                "lines",
-            ),
-            [2, 3],
-        ),
         "a trigger of removals": (
             Program(
                 [cart(), cart(remove()), cart()],
@@ -481,6 +485,16 @@ def test_a_command_sees_child_rows_that_sql_has_changed(database):
                 earlier=[kiosk(insert(trail, amount=9))],
             ),
             [1],
+        ),
+    },
+    either={
+        "a trigger of child rows": (
+            Program(
+                [cart(add_line("tea"))] * 3,
+                [trigger("AFTER UPDATE ON cart_lines", "INSERT INTO trail VALUES (NEW.count)")],
+                "lines",
+            ),
+            [2, 3],
         ),
         "a hook of aggregates": (Program([cart()] * 3, mapping="hook"), [1, 2, 3]),
         "a hook of objects": (Program([cart(), kiosk(add(HookedReceipt, id=3)), cart()]), [1]),
@@ -494,6 +508,7 @@ def test_each_command_is_audited_by(database, program, amounts):
     check(database, program, stored={"trail.amount": amounts})
 
 
+@both_in_ci
 def test_a_new_foreign_row_keeps_the_number_that_a_trigger_gave_it(database):
     batch = [cart(id=3, listener=[ask(LEDGER_SUM), ENTRY])] * 3
     program = Program(batch, [CARTS_ARE_NUMBERED], "foreign")
@@ -505,6 +520,7 @@ def test_the_trigger_of_a_ledger_changes_the_aggregate_of_its_own_command(databa
     check(database, program, stored={"carts.total": [14, 0]})
 
 
+@both_in_ci
 def test_a_trigger_that_is_added_between_batches_is_noticed(database):
     program = Program(around(ENTRY), earlier=[kiosk(ENTRY)] * 2, migration=[LEDGER_DOUBLES])
     check(database, program, stored={"carts.total": [7, 0]})
@@ -535,6 +551,7 @@ def test_a_trigger_that_is_added_in_the_middle_of_a_batch_is_noticed(postgresql)
     check(postgresql, program, stored={"carts.total": [7, 0]})
 
 
+@both_in_ci
 def test_a_table_that_becomes_a_view_is_noticed(database):
     read = ask_sum("totals.amount")
     program = Program(
@@ -546,6 +563,7 @@ def test_a_table_that_becomes_a_view_is_noticed(database):
     check(database, program, [[0], [0], OK, [1], OK, [2], OK])
 
 
+@both_in_ci
 def test_sql_sees_earlier_commands_in_a_batch_that_needs_savepoints(database):
     undone = cart(ENTRY_BY_STATEMENT, reject())
     batch = [undone, cart(), kiosk(ask(CARTS_SUM)), undone, kiosk(execute(DOUBLE)), cart()]
@@ -557,6 +575,7 @@ def test_sql_sees_earlier_commands_however_many_types_of_commands_use_it(databas
     check(database, Program(batch), [OK, [1], OK, [2], OK, [3], OK, [4], OK, [5]])
 
 
+@both_in_ci
 @pytest.mark.parametrize("caught", [(), (Exception,)], ids=["raised", "caught"])
 def test_a_refused_row_does_not_fail_a_later_command_that_reads_its_table(database, caught):
     def read(scope):
@@ -615,6 +634,7 @@ def test_a_policy_of_aggregates_sees_the_rows_of_earlier_commands(postgresql):
     check(postgresql, Program(batch, [policy], factory=[APPLY_POLICIES]), [OK, ["0"]])
 
 
+@both_in_ci
 def test_a_harmless_trigger_sees_the_update_of_a_new_aggregate(database):
     batch = [cart(), cart(id=3), cart(id=3)]
     program = Program(batch, [CARTS_ARE_AUDITED], harmless_triggers=("audits_carts",))

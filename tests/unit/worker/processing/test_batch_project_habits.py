@@ -14,6 +14,7 @@ from domain.follow_ups import FollowUp
 from persistence.unit_of_work import begin_next_segment
 from tests.sample.things import THING
 from tests.support.component import settings
+from tests.support.databases import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     Receipt,
     ledger,
@@ -42,6 +43,8 @@ from tests.support.programs import (
 )
 from worker.composition import compose
 
+__all__ = ["sqlite_in_ci"]
+
 RUNS_ALONE = kiosk(execute(text("UPDATE trail SET amount = 0")))
 
 
@@ -56,6 +59,7 @@ def test_an_object_can_be_read_after_its_batch(database):
     check(database, Program(batch, earlier=batch), [[1], OK, OK, OK, [1]] * 2)
 
 
+@both_in_ci
 @pytest.mark.parametrize("mapping", ["plain", "lines"])
 def test_a_handler_can_insert_a_row_for_its_new_aggregate_and_read_another_table(database, mapping):
     first, second = (cart(insert(ledger, id=id), ask_sum("trail.amount"), id=id) for id in (3, 4))
@@ -158,6 +162,7 @@ def test_a_factory_can_leave_a_value_for_other_aggregates_in(database, place):
     )
 
 
+@both_in_ci
 def test_a_factory_can_add_a_hook_to_the_connection(database):
     def add_hook(scope):
         @event.listens_for(scope.unit.session.connection(), "after_execute")

@@ -5,6 +5,7 @@ from decimal import Decimal, getcontext, localcontext
 
 import pytest
 
+from tests.support.databases import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
@@ -52,13 +53,15 @@ from tests.support.programs import (
     kiosk,
 )
 
+__all__ = ["sqlite_in_ci"]
+
 plain_and_orm = pytest.mark.parametrize("mapping", ["plain", "lines"])
 REPEATS_THE_BATCH = kiosk(execute(RAISE_AMOUNTS), reject())
 
 
 @cases(
     ("batch",),
-    both={
+    either={
         "the next command": ([cart(take_tags_of_command()), cart(tag("cake"))],),
         "its own handler": ([cart(take_tags_of_command(), tag("cake")), cart()],),
     },
@@ -98,6 +101,7 @@ def test_a_saved_aggregate_does_not_share_a_list_with_the_project(database, mapp
     check(database, Program(batch, mapping=mapping), stored={"carts.tags": [["tea"], []]})
 
 
+@both_in_ci
 def test_an_object_stores_the_list_of_an_event_as_it_was(database):
     batch = [cart(tag("a"), listener=[add_tags(id)]) for id in (3, 4, 5)]
     check(
@@ -141,6 +145,7 @@ def test_the_next_command_gets_child_rows_in_their_order(database):
     check(database, Program(batch, mapping="ordered lines"), stored={"cart_lines.name": ["tea"]})
 
 
+@both_in_ci
 @pytest.mark.parametrize(
     ("mapping", "id"),
     [("default", 3), ("server default", 3), ("onupdate", 1), ("generated", 1), ("expression", 1)],
@@ -184,7 +189,7 @@ def test_an_object_that_is_cached_in_the_session_follows_updates_and_rejections(
 
 @cases(
     ("last",),
-    both={
+    either={
         "a later command": (kiosk(listener=[flush_and_expire()]),),
         "its own command": (cart(tag("tea"), id=2, listener=[flush_and_expire()]),),
     },
@@ -236,6 +241,7 @@ def test_the_next_command_gets_no_attribute_without_a_column(database):
     check(database, Program([cart(assign(memo=1)), cart(show("memo"))]), [OK, ["None"]])
 
 
+@both_in_ci
 def test_the_next_command_gets_what_a_json_column_has_made_of_a_value(database):
     batch = [cart(assign(tags=("tea",))), cart(show("tags"))]
     check(database, Program(batch, mapping="foreign"), [OK, ["['tea']"]])
@@ -259,6 +265,7 @@ def test_the_first_command_does_not_get_what_was_loaded_for_later_ones(database,
     check(database, Program([first, cart()], mapping=mapping, earlier=[cart()]), [OK, [2], OK])
 
 
+@both_in_ci
 def test_an_early_insert_of_an_aggregate_has_no_unsaved_change(database):
     batch = [cart(id=3), kiosk(change_unsaved_cart(3), insert_by_statement(ledger, id=3))]
     check(database, Program(batch), stored={"carts.total": [0, 0, 1]})

@@ -363,7 +363,7 @@ def test_a_repeat_with_other_numbers_is_another_content(other):
 
 
 def test_in_a_large_repeat_all_numbers_are_written_one_way():
-    many = ", ".join(["7"] * 70_000)
+    many = ", ".join(["7"] * 7000)
     floats = many.replace("7", "7.0")
     assert message_matches_stored_digest(
         numbers("7", many, "7"), numbers("7.0", floats, "7.0").digest

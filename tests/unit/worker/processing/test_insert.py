@@ -21,6 +21,8 @@ from sqlalchemy import (
 )
 
 from persistence import ExactDecimal, Timestamp, ValueObject
+from persistence.engine.bulk import MIN_ROWS_FOR_COPY
+from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.own_sql import (
     Item,
     Note,
@@ -36,6 +38,8 @@ from tests.support.own_sql import (
     steps,
     tills,
 )
+
+__all__ = ["sqlite_in_ci"]
 
 KINDS = pytest.mark.parametrize("kind", ["till", "safe"])
 
@@ -57,19 +61,23 @@ def in_savepoint(*functions):
     return run
 
 
-@KINDS
-def test_rows_of_two_tables_take_one_statement_each_and_may_refer_to_new_aggregates(harness, kind):
+@both_in_ci
+@pytest.mark.parametrize(("kind", "size"), [("till", MIN_ROWS_FOR_COPY + 1), ("safe", 5)])
+def test_rows_of_two_tables_take_one_statement_each_and_may_refer_to_new_aggregates(
+    harness, kind, size
+):
     def script(number):
         receipt = inserts(id=number, **{f"{kind}_id": number})
         item = inserts(items, id=number, receipt_id=number)
         return Script(steps(receipt, item), kind=kind, id=number)
 
-    assert harness.apply(*map(script, range(150))) == 150 * ["applied"]
-    assert harness.column(items.c.receipt_id) == list(range(150))
+    assert harness.apply(*map(script, range(size))) == size * ["applied"]
+    assert harness.column(items.c.receipt_id) == list(range(size))
     assert harness.count_statements("INSERT INTO own_receipts") == 1
     assert harness.count_statements("INSERT INTO own_items") == 1
 
 
+@both_in_ci
 def test_types_and_defaults_apply_and_a_later_change_of_the_values_does_not(harness):
     def write(unit):
         content = {"tags": ["a"]}
@@ -115,6 +123,7 @@ def test_rows_are_undone_in_memory_also_after_a_read_has_written_earlier_ones(ha
     assert harness.runs == 4
 
 
+@both_in_ci
 def test_rows_that_a_read_has_written_are_undone_with_their_command(harness):
     harness.apply(Script(inserts(id=1)), Script(steps(inserts(id=2), count(receipts), refuse)))
     assert harness.column(receipts.c.id) == [1]
@@ -140,6 +149,7 @@ def test_a_read_of_other_tables_keeps_the_rows_together(harness):
     assert harness.count_statements("INSERT INTO own_receipts") == 1
 
 
+@both_in_ci
 @pytest.mark.parametrize("next_step", [lambda unit: None, in_savepoint(count(items))])
 def test_a_refused_row_fails_its_own_command_and_not_the_one_that_has_written_it(
     harness, next_step
@@ -150,11 +160,13 @@ def test_a_refused_row_fails_its_own_command_and_not_the_one_that_has_written_it
     assert (statuses, harness.column(receipts.c.id)) == (["applied", "failed", "applied"], [1])
 
 
+@both_in_ci
 def test_a_command_that_catches_the_error_of_its_refused_row_fails(harness):
     script = Script(steps(inserts(id=1, amount=-1), in_savepoint(count(items))))
     assert harness.apply(script) == ["failed"]
 
 
+@both_in_ci
 @pytest.mark.parametrize("table", [items, receipts])
 def test_a_row_cannot_refer_to_that_of_a_later_command(harness, table):
     column = "receipt_id" if table is items else "corrects_id"
@@ -178,6 +190,7 @@ def test_a_rollback_drops_the_rows_of_its_savepoint_and_keeps_a_new_aggregate(
     assert len(harness.tables()[f"own_{kind}s"]) == 1
 
 
+@postgresql_in_ci
 def test_a_savepoint_of_the_connection_keeps_a_new_aggregate_too(harness):
     def roll_back(unit):
         savepoint = unit.session.connection().begin_nested()
@@ -188,6 +201,7 @@ def test_a_savepoint_of_the_connection_keeps_a_new_aggregate_too(harness):
     assert (harness.column(receipts.c.id), harness.column(tills.c.id)) == ([], [1])
 
 
+@postgresql_in_ci
 @KINDS
 def test_rows_and_objects_may_refer_to_each_other(harness, kind):
     def write(unit):
@@ -206,6 +220,7 @@ def create_table(harness, *columns):
     return table
 
 
+@both_in_ci
 def test_a_default_that_reads_the_table_sees_each_earlier_row(harness):
     last = select(func.max(column("number"))).select_from(text("further")).scalar_subquery()
     table = create_table(harness, Column("number", Integer, default=func.coalesce(last, 0) + 1))
@@ -213,6 +228,7 @@ def test_a_default_that_reads_the_table_sees_each_earlier_row(harness):
     assert harness.column(table.c.number) == [1, 2, 3]
 
 
+@both_in_ci
 def test_rows_keep_their_order_for_a_key_that_only_the_database_knows(harness):
     lines = Table(items.name, MetaData(), Column("id", Integer), Column("receipt_id", Integer))
     harness.apply(Script(inserts(id=1)))
@@ -224,6 +240,7 @@ def test_rows_keep_their_order_for_a_key_that_only_the_database_knows(harness):
     assert harness.apply(Script(steps(*functions))) == ["applied"]
 
 
+@both_in_ci
 def test_a_column_type_that_exits_fails_only_the_command_of_its_row(harness):
     class Exiting(TypeDecorator):
         impl = Integer
@@ -275,6 +292,7 @@ def test_a_value_is_stored_in_bulk_as_it_is_by_a_statement_of_its_own(harness):
     stored = [str(row[1:]) for row in harness.database.read(select(table).order_by(table.c.id))]
     assert stored[0::3] == stored[1::3] == stored[2::3]
     assert (len(stored), harness.runs) == (3 * len(rows), 1)
+    table.drop(harness.database.engine)  # with its enum, so that other tests can have the database
 
 
 @pytest.mark.parametrize("database", ["postgresql"], indirect=True)

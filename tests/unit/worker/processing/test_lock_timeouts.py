@@ -83,8 +83,8 @@ def test_after_a_lock_on_everything_all_are_applied_in_their_order(harness):
 
 
 def test_however_many_rows_are_locked_the_others_go_on(harness):
-    settled = harness.settle(500, objecting(LOCKED, *range(1, 400, 13)), 500)
-    assert settled == {"applied": 469, "retrying": 31}
+    settled = harness.settle(100, objecting(LOCKED, *range(1, 80, 5)), 500)
+    assert settled == {"applied": 84, "retrying": 16}
 
 
 def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):

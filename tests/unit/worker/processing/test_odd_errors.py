@@ -15,6 +15,7 @@ from tests.sample.things import THING
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import settings
 from tests.support.customers import Customers, command, store
+from tests.support.databases import postgresql_in_ci
 from tests.support.messages import CREATE, create, read
 from tests.support.notes import WRITE, Notes
 from worker import Subscription, compose
@@ -31,8 +32,7 @@ def test_a_handler_fails_only_its_own_command(sqlite, name, runs_sql):
             handler.unit.session.execute(scripted.journal.insert().values(text="own SQL"))
         raise_odd(name)
 
-    notes = Notes(sqlite)
-    notes.restart(max_attempts=2)
+    notes = Notes(sqlite, max_attempts=2)
     notes.scripts["odd"] = script
     assert notes.apply(notes.sent("first"), notes.sent("odd")) == {"applied": 1, "retrying": 1}
     assert name in notes.waiting()[0]["error"]
@@ -45,8 +45,7 @@ def test_a_handler_fails_only_its_own_command(sqlite, name, runs_sql):
 
 @each_class
 def test_the_class_of_a_command_fails_only_that_command(sqlite, name, monkeypatch):
-    notes = Notes(sqlite)
-    notes.restart(max_attempts=1)
+    notes = Notes(sqlite, max_attempts=1)
     first = notes.sent("first")
     monkeypatch.setattr(scripted.Write, "__init__", lambda *_, **__: raise_odd(name))
     assert notes.apply(first, notes.sent("odd")) == {"applied": 1, "failed": 1}
@@ -110,10 +109,10 @@ ODD_TABLE = sa.Table(
 ODD_NOTE = replace(scripted.NOTE, handler=OddNoteHandler, mapping=Mapping(OddNoteDTO, ODD_TABLE))
 
 
+@postgresql_in_ci
 @each_class
 def test_a_column_type_fails_only_the_command_that_it_cannot_write(database, name):
-    notes = Notes(database, ODD_NOTE)
-    notes.restart(max_attempts=1)
+    notes = Notes(database, ODD_NOTE, max_attempts=1)
     notes.deliver(notes.sent(name), notes.read(WRITE, {"note_id": str(uuid4()), "text": "other"}))
     assert notes.run() == {"applied": 1, "failed": 1}
     assert name in notes.letters()[0]["reason"]

@@ -11,6 +11,7 @@ from persistence.tables import dead_letters, outbox, retries
 from tests.sample.thing_table import things
 from tests.sample.versions import LATER, UpdateValue1
 from tests.support.component import component, rows, settings
+from tests.support.databases import sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
@@ -18,6 +19,8 @@ from worker.operations.replaying import replay_dead_letter
 from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
+
+__all__ = ["sqlite_in_ci"]
 
 THING_ID = uuid4()
 

@@ -103,8 +103,10 @@ class LockingHarness:
         wait_for(is_reached, "the commands to be settled")
 
     def finish(self) -> None:
-        """Work until every message is acknowledged, and no command waits."""
-        self.work_until(lambda: not (self.parts.loop.unsettled or rows(self.database, retries)))
+        """Skip the pause of locked rows, and work until all is acknowledged and nothing waits."""
+        pause = scheduler.LOCKED_ROW_RETRY_SECONDS
+        with patch.object(scheduler, "monotonic", lambda: monotonic() + pause):
+            self.work_until(lambda: not (self.parts.loop.unsettled or rows(self.database, retries)))
         assert sorted(self.parts.intake.settled) == list(range(1, self.sent + 1))
 
     @contextmanager

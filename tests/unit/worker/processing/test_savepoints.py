@@ -8,6 +8,7 @@ from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.statements import describe, names_table
+from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.own_sql import (
     Bug,
     DrawerDTO,
@@ -28,7 +29,9 @@ from tests.support.own_sql import (
     steps,
     tills,
 )
-from worker.processing.repetition import COMMANDS_WITH_SAVEPOINTS
+from worker.processing import repetition
+
+__all__ = ["sqlite_in_ci"]
 
 
 @pytest.fixture
@@ -120,13 +123,15 @@ def test_a_read_that_has_failed_is_undone(harness):
     assert (statuses, harness.column(receipts.c.id)) == (["rejected", "applied"], [1])
 
 
-def test_a_consumer_keeps_savepoints_while_commands_need_them(harness):
+def test_a_consumer_keeps_savepoints_while_commands_need_them(harness, monkeypatch):
+    monkeypatch.setattr(repetition, "COMMANDS_WITH_SAVEPOINTS", 5)
+
     def run_and_savepoint_counts(*scripts):
         harness.apply(*scripts)
         return harness.runs, harness.count_statements("SAVEPOINT")
 
     needs_them = Script(steps(writes(1), refuse))
-    almost_enough = (COMMANDS_WITH_SAVEPOINTS - 1) * [Script()]
+    almost_enough = (repetition.COMMANDS_WITH_SAVEPOINTS - 1) * [Script()]
     assert run_and_savepoint_counts(Script(), needs_them) == (4, 2)
     harness.apply(*almost_enough)
     assert run_and_savepoint_counts(Script(), needs_them) == (2, 2)
@@ -136,6 +141,7 @@ def test_a_consumer_keeps_savepoints_while_commands_need_them(harness):
     assert harness.column(receipts.c.id) == []
 
 
+@both_in_ci
 def test_with_kept_savepoints_an_aggregate_is_still_updated_once(harness):
     harness.apply(Script())
     harness.apply(Script(writes(1)), Script(after=steps(writes(2), refuse)), Script(writes(3)))
@@ -143,6 +149,7 @@ def test_with_kept_savepoints_an_aggregate_is_still_updated_once(harness):
     assert harness.count_statements("UPDATE own_tills") == 1
 
 
+@both_in_ci
 def test_a_command_sees_the_objects_of_earlier_ones_but_not_its_own(harness):
     harness.apply(
         Script(adds(1), id=1),
@@ -294,6 +301,7 @@ def test_an_object_may_have_a_discriminator_that_is_no_attribute(harness):
     assert harness.apply(Script(lambda unit: unit.session.add(Slip(id=1)))) == ["applied"]
 
 
+@postgresql_in_ci
 @pytest.mark.parametrize(("inner", "name"), [("SAVEPOINT a", "a"), ("/**/ SAVEPOINT b", "b")])
 def test_a_rollback_passes_over_a_released_savepoint(harness, inner, name):
     def run(sql):
@@ -330,6 +338,7 @@ def fail_to_flush(unit):
         unit.session.flush()
 
 
+@both_in_ci
 def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
     assert harness.apply(Script(writes(1)), Script(fail_to_flush)) == ["applied", "failed"]
     assert (harness.column(receipts.c.id), harness.column(tills.c.version)) == ([1], [1])
@@ -370,6 +379,7 @@ def writes_in_own_savepoint(unit):
         raise Bug
 
 
+@both_in_ci
 @pytest.mark.parametrize(
     "write",
     [writes_by_kept_connection, writes_in_own_savepoint, steps(fail_to_flush, inserts, adds(53))],
@@ -379,6 +389,7 @@ def test_a_write_after_a_failed_flush_fails_its_command(harness, write):
     assert harness.column(receipts.c.id) == [1]
 
 
+@both_in_ci
 def test_a_hook_may_run_sql_while_the_session_begins(harness):
     def hook(session, transaction, connection):
         connection.execute(text("SELECT 1"))

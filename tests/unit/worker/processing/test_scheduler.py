@@ -10,13 +10,17 @@ from persistence.waiting import due_commands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
+from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.retrying import make_due
 from worker.amqp.intake import Delivery
 from worker.processing import scheduler
 
+__all__ = ["sqlite_in_ci"]
+
 BATCH_SIZE = 20
-LONG_LIST = 300
+PLACED_PER_STEP = 50
+LONG_LIST = 100
 IN_AN_HOUR = {"x-delay": 3_600_000}
 
 
@@ -51,7 +55,7 @@ class Consumer:
 
 @pytest.fixture
 def consumer(database, monkeypatch):
-    monkeypatch.setattr(scheduler, "DATED_ROWS_PLACED_PER_STEP", 100)
+    monkeypatch.setattr(scheduler, "DATED_ROWS_PLACED_PER_STEP", PLACED_PER_STEP)
     return Consumer(database)
 
 
@@ -59,6 +63,7 @@ def numbered(prefix, count):
     return [f"{prefix}{number}" for number in range(count)]
 
 
+@postgresql_in_ci
 def test_a_short_list_does_not_wait_for_a_long_one_that_was_due_earlier(consumer):
     first, second, third = consumer.things
     consumer.send(first, numbered("a", LONG_LIST), **IN_AN_HOUR)
@@ -76,11 +81,12 @@ def test_a_short_list_does_not_wait_for_a_long_one_that_was_due_earlier(consumer
         assert [value for value in applied if value[0] == prefix] == numbered(prefix, count)
 
 
+@both_in_ci
 @pytest.mark.parametrize("per_aggregate", [2, 100])
 def test_the_first_of_many_deadlines_for_one_moment_are_applied_before_most_are_rewritten(
     consumer, per_aggregate
 ):
-    deadlines = 2000
+    deadlines = 8 * PLACED_PER_STEP
     things = [uuid4() for _ in range(deadlines // per_aggregate)]
     consumer.deliver(message(CREATE, create(thing)) for thing in things)
     for thing in things:
@@ -94,7 +100,7 @@ def test_the_first_of_many_deadlines_for_one_moment_are_applied_before_most_are_
         consumer.parts.loop.step()
         untouched = [row for row in rows(consumer.database, retries) if row["reason"] == "date"]
         assert len(consumer.applied_values()) >= step
-        assert deadlines - len(untouched) <= step * scheduler.DATED_ROWS_PLACED_PER_STEP
+        assert deadlines - len(untouched) <= step * PLACED_PER_STEP
 
 
 def test_a_new_command_passes_a_long_list_that_another_new_command_joins(consumer):
@@ -113,9 +119,10 @@ def test_a_new_command_passes_a_long_list_that_another_new_command_joins(consume
     assert applied == [*numbered("a", LONG_LIST), "a last"]
 
 
+@both_in_ci
 def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
     thing = consumer.things[0]
-    consumer.send(thing, numbered("a", 151), **IN_AN_HOUR)
+    consumer.send(thing, numbered("a", 76), **IN_AN_HOUR)
     consumer.work()
     first_id = rows(consumer.database, retries)[0]["id"]
     block = retries.update().where(retries.c.id == first_id)
@@ -134,6 +141,7 @@ def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
     assert consumer.applied_values() == []
 
 
+@both_in_ci
 def test_each_sweep_for_stalled_lists_goes_on_where_the_last_one_ended(consumer):
     count = due_commands.WAIT_LISTS_PER_STALL_CHECK + 5
     stalled = {

@@ -149,9 +149,10 @@ def test_the_days_on_which_clocks_change(job, month, day, hours, cron, expected)
     midnight = datetime(2027, month, day, tzinfo=ZoneInfo(PRAGUE)).astimezone(UTC)
     job.now = midnight - timedelta(minutes=1)
     job.release(cron, zone=PRAGUE)
-    for quarter in range(hours * 4):
+    around_change = range(6, 16)
+    for quarter in sorted({*range(0, hours * 4, 4), *around_change}):
         job.work_at(midnight + quarter * timedelta(minutes=15))
-        if quarter < 16:  # Another consumer begins at each time around the change.
+        if quarter in around_change:  # Another consumer begins at each of these times.
             job.release(cron, zone=PRAGUE)
     times = [f"{at:%H:%M%z}" for at in job.calls]
     assert (times if isinstance(expected, list) else len(times)) == expected

@@ -11,6 +11,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from structlog.testing import capture_logs
 
+from tests.support.databases import both_in_ci, sqlite_in_ci
 from tests.support.own_sql import OwnSqlHarness, Script, tills
 from tests.support.program_model import CARTS_SUM, CLERK, LEDGER_SUM, Receipt, ledger, receipts
 from tests.support.program_steps import (
@@ -38,6 +39,8 @@ from tests.support.programs import Program, Runner, cart, cases, check, kiosk
 from worker.definition.component import read_definition
 from worker.processing import repetition
 from worker.runtime.exceptions import SettingsError
+
+__all__ = ["sqlite_in_ci"]
 
 QUERY = ask(CARTS_SUM)
 VERSION_TRIGGER = """
@@ -83,14 +86,9 @@ def set_and_reset(scope):
         "values": (thrice(tag("a"), assign(at=BERLIN_NIGHT, price=Decimal(5))),),
         "a foreign table": (thrice(mapping="foreign"),),
         "a ledger": (thrice(ask(LEDGER_SUM), insert(ledger, id=1), schema=[KEY_TO_CARTS]),),
-        "statements": (thrice(execute(RAISE_AMOUNTS), insert_by_statement(ledger, id=1)),),
         "rows for new aggregates": (
             Program([cart(insert(ledger, id=id), id=id) for id in (3, 4, 3)], [KEY_TO_CARTS]),
         ),
-        "a statement for a new aggregate": (
-            Program([cart(id=3), cart(insert_by_statement(ledger, id=3), id=3)], [KEY_TO_CARTS]),
-        ),
-        "new objects": (Program([cart(add(Receipt, id=id)) for id in (3, 4, 5)]),),
         "child rows of different aggregates": (
             Program(
                 [cart(drop_line("tea"), add_line("bun"), id=id) for id in (1, 2, 3)],
@@ -99,11 +97,6 @@ def set_and_reset(scope):
                 earlier=[cart(add_line("tea"))],
             ),
         ),
-        "a composite": (Program([cart(id=id) for id in (1, 2, 3)], mapping="composite"),),
-        "a default without arguments": (thrice(insert(stamped)),),
-        "a removal": (Program([cart(), cart(remove()), cart(id=2)]),),
-        "a rejection": (Program([cart(), cart(insert(ledger, id=1), reject()), cart()]),),
-        "an unsaved change": (Program([cart(), kiosk(change_unsaved_cart(1)), cart()]),),
         "an unchanged unique column": (thrice(schema=[UNIQUE_SEAT]),),
         "an unchanged foreign key": (
             thrice(schema=[redefine("carts.seat", "REFERENCES receipts")]),
@@ -117,7 +110,6 @@ def set_and_reset(scope):
         "a trigger of another operation": (
             thrice(schema=[trigger("AFTER DELETE ON carts", "UPDATE trail SET amount = 1")]),
         ),
-        "a context variable that is reset": (thrice(set_and_reset),),
         "a column with the name of a table": (
             thrice(
                 execute(statistics.update().values(carts=statistics.c.carts + 1)),
@@ -125,6 +117,19 @@ def set_and_reset(scope):
                 schema=["CREATE TABLE statistics (carts integer)"],
             ),
         ),
+    },
+    either={
+        "statements": (thrice(execute(RAISE_AMOUNTS), insert_by_statement(ledger, id=1)),),
+        "a statement for a new aggregate": (
+            Program([cart(id=3), cart(insert_by_statement(ledger, id=3), id=3)], [KEY_TO_CARTS]),
+        ),
+        "new objects": (Program([cart(add(Receipt, id=id)) for id in (3, 4, 5)]),),
+        "a composite": (Program([cart(id=id) for id in (1, 2, 3)], mapping="composite"),),
+        "a default without arguments": (thrice(insert(stamped)),),
+        "a removal": (Program([cart(), cart(remove()), cart(id=2)]),),
+        "a rejection": (Program([cart(), cart(insert(ledger, id=1), reject()), cart()]),),
+        "an unsaved change": (Program([cart(), kiosk(change_unsaved_cart(1)), cart()]),),
+        "a context variable that is reset": (thrice(set_and_reset),),
     },
     postgresql={
         "the version trigger": (
@@ -193,6 +198,7 @@ def test_a_segment_ends_before_saved_child_rows_are_used_again(database):
     assert (seen.segments, seen.repetition_count, seen.alone) == ([0, 0, 1, 1], 0, [])
 
 
+@both_in_ci
 def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
     earlier = [cart(assign(seat=1))]
     batch = [cart(remove()), cart(assign(seat=1), id=3), kiosk()]
@@ -200,6 +206,7 @@ def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
     assert sum(each.startswith("INSERT INTO carts") for each in seen.statements) == 1
 
 
+@both_in_ci
 def test_the_log_says_once_why_a_type_runs_alone(database):
     seen = observe(database, thrice(schema=[CARTS_ARE_AUDITED], earlier=[cart()] * 2))
     (line,) = seen.alone
@@ -228,6 +235,7 @@ def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements
     assert len(more.statements) - len(few.statements) == 3
 
 
+@both_in_ci
 def test_a_batch_confirms_only_the_tables_that_it_has_used(database):
     program = Program([kiosk()] * 2, earlier=[cart(), kiosk()], migration=[CARTS_ARE_AUDITED])
     assert observe(database, program).repetition_count == 0

@@ -8,6 +8,9 @@ from structlog.testing import capture_logs
 
 from persistence.aggregates.load_errors import AggregateLoadError
 from tests.support.customers import Customers, command, store
+from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+
+__all__ = ["sqlite_in_ci"]
 
 UNLOADABLE = [
     ("customers.address", {"zip": "11000"}, "missing 1 required positional argument: 'street'"),
@@ -28,6 +31,7 @@ def customers(database):
     return Customers(database)
 
 
+@postgresql_in_ci
 @pytest.mark.parametrize(("place", "value", "cause"), UNLOADABLE)
 def test_only_the_commands_of_an_unloadable_aggregate_fail(customers, place, value, cause):
     is_customer = place.startswith("customers.")
@@ -42,6 +46,7 @@ def test_only_the_commands_of_an_unloadable_aggregate_fail(customers, place, val
     assert cause in reason
 
 
+@both_in_ci
 def test_a_value_that_the_driver_cannot_read_fails_only_its_aggregate(customers):
     ids = customers.create(count=5)
     is_postgresql = customers.database.is_postgresql

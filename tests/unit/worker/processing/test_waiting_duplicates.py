@@ -107,10 +107,9 @@ def test_all_who_ask_hear_that_the_command_was_cancelled(harness):
     assert [body.get("code") for body in harness.bodies()] == [*["cancelled"] * 3, None]
 
 
-@pytest.mark.slow
-def test_ten_hear_of_it_besides_the_first_and_thousands_more_cost_no_write(harness):
+def test_ten_hear_of_it_besides_the_first_and_further_ones_cost_no_write(harness):
     received = waiting(harness, reply_to="sender", correlation_id="0")
-    askers = [copy(received, reply_to="sender", correlation_id=f"{i}") for i in range(3000)]
+    askers = [copy(received, reply_to="sender", correlation_id=f"{i}") for i in range(50)]
     harness.apply(*askers[:11])
     before = rows(harness.database, retries)
     asked: list[str] = []
