@@ -14,7 +14,7 @@ from persistence.engine.errors import LockTimeout, StatementRefused
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.permissions import parse_allowed_senders

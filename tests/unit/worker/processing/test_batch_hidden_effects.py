@@ -8,7 +8,7 @@ from sqlalchemy import exists, func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from sqlalchemy.orm import column_property, registry
 
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     CARTS_SUM,
     LEDGER_SUM,

@@ -14,7 +14,7 @@ from domain.follow_ups import FollowUp
 from persistence.unit_of_work import begin_next_segment
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     Receipt,
     ledger,

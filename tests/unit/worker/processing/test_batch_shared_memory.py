@@ -5,7 +5,7 @@ from decimal import Decimal, getcontext, localcontext
 
 import pytest
 
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,

@@ -18,7 +18,7 @@ from tests.sample import thing, thing_schemas
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows, settings
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage

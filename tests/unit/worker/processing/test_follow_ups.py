@@ -16,7 +16,7 @@ from persistence.unit_of_work import UnitOfWork
 from tests.sample import scripted
 from tests.sample.scripted import Part, Remind, Sign, Write
 from tests.support.batch_harness import unwritable
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.notes import REMIND, WRITE, Notes, NotNow
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.waiting import cancel_waiting_command

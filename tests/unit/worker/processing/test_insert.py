@@ -22,7 +22,7 @@ from sqlalchemy import (
 
 from persistence import ExactDecimal, Timestamp, ValueObject
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.own_sql import (
     Item,
     Note,

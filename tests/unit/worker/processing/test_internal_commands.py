@@ -9,7 +9,7 @@ import pytest
 from domain.ids import derive_command_id
 from persistence.tables import retries
 from tests.sample.things import THING
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.notes import REMIND, WRITE, Notes
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.replaying import replay_dead_letter

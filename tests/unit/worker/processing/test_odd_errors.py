@@ -15,7 +15,7 @@ from tests.sample.things import THING
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import settings
 from tests.support.customers import Customers, command, store
-from tests.support.databases import postgresql_in_ci
+from tests.support.databases_in_ci import postgresql_in_ci
 from tests.support.messages import CREATE, create, read
 from tests.support.notes import WRITE, Notes
 from worker import Subscription, compose

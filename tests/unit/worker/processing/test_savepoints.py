@@ -8,7 +8,7 @@ from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.statements import describe, names_table
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.own_sql import (
     Bug,
     DrawerDTO,

@@ -10,7 +10,7 @@ from persistence.waiting import due_commands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.retrying import make_due
 from worker.amqp.intake import Delivery

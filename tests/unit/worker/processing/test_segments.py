@@ -11,7 +11,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from structlog.testing import capture_logs
 
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.own_sql import OwnSqlHarness, Script, tills
 from tests.support.program_model import CARTS_SUM, CLERK, LEDGER_SUM, Receipt, ledger, receipts
 from tests.support.program_steps import (

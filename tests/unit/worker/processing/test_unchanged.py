@@ -7,7 +7,7 @@ import pytest
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from tests.sample import scripted
 from tests.support.component import rows
-from tests.support.databases import both_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
 from tests.support.notes import WRITE, Notes
 
 __all__ = ["sqlite_in_ci"]

@@ -16,7 +16,7 @@ from persistence.tables import dead_letters, retries
 from tests.sample.thing_table import things
 from tests.sample.with_projection import sales
 from tests.support.component import rows
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import OrdersHarness, add, close, drop, place
 from worker.amqp.wire import ReceivedMessage

@@ -8,7 +8,7 @@ from structlog.testing import capture_logs
 
 from persistence.aggregates.load_errors import AggregateLoadError
 from tests.support.customers import Customers, command, store
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 
 __all__ = ["sqlite_in_ci"]
 

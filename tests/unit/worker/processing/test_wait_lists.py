@@ -15,7 +15,7 @@ from persistence.engine.errors import LockTimeout
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.due_commands import DueCommands
 from tests.support.component import rows
-from tests.support.databases import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
 from tests.support.messages import CREATE, create, message, read
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
