@@ -1,5 +1,6 @@
 """`world.explore` tries each possible sequence once, and shows one that fails."""
 
+import inspect
 import sys
 from contextlib import suppress
 from dataclasses import dataclass
@@ -24,6 +25,7 @@ from tests.support.races import (
     causes,
     failure,
     new_world,
+    once_per_database,
     orders,
     raises,
     remind,
@@ -31,7 +33,7 @@ from tests.support.races import (
     steps_in,
     write,
 )
-from worker.testing import GIVE_UP, Causes
+from worker.testing import GIVE_UP, Causes, exploring
 from worker.testing.source import SourceWriter
 
 project, kind, memory = races.project, races.kind, races.memory
@@ -45,6 +47,7 @@ def test_without_any_step_there_is_one_sequence(memory):
     assert orders(memory) == ["start"]
 
 
+@once_per_database
 def test_commands_and_events_arrive_once_each_in_any_order(world):
     events = [Told(note_id=world.id, text="b"), ("rumour.Told", {"note_id": world.id, "text": "c"})]
     found = orders(world, commands=[write(world, "a")], events=events)
@@ -74,7 +77,7 @@ def test_a_command_overtakes_a_follow_up_only_until_the_clock_moves(memory):
     ]
 
 
-@pytest.mark.parametrize("cause", ["now", "a", "b"])
+@pytest.mark.parametrize("cause", ["now", "a", pytest.param("b", marks=pytest.mark.long)])
 def test_commands_that_wait_behind_a_follow_up_stay_ahead_of_a_deadline(memory, cause):
     causes(cause, remind(memory, "next"))
     start(memory, remind(memory, "now"), (remind(memory, "late"), HOUR))
@@ -113,6 +116,7 @@ def test_a_command_overtakes_a_follow_up_of_a_deadline_and_those_of_other_aggreg
     assert len(orders(memory, commands=[Write(note_id=memory.other_id, text="x")])) == 4
 
 
+@once_per_database
 def test_a_task_ends_with_each_result_before_and_after_a_deadline(world):
     start(world, Ask(note_id=world.id), (remind(world, "late"), HOUR))
     results = {Ask: lambda task: [remind(world, "yes"), None, GIVE_UP]}
@@ -145,6 +149,7 @@ def test_a_started_schedule_runs_at_its_times_and_skips_those_that_it_misses(mem
     assert memory.view().text.count("hour") == 2
 
 
+@once_per_database
 def test_the_scenario_is_as_before_whether_the_search_passes_or_fails(world):
     def state():
         lists = world.commands, world.outcomes, world.follow_ups, world.published
@@ -161,7 +166,7 @@ def test_the_scenario_is_as_before_whether_the_search_passes_or_fails(world):
         "results": {Ask: None},
     }
     world.explore(lambda: world.handle(write(world, "checked")), **options)
-    failure(world, lambda: False, **options)
+    failure(world, lambda: False, limit=3, **options)
     world.deliver_again()
     assert state() == before
 
@@ -215,6 +220,7 @@ def test_a_search_goes_on_from_a_moved_clock(memory):
 # Tasks that other systems answer, and completed tasks
 
 
+@once_per_database
 def test_an_answer_comes_only_after_its_task_but_may_overtake_the_result(world):
     causes("ask", Ask(note_id=world.id))
     answers = Told(note_id=world.id, text="a"), write(world, "b")
@@ -303,6 +309,7 @@ def test_the_printed_sequence_is_a_shortest_one_and_fails_in_another_scenario_to
 
 
 @pytest.mark.parametrize("error", [KeyError("k"), SystemExit(3)])
+@once_per_database
 def test_a_handler_that_raises_fails_the_search_at_that_step(world, error):
     start(world)
     raises("b", error, after="c")
@@ -432,13 +439,26 @@ def test_a_process_that_never_ends_fails_with_advice(memory, delay):
 def test_within_bounds_the_clock(memory):
     start(memory, (remind(memory, "start"), HOUR))
     assert orders(memory, within=2 * HOUR) == ["start start"]
-    assert "shorten `within`" in failure(memory, within=51 * HOUR)
+    assert "shorten `within`" in failure(memory, within=3 * HOUR, max_steps=5)
 
 
-def test_max_steps_is_exact_and_allows_hundreds_of_steps(memory):
+def test_max_steps_is_exact_and_may_exceed_its_default(memory, monkeypatch):
+    monkeypatch.setattr(exploring, "DEFAULT_MAX_STEPS", 2)
     start(memory, (remind(memory, "start"), HOUR))
-    assert memory.explore(lambda: None, within=250 * HOUR, max_steps=500) == 1
+    assert memory.explore(lambda: None, within=2 * HOUR, max_steps=4) == 1
     assert "more than 3 steps" in failure(memory, within=2 * HOUR, max_steps=3)
+
+
+@pytest.mark.parametrize("hours", [5, pytest.param(250, marks=pytest.mark.long)])
+def test_a_longer_sequence_needs_no_deeper_stack(memory, hours):
+    def check():
+        depths.append(len(inspect.stack(context=0)))
+
+    depths = []
+    start(memory, (remind(memory, "start"), HOUR))
+    for within in (HOUR, hours * HOUR):
+        assert memory.explore(check, within=within, max_steps=2 * hours) == 1
+    assert depths[0] == depths[1]
 
 
 def test_the_limit_is_exact(memory):

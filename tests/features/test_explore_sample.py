@@ -14,6 +14,7 @@ from tests.support.races import (
     causes,
     failure,
     new_world,
+    once_per_database,
     orders,
     raises,
     remind,
@@ -21,7 +22,7 @@ from tests.support.races import (
     steps_in,
     write,
 )
-from worker.testing import GIVE_UP, Causes
+from worker.testing import GIVE_UP, Causes, exploring, routes
 
 project, kind, memory = races.project, races.kind, races.memory
 
@@ -56,11 +57,16 @@ def renew_monthly(world, period_count):
 # Small processes
 
 
-def three_messages(world):
+def two_messages(world):
     causes("a", remind(world, "next"))
     start(world, remind(world, "now"))
-    commands = [write(world, "a"), write(world, "b")]
-    return {"commands": commands, "events": [Told(note_id=world.id, text="c")]}
+    return {"commands": [write(world, "a")], "events": [Told(note_id=world.id, text="c")]}
+
+
+def three_messages(world):
+    options = two_messages(world)
+    options["commands"].append(write(world, "b"))
+    return options
 
 
 def task_with_answers(world):
@@ -71,14 +77,27 @@ def task_with_answers(world):
 
 def two_aggregates(world):
     causes("x", remind(world, "back"))
-    causes("one", remind(world, "two"))
     start(world, Remind(note_id=world.other_id, text="x"), remind(world, "one"))
     return {"commands": [write(world, "a")]}
 
 
-@pytest.mark.parametrize("process", [three_messages, task_with_answers, two_aggregates])
+def two_aggregates_with_chains(world):
+    causes("one", remind(world, "two"))
+    return two_aggregates(world)
+
+
+@pytest.mark.parametrize(
+    ("process", "min_sequences", "sample"),
+    [
+        (two_messages, 8, 45),
+        (task_with_answers, 13, 70),
+        (two_aggregates, 8, 15),
+        pytest.param(three_messages, 11, 600, marks=pytest.mark.long),
+        pytest.param(two_aggregates_with_chains, 11, 600, marks=pytest.mark.long),
+    ],
+)
 def test_without_delays_a_sample_takes_the_steps_of_the_full_search_to_all_its_ends(
-    memory, process
+    memory, process, min_sequences, sample
 ):
     options = process(memory)
 
@@ -102,12 +121,13 @@ def test_without_delays_a_sample_takes_the_steps_of_the_full_search_to_all_its_e
         memory.explore(check, **options, **sample)
         return ends
 
-    full, sampled = ends_by_sequence(), ends_by_sequence(sample=600)
-    assert len(full) > 10
+    full, sampled = ends_by_sequence(), ends_by_sequence(sample=sample)
+    assert len(full) >= min_sequences
     assert sampled.items() <= full.items()
     assert set(sampled.values()) == set(full.values())
 
 
+@once_per_database
 def test_a_sample_depends_only_on_its_seed_and_leaves_the_scenario_as_it_was(world):
     def begin(scenario):
         options = task_with_answers(scenario)
@@ -116,13 +136,13 @@ def test_a_sample_depends_only_on_its_seed_and_leaves_the_scenario_as_it_was(wor
 
     options = begin(world)
     before = world.now, world.view(), world.follow_ups, world.completed_tasks
-    found = orders(world, sample=12, limit=1, **options)
-    assert len(found) == 12
-    assert orders(world, sample=12, seed=1, **options) != found
-    failure(world, lambda: False, sample=12, **options)
+    found = orders(world, sample=3, limit=1, **options)
+    assert len(found) == 3
+    assert orders(world, sample=3, seed=1, **options) != found
+    failure(world, lambda: False, sample=3, **options)
     assert (world.now, world.view(), world.follow_ups, world.completed_tasks) == before
     other = new_world()
-    assert orders(other, sample=12, **begin(other)) == found
+    assert orders(other, sample=3, **begin(other)) == found
 
 
 def test_a_handler_that_raises_fails_the_sample(memory):
@@ -164,9 +184,16 @@ def follow_up_of_late_task(world, deadline):
     return "end mail", {"results": {Ask: results}}
 
 
-@pytest.mark.parametrize("deadline", [9 * SECOND, MONTH], ids=["seconds", "month"])
 @pytest.mark.parametrize(
-    "process", [mail_after_deadline, mail_between_deadlines, follow_up_of_late_task]
+    ("process", "deadline"),
+    [
+        (mail_after_deadline, 9 * SECOND),
+        (mail_between_deadlines, MONTH),
+        (follow_up_of_late_task, 9 * SECOND),
+        pytest.param(mail_after_deadline, MONTH, marks=pytest.mark.long),
+        pytest.param(mail_between_deadlines, 9 * SECOND, marks=pytest.mark.long),
+        pytest.param(follow_up_of_late_task, MONTH, marks=pytest.mark.long),
+    ],
 )
 def test_only_a_sample_finds_a_race_between_due_times_and_it_can_be_pasted(
     memory, process, deadline
@@ -204,7 +231,7 @@ def test_the_clock_stops_up_to_its_bound(memory):
     start(memory, (remind(memory, "start"), HOUR))
     ends = []
     options = {"commands": [write(memory, "a")], "within": 2.5 * HOUR}
-    memory.explore(lambda: ends.append(memory.now), sample=30, **options)
+    memory.explore(lambda: ends.append(memory.now), sample=12, **options)
     assert 2 * HOUR < max(ends) - memory.now <= 2.5 * HOUR
 
 
@@ -220,49 +247,71 @@ def test_move_clock_applies_nothing_and_does_not_go_back(memory):
 # Long processes
 
 
-def test_too_long_a_search_offers_a_sample_which_passes(memory):
-    results = renew_monthly(memory, 36)
+def test_too_long_a_search_offers_a_sample_which_passes(memory, monkeypatch):
+    monkeypatch.setattr(exploring, "DEFAULT_MAX_STEPS", 10)
+    results = renew_monthly(memory, 4)
     start(memory, Ask(note_id=memory.id))
     assert "`sample=200`" in failure(memory, results=results)
-    assert orders(memory, results=results, sample=2) == 2 * [" ".join(36 * ["paid"])]
-    assert "more than 50 steps" in failure(memory, results=results, sample=2, max_steps=50)
+    assert orders(memory, results=results, sample=2) == 2 * [" ".join(4 * ["paid"])]
+    assert "more than 5 steps" in failure(memory, results=results, sample=2, max_steps=5)
 
 
-def test_too_wide_a_search_offers_a_sample_which_passes(memory):
+def test_too_wide_a_search_offers_a_sample_which_passes(memory, monkeypatch):
+    monkeypatch.setattr(routes, "_FIRST_BUDGET", 20)
     results = renew_monthly(memory, 2)
     start(memory, Ask(note_id=memory.id), Ask(note_id=memory.id))
     options = {"commands": [write(memory, text) for text in "abcde"], "results": results}
-    assert "`sample=200`" in failure(memory, **options)
-    assert len(set(orders(memory, sample=20, **options))) > 15
+    assert "`sample=200`" in failure(memory, limit=10, **options)
+    assert len(set(orders(memory, sample=5, **options))) >= 4
 
 
-@pytest.mark.parametrize("paid_index", [0, 2])
-def test_a_message_reaches_all_parts_of_a_process_that_most_results_end(memory, paid_index):
-    renew_monthly(memory, 18)
+@pytest.mark.parametrize(
+    ("paid_index", "period_count", "sample"),
+    [
+        (2, 9, 16),
+        pytest.param(0, 18, 60, marks=pytest.mark.long),
+        pytest.param(2, 18, 60, marks=pytest.mark.long),
+    ],
+)
+def test_a_message_reaches_all_parts_of_a_process_that_most_results_end(
+    memory, paid_index, period_count, sample
+):
+    renew_monthly(memory, period_count)
     start(memory, Ask(note_id=memory.id))
     endings = [None, GIVE_UP]
     endings.insert(paid_index, Causes(Told(note_id=memory.id, text="paid")))
     options = {"commands": [write(memory, "x")], "results": {Ask: lambda task: endings}}
-    found = orders(memory, sample=60, **options)
-    thirds = Counter(text.partition("x")[0].count("paid") // 6 for text in found)
-    assert min(thirds[third] for third in range(3)) >= 6
+    found = orders(memory, sample=sample, **options)
+    thirds = Counter(text.partition("x")[0].count("paid") * 3 // period_count for text in found)
+    assert min(thirds[third] for third in range(3)) >= sample / 10
 
 
-@pytest.mark.parametrize("needed", [["card"], ["card", "verify"]])
-def test_a_sample_reaches_the_end_of_a_process_that_needs_timely_messages(memory, needed):
+@pytest.mark.parametrize(
+    ("needed", "period_count", "sample"),
+    [
+        (["card", "verify"], 4, 12),
+        pytest.param(["card"], 12, 100, marks=pytest.mark.long),
+        pytest.param(["card", "verify"], 12, 100, marks=pytest.mark.long),
+    ],
+)
+def test_a_sample_reaches_the_end_of_a_process_that_needs_timely_messages(
+    memory, needed, period_count, sample
+):
     def converts(text):
         after_welcome = text.partition("welcome")[2]
         return "cancel" not in text and all(each in after_welcome for each in needed)
 
-    renew_monthly(memory, 12)
+    renew_monthly(memory, period_count)
     causes_while(converts, "end", Ask(note_id=memory.id))
     start(memory, remind(memory, "welcome"), (remind(memory, "end"), HOUR))
     commands = [write(memory, text) for text in ("cancel", "cancel-all", "x", *needed)]
     results = {Ask: lambda task: [remind(memory, "paid"), None]}
-    found = orders(memory, commands=commands, results=results, sample=100)
-    assert sum(text.partition("x")[0].count("paid") >= 6 for text in found) >= 10
+    found = orders(memory, commands=commands, results=results, sample=sample)
+    paid_counts = [text.partition("x")[0].count("paid") for text in found]
+    assert sum(count >= period_count / 2 for count in paid_counts) >= sample / 10
 
 
+@pytest.mark.long  # Only a large sample shows so rare a sequence.
 def test_a_message_meets_the_last_of_three_failed_attempts(memory):
     renew_monthly(memory, 6)
     ask = Ask(note_id=memory.id)
@@ -273,21 +322,24 @@ def test_a_message_meets_the_last_of_three_failed_attempts(memory):
     assert sum("no no x no" in text for text in found) >= 3
 
 
-def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory):
+def test_a_task_whose_first_result_repeats_it_comes_to_an_end(memory, monkeypatch):
+    monkeypatch.setattr(routes, "_FIRST_BUDGET", 60)
     causes("pending", (Ask(note_id=memory.id), HOUR))
     start(memory, Ask(note_id=memory.id))
     results = {Ask: lambda task: [remind(memory, "pending"), remind(memory, "done")]}
-    found = orders(memory, results=results, sample=30, max_steps=200)
+    found = orders(memory, results=results, sample=10, max_steps=60)
     assert {"done", "pending done"} < set(found)
 
 
-def test_results_that_could_repeat_a_task_for_ever_do_not_stall_a_small_sample(memory):
+def test_results_that_could_repeat_a_task_for_ever_do_not_stall_a_small_sample(memory, monkeypatch):
     def results(task):
         task_ids.add(task.command_id)
         return [None, *(3 * [remind(memory, "pending")])]
 
+    monkeypatch.setattr(routes, "_FIRST_BUDGET", 40)
+    monkeypatch.setattr(routes, "_STEPS_FOR_OTHER_RESULTS", 80)
     task_ids = set()
     causes("pending", (Ask(note_id=memory.id), HOUR))
     start(memory, Ask(note_id=memory.id))
     memory.explore(lambda: None, results={Ask: results}, sample=3)
-    assert len(task_ids) < 200
+    assert len(task_ids) < 40

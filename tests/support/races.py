@@ -6,12 +6,20 @@ import pytest
 
 from tests.sample import scripted, with_races
 from tests.sample.scripted import NOTE, SCRIPTS, Remind, Write
+from tests.support.statement_cache import share_compiled
 from worker.testing import World
 from worker.testing.backends import MemoryBackend
 from worker.testing.facade import Facade
 
 MINUTE = timedelta(minutes=1)
 HOUR = timedelta(hours=1)
+
+# The run `memory` is on SQLite, too.
+once_per_database = pytest.mark.parametrize(
+    "backend",
+    ["memory", pytest.param("sqlite", marks=pytest.mark.long), "postgresql"],
+    indirect=True,
+)
 
 
 @pytest.fixture(autouse=True)
@@ -29,7 +37,9 @@ def kind(backend):
 
 
 def new_world():
-    return World(Facade(NOTE, MemoryBackend()))
+    backend = MemoryBackend()
+    share_compiled(backend.database.engine)
+    return World(Facade(NOTE, backend))
 
 
 @pytest.fixture
