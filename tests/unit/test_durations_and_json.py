@@ -12,7 +12,7 @@ import marshmallow
 import pydantic
 import pytest
 import sqlalchemy as sa
-from hypothesis import example, given
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from sqlalchemy.dialects.postgresql import INTERVAL
 
@@ -51,7 +51,7 @@ texts = st.text(st.characters(codec="utf-8", exclude_characters="\0"))
 floats = st.floats(allow_nan=False, allow_infinity=False)
 json_values = st.recursive(
     st.none() | st.booleans() | st.integers() | floats | texts,
-    lambda inner: st.lists(inner) | st.dictionaries(texts, inner),
+    lambda inner: st.lists(inner, max_size=3) | st.dictionaries(texts, inner, max_size=3),
     max_leaves=10,
 )
 
@@ -76,12 +76,16 @@ def copy_to_second(command):
 
 
 @pytest.mark.parametrize("by_orm", [False, True])
-def test_values_come_back_equal_through_a_message_a_follow_up_and_the_table(database, by_orm):
+@pytest.mark.parametrize("example_count", [5, pytest.param(50, marks=pytest.mark.long)])
+def test_values_come_back_equal_through_a_message_a_follow_up_and_the_table(
+    database, by_orm, example_count
+):
     types = {"period": timedelta, "extra": JsonValue, "labels": dict[str, JsonValue], "plan": Plan}
     columns = [sa.Column("extra", ValueObject(JsonValue), server_default="{}")] if by_orm else []
     records = Records(database, record_aggregate(types, columns=columns, follow_up=copy_to_second))
     codec = records.component.codec
 
+    @settings(max_examples=example_count)
     @given(durations, json_values)
     @example(MAX_DURATION, None)
     @example(-MAX_DURATION, 1)

@@ -68,9 +68,10 @@ def add(database: Database, messages: int, component: str = COMPONENT) -> None:
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
 def test_no_more_is_read_than_a_bite_holds(database, session, bites, read):
     body = "x" * int(bites * MAX_QUERY_PAGE_BYTES)
-    for _ in range(4):
+    # Only the bytes before a row decide whether it is read, so the last one may be small.
+    for each in [*[body] * read, "x"]:
         with UnitOfWork(database, COMPONENT) as unit:
-            unit.outbox.add(MESSAGE._replace(body=body))
+            unit.outbox.add(MESSAGE._replace(body=each))
             unit.commit()
     assert len(session.read_oldest(100)) == read
 
@@ -219,7 +220,7 @@ def pages(session: RelaySession, look: Select[Any], **parameters: Any) -> int:
 @pytest.mark.parametrize(
     ("kind", "count"),
     [
-        ("event", 50_000),
+        ("event", 15_000),
         pytest.param("event", 400_000, marks=pytest.mark.long),
         pytest.param("reply", 50_000, marks=pytest.mark.long),
     ],

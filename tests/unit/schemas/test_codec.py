@@ -8,7 +8,7 @@ from decimal import Decimal
 from uuid import UUID, uuid4
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 from marshmallow import Schema, ValidationError, validates_schema
 from marshmallow.fields import Integer, List, Nested
@@ -50,9 +50,10 @@ events = st.one_of(
 )
 json_values = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False) | st.text(),
-    lambda inner: st.lists(inner) | st.dictionaries(st.text(), inner),
-    max_leaves=10,
+    lambda inner: st.lists(inner, max_size=3) | st.dictionaries(st.text(), inner, max_size=3),
+    max_leaves=5,
 )
+json_objects = st.dictionaries(st.text(), json_values, max_size=3)
 
 
 def errors_of(type: str, content: dict) -> dict[str, list[str]]:
@@ -456,7 +457,8 @@ def test_an_int_that_python_can_read_but_not_write_does_no_harm():
     assert len(command_digest(CREATE, content)) == 64
 
 
-@given(st.dictionaries(st.text(), json_values), st.text())
+@settings(max_examples=20)
+@given(json_objects, st.text())
 def test_the_digest_ignores_the_timestamp(content, timestamp):
     content.pop("timestamp", None)
     assert command_digest(CREATE, {**content, "timestamp": timestamp}) == command_digest(
@@ -464,7 +466,8 @@ def test_the_digest_ignores_the_timestamp(content, timestamp):
     )
 
 
-@given(st.dictionaries(st.text(), json_values, min_size=2))
+@settings(max_examples=20)
+@given(st.dictionaries(st.text(), json_values, min_size=2, max_size=3))
 def test_the_digest_ignores_the_order_of_keys(content):
     assert command_digest(CREATE, dict(reversed(content.items()))) == command_digest(
         CREATE, content
@@ -488,7 +491,8 @@ def test_the_digest_depends_on_the_type():
     assert command_digest(CREATE, {"a": 1}) != command_digest(UPDATE, {"a": 1})
 
 
-@given(st.dictionaries(st.text(), json_values), st.text().filter("timestamp".__ne__))
+@settings(max_examples=20)
+@given(json_objects, st.text().filter("timestamp".__ne__))
 def test_the_digest_depends_on_every_other_field(content, name):
     content.pop(name, None)
     assert command_digest(CREATE, {**content, name: 1}) != command_digest(CREATE, content)

@@ -27,16 +27,10 @@ def limits_and_number(draw):
 
 @settings(max_examples=200)
 @given(limits_and_number())
-def test_it_matches_the_numbers_between_the_limits_and_no_other(case):
-    low, high, number, places = case
-    assert matches(f"{number:f}", low, high, places) == (low <= number <= high)
-
-
-@settings(max_examples=200)
-@given(limits_and_number())
-def test_zeros_behind_the_point_may_be_left_out(case):
+def test_it_matches_only_the_numbers_between_the_limits_with_or_without_last_zeros(case):
     low, high, number, places = case
     text = f"{number:f}"
+    assert matches(text, low, high, places) == (low <= number <= high)
     short = text.rstrip("0").rstrip(".") if "." in text else text
     assert matches(short, low, high, places) == (low <= number <= high)
 

@@ -211,30 +211,28 @@ def test_an_empty_value_is_as_unset(read, variable):
 
 
 @pytest.mark.parametrize("variable", VARIABLES)
-@pytest.mark.parametrize(
-    ("written", "what"),
-    [
+def test_what_belongs_to_a_shell_is_no_part_of_a_value(read, variable):
+    """`docker --env-file`, systemd and Kubernetes hand on what a shell would take away."""
+    value = SECRETS.get(variable, "7")
+    for written, what in [
         ('"{}"', "quotes"),
         ("'{}'", "quotes"),
         ("\u201c{}\u201d", "quotes"),
         ('""', "quotes"),
         ("{} # as it was", "comment"),
         ("# {}", "comment"),
-    ],
-)
-def test_what_belongs_to_a_shell_is_no_part_of_a_value(read, variable, written, what):
-    """`docker --env-file`, systemd and Kubernetes hand on what a shell would take away."""
-    value = SECRETS.get(variable, "7")
-    with pytest.raises(SettingsError, match=f'^Environment variable "{variable}" .*{what}') as told:
-        read(**{variable: written.format(value)})
-    assert "s3cret" not in str(told.value)
+    ]:
+        sentence = f'^Environment variable "{variable}" .*{what}'
+        with pytest.raises(SettingsError, match=sentence) as told:
+            read(**{variable: written.format(value)})
+        assert "s3cret" not in str(told.value)
 
 
 @pytest.mark.parametrize("variable", [name for name in VARIABLES if "URL" not in name])
-@pytest.mark.parametrize("written", ["{} ", " {}", "{}\r", " ", "{}\u00a0"])
-def test_blanks_around_a_value_are_refused(read, variable, written):
-    with pytest.raises(SettingsError, match=f'^Environment variable "{variable}" .*blank'):
-        read(**{variable: written.format("7")})
+def test_blanks_around_a_value_are_refused(read, variable):
+    for written in ("7 ", " 7", "7\r", " ", "7\u00a0"):
+        with pytest.raises(SettingsError, match=f'^Environment variable "{variable}" .*blank'):
+            read(**{variable: written})
 
 
 @pytest.mark.parametrize("protocol", ["tcp", "udp", "sctp"])

@@ -17,7 +17,7 @@ from sqlalchemy import event, select
 from persistence.dead_letters import store as filling
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.importer import import_dead_letters
-from persistence.dead_letters.purge import ROWS_PER_PURGE_TRANSACTION, purge_in_batches
+from persistence.dead_letters.purge import purge_in_batches
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS, DeadLetterSelection
 from persistence.dead_letters.store import (
@@ -75,6 +75,13 @@ def test_where_there_are_none_none_are_purged(database):
 
 
 @pytest.fixture
+def page_size(monkeypatch: pytest.MonkeyPatch) -> int:
+    """How many letters one transaction of a purge examines."""
+    monkeypatch.setattr("persistence.dead_letters.purge.ROWS_PER_PURGE_TRANSACTION", 20)
+    return 20
+
+
+@pytest.fixture
 def deletions(database: Database) -> list[int]:
     """How many letters each statement has removed."""
     removed: list[int] = []
@@ -87,35 +94,36 @@ def deletions(database: Database) -> list[int]:
     return removed
 
 
-def test_many_are_purged_in_batches_each_in_a_transaction_of_its_own(database, deletions):
+def test_many_are_purged_in_batches_each_in_a_transaction_of_its_own(
+    database, deletions, page_size
+):
     commits: list[object] = []
     event.listen(database.engine, "commit", commits.append)
-    keep(database, [31] * (2 * ROWS_PER_PURGE_TRANSACTION + 1))
+    keep(database, [31] * (2 * page_size + 1))
     del commits[:]
-    assert (
-        purge(database, "tests", DeadLetterSelection(until=NOW))
-        == 2 * ROWS_PER_PURGE_TRANSACTION + 1
-    )
-    assert deletions == [ROWS_PER_PURGE_TRANSACTION, ROWS_PER_PURGE_TRANSACTION, 1]
+    assert purge(database, "tests", DeadLetterSelection(until=NOW)) == 2 * page_size + 1
+    assert deletions == [page_size, page_size, 1]
     assert len(commits) == 3
 
 
-def test_after_a_transaction_that_is_too_slow_the_next_are_smaller(postgresql):
-    keep(postgresql, [31] * ROWS_PER_PURGE_TRANSACTION)
+def test_after_a_transaction_that_is_too_slow_the_next_are_smaller(postgresql, page_size):
+    keep(postgresql, [31] * page_size)
     with postgresql.engine.begin() as connection:
         connection.exec_driver_sql(
             "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS"
-            " $$ BEGIN PERFORM pg_sleep(0.001); RETURN OLD; END $$;"
-            "CREATE TRIGGER slow BEFORE DELETE ON dead_letters FOR EACH ROW EXECUTE FUNCTION slow()"
+            f" $$ BEGIN PERFORM pg_sleep(10) FROM gone HAVING count(*) = {page_size};"
+            " RETURN NULL; END $$;"
+            "CREATE TRIGGER slow AFTER DELETE ON dead_letters REFERENCING OLD TABLE AS gone"
+            " EXECUTE FUNCTION slow()"
         )
     with Database(postgresql.url.render_as_string(hide_password=False), 1.5) as impatient:
         purged = list(purge_in_batches(impatient, "tests", OLD))
-    assert sum(purged) == ROWS_PER_PURGE_TRANSACTION
-    assert max(purged) < ROWS_PER_PURGE_TRANSACTION
+    assert sum(purged) == page_size
+    assert max(purged) < page_size
 
 
-def test_many_that_stay_end_no_purge_before_its_last_letter(database, deletions):
-    keep(database, [0] * (2 * ROWS_PER_PURGE_TRANSACTION))
+def test_many_that_stay_end_no_purge_before_its_last_letter(database, deletions, page_size):
+    keep(database, [0] * (2 * page_size))
     keep(database, [31])
     assert purge(database, "tests", OLD) == 1
     assert deletions == [0, 0, 1]

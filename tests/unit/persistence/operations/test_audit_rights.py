@@ -43,9 +43,9 @@ def worker(postgresql: Database) -> Iterator[Database]:
         connection.execute(text(f"DROP OWNED BY {WORKER}"))
 
 
-@pytest.mark.parametrize(
-    "statement",
-    [
+def test_it_neither_changes_nor_deletes_an_entry(worker):
+    add_audit_entry(worker, "tests", "ann", "a", {"text": "b"})
+    for statement in [
         "UPDATE audit SET actor = 'nobody'",
         "UPDATE audit SET action = '[forgotten]'",
         "DELETE FROM audit",
@@ -53,13 +53,10 @@ def worker(postgresql: Database) -> Iterator[Database]:
         "ALTER TABLE audit DISABLE TRIGGER ALL",
         "DROP TRIGGER audit_is_logged ON audit",
         "CREATE OR REPLACE FUNCTION audit_days() RETURNS float LANGUAGE sql AS 'SELECT 0::float'",
-    ],
-)
-def test_it_neither_changes_nor_deletes_an_entry(worker, statement):
-    add_audit_entry(worker, "tests", "ann", "a", {"text": "b"})
-    refused = pytest.raises(DBAPIError, match=r"permission denied|must be owner")
-    with refused, worker.engine.begin() as connection:
-        connection.execute(text(statement))
+    ]:
+        refused = pytest.raises(DBAPIError, match=r"permission denied|must be owner")
+        with refused, worker.engine.begin() as connection:
+            connection.execute(text(statement))
     (entry,) = AuditLogReader(worker, "tests").newest(10)
     assert (entry.actor, entry.parameters) == ("ann", {"text": "b"})
 

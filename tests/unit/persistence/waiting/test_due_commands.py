@@ -7,7 +7,6 @@ from uuid import UUID, uuid4
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
 from persistence.stored_messages import StoredCommand
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
@@ -72,11 +71,12 @@ def test_no_more_are_taken_than_asked_for(database, commands):
 
 
 @pytest.mark.parametrize(("bites", "read"), [(0.4, 3), (1.1, 1)])
-def test_no_more_is_read_than_a_bite_holds(database, commands, bites, read):
+def test_no_more_is_read_than_a_bite_holds(database, commands, monkeypatch, bites, read):
+    monkeypatch.setattr("worker.processing.scheduler.MAX_QUERY_PAGE_BYTES", 1000)
     with UnitOfWork(database, COMPONENT) as unit:
         for _ in range(4):
             unit.waiting.append_at(
-                NewWaitingCommand(StoredCommand(b"x" * int(bites * MAX_QUERY_PAGE_BYTES))),
+                NewWaitingCommand(StoredCommand(b"x" * int(bites * 1000))),
                 None,
                 LONG_AGO,
                 Reason.ATTEMPT,

@@ -104,6 +104,7 @@ class Simulation:
         store_status_report(database, "tests", replace(SIGN, id=self.health.activity.process_id))
         for part in (module, subscriptions):
             monkeypatch.setattr(part, "monotonic", lambda: self.now)
+        monkeypatch.setattr(module, "POLL_INTERVAL_SECONDS", 0.5)  # Each poll reads the database.
         monkeypatch.setattr(module, "inspect_declaration", self._see)
         monkeypatch.setattr(module, "claim_token", self._claim_token)
         monkeypatch.setattr(module, "inspect_token", self._inspect_token)
