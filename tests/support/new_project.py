@@ -1,6 +1,7 @@
 """A project that `worker init` has made, in which a test runs the shell commands of a page."""
 
 import os
+import re
 import shlex
 import subprocess
 from pathlib import Path
@@ -9,6 +10,16 @@ from tests.support import interpreter
 from tests.support.project import PYTHON, ROOT, environment
 
 NO_SERVER = "127.0.0.1:1"
+_WITHOUT_SHELL_SYNTAX = re.compile(r"""[\w .,:=/'"-]+(?: #.*)?""")
+
+
+def plain_calls(commands: str, *programs: str) -> list[list[str]]:
+    """Return the words of each line, or nothing unless all lines only call these programs."""
+    lines = commands.splitlines()
+    if not all(map(_WITHOUT_SHELL_SYNTAX.fullmatch, lines)):
+        return []
+    calls = [shlex.split(line, comments=True) for line in lines]
+    return calls if all(words and words[0] in programs for words in calls) else []
 
 
 class NewProject:
@@ -27,8 +38,8 @@ class NewProject:
             AMQP_URL=f"amqp://{NO_SERVER}",
             MANAGEMENT_URL=f"http://{NO_SERVER}",
         )
-        self._variables = defaults | variables
-        result = interpreter.run(["worker", "init", "shop"], self._variables, parent)
+        self.variables = defaults | variables
+        result = interpreter.run(["worker", "init", "shop"], self.variables, parent)
         assert result.returncode == 0, result.stdout + result.stderr
 
     def write(self, path: str, text: str) -> None:
@@ -39,9 +50,11 @@ class NewProject:
 
     def run(self, commands: str) -> str:
         """Run shell commands in the project's folder. Each must succeed. Return their output."""
+        if calls := plain_calls(commands, "shop", "pytest"):
+            return self.call(*map(shlex.join, calls))
         result = subprocess.run(
             ["/bin/sh", "-ec", commands],
-            env=self._variables,
+            env=self.variables,
             cwd=self.folder,
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -66,4 +79,4 @@ class NewProject:
         return result.stdout + result.stderr
 
     def _run_module(self, line: str) -> subprocess.CompletedProcess[str]:
-        return interpreter.run(shlex.split(line), self._variables, self.folder)
+        return interpreter.run(shlex.split(line), self.variables, self.folder)

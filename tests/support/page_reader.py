@@ -10,7 +10,8 @@ Besides `file` and `run`, it knows the examples with these names:
     log              a line that the service must print soon, after the last such line
     until TEXT       commands that are repeated until they print this text
 
-An example with any other name is run as commands.
+An example with any other name is run as commands. A block that only calls `shop` or `manage.py`
+runs as forks of our own Python, unless the test has the mark `new_processes`.
 """
 
 import os
@@ -25,7 +26,9 @@ from uuid import uuid4
 
 import pika
 
-from tests.support import installed
+from tests.support import installed, interpreter
+from tests.support.forking import can_fork
+from tests.support.new_project import NewProject, plain_calls
 from tests.support.pages import Block
 from tests.support.project import environment
 from tests.support.waiting import wait_for
@@ -86,6 +89,13 @@ class Reader:
 
     def run(self, commands: str, *, exit_code: int = 0) -> str:
         """Run commands until one fails, check the exit code, and return the standard output."""
+        modules = re.sub(r"(?m)^python (?:-m (shop)|(manage)\.py) ", r"\1\2 ", commands)
+        calls = plain_calls(modules, "shop", "manage")
+        if calls and can_fork(self._environment):
+            *earlier, last = calls
+            output = "".join(self.call(*words).stdout for words in earlier)
+            self.output = output + self.call(*last, exit_code=exit_code).stdout
+            return self.output
         result = subprocess.run(
             ["bash", "-e", "-c", f"trap 'pwd >&2' EXIT\n{commands}"],
             cwd=self.folder,
@@ -100,6 +110,12 @@ class Reader:
         self.output = result.stdout
         self.folder = Path(result.stderr.splitlines()[-1])
         return self.output
+
+    def call(self, *words: str, exit_code: int = 0) -> subprocess.CompletedProcess[str]:
+        """Run `python -m` with our own Python, which is faster, and check the exit code."""
+        result = interpreter.run(words, self._environment, self.folder)
+        assert result.returncode == exit_code, f"{words}\n{result.stdout}{result.stderr}"
+        return result
 
     def start(self, command: str) -> None:
         """Start the service in the background, and wait until it consumes."""
@@ -153,9 +169,10 @@ def lend_environment(venv: Path) -> dict[str, str]:
 @contextmanager
 def reader_with_account(folder: Path, **settings: str) -> Iterator[Reader]:
     """Yield a reader in a new project `shop` that has the generated aggregate `account`."""
-    venv = folder / ".venv"
-    with open_reader(folder, venv, **lend_environment(venv), **settings) as reader:
-        reader.run("worker init shop; cd shop; pip install -e .; shop new aggregate account")
+    project = NewProject(folder)
+    with open_reader(project.folder, folder / ".venv", **settings) as reader:
+        reader.export(PATH=project.variables["PATH"], PYTHONPATH=project.variables["PYTHONPATH"])
+        reader.run("shop new aggregate account")
         yield reader
 
 

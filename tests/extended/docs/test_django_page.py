@@ -1,7 +1,6 @@
 """docs/how-to/django.md works as printed, in a Django project that has only the page's model."""
 
 import re
-import shlex
 from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import Path
@@ -165,7 +164,7 @@ def append(reader: Reader, path: str, lines: str) -> None:
 
 
 def run_in_django(reader: Reader, script: str) -> None:
-    reader.run(f"python manage.py shell -c {shlex.quote(script)}")
+    reader.call("manage", "shell", "-c", script)
 
 
 def follow_page(reader: Reader, **servers: str) -> None:
@@ -213,7 +212,7 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
         reader.stop()
 
         (reader.folder / "shop/tasks.py").write_text(pages.example(PAGE, "async-task"))
-        assert "1 passed in" in reader.run("pytest cards/test_selling.py")
+        assert "1 passed in" in reader.call("pytest", "cards/test_selling.py").stdout
         ((card_id,),) = rows("SELECT id FROM cards_giftcard")
         top_up = f"python -m shop send card.TopUp card_id={card_id} cents=1 --wait"
         reader.run("python -m shop pause task.MailBalance")
@@ -239,7 +238,7 @@ def test_only_a_committed_command_takes_effect_and_its_task_reaches_django(
 
 def test_earlier_tests_pass_unchanged_beside_those_with_world(reader: Reader) -> None:
     reader.export(AMQP_URL=f"amqp://{NO_SERVER}")
-    assert "Ran 2 tests" in reader.run("python manage.py test 2>&1")
+    assert "Ran 2 tests" in reader.call("manage", "test").stderr
     reader.follow(takewhile(lambda block: not block.text.startswith("pytest "), pages.blocks(PAGE)))
     append(reader, "cards/views.py", "from worker import QueueMissing, Result\n")
     append(reader, "cards/views.py", pages.example(PAGE, "waiting-view"))
@@ -252,16 +251,16 @@ def check_tests_with_pytest(reader: Reader) -> None:
     append(reader, "cards/test_mistakes.py", TESTS_OF_MISTAKES)
     append(reader, "cards/test_sent.py", pages.example(TESTING_PAGE, "sent commands"))
     for options in ("-n 2", "-p tests.support.reversed_order"):
-        output = reader.run(f"pytest -W error {options}")
+        output = reader.call("pytest", "-W", "error", *options.split()).stdout
         assert "10 passed, 2 warnings in" in output
         assert re.search(r"test_writing.*\n.*card.TopUp writes by Django's connection", output)
         assert re.search(r"test_early_call.*\n.*card.TopUp comes before the commit", output)
 
 
 def check_tests_with_manage_py(reader: Reader) -> None:
-    command = "python manage.py test cards.test_earlier 2>&1"
-    assert "record_commands" in reader.run(command, exit_code=1)
+    command = "manage", "test", "cards.test_earlier"
+    assert "record_commands" in reader.call(*command, exit_code=1).stderr
     append(reader, "pytest.py", "raise ImportError('pytest is not installed')")
     append(reader, "mysite/runner.py", pages.example(TESTING_PAGE, "runner"))
     append(reader, "mysite/settings.py", 'TEST_RUNNER = "mysite.runner.RecordingRunner"\n')
-    assert "Ran 2 tests" in reader.run(command)
+    assert "Ran 2 tests" in reader.call(*command).stderr

@@ -5,7 +5,7 @@ import subprocess
 from html.parser import HTMLParser
 from importlib import import_module
 from pathlib import Path
-from shutil import copy, copytree
+from shutil import copy
 
 import pytest
 
@@ -65,17 +65,16 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def docs_copy(tmp_path: Path) -> Path:
-    copytree(ROOT / "docs", tmp_path / "docs")
-    (tmp_path / "tools").mkdir()
+def small_project(tmp_path: Path) -> Path:
+    """A project with our hooks and our rules of validation, and with few and short pages."""
+    for folder in ("docs", "tools"):
+        (tmp_path / folder).mkdir()
     copy(ROOT / "tools" / "docs_hooks.py", tmp_path / "tools")  # It finds the pages beside itself.
-    copy(ROOT / "mkdocs.yml", tmp_path)
-    for path in ROOT.iterdir():
-        if path.name == "tools":
-            for tool in set(path.iterdir()) - {path / "docs_hooks.py"}:
-                (tmp_path / "tools" / tool.name).symlink_to(tool)
-        elif not (tmp_path / path.name).exists():
-            (tmp_path / path.name).symlink_to(path)
+    for page in ("README.md", "CHANGELOG.md", "docs/index.md"):
+        (tmp_path / page).write_text("# A page\n")
+    (tmp_path / "mkdocs.yml").write_text(
+        f"INHERIT: {ROOT / 'mkdocs.yml'}\nplugins: []\nnav: [README.md, CHANGELOG.md, index.md]\n"
+    )
     return tmp_path
 
 
@@ -127,11 +126,11 @@ def test_the_page_about_decisions_lists_each(site: Path) -> None:
 
 
 @pytest.mark.slow
-def test_the_build_fails_for_whatever_leads_nowhere(docs_copy: Path) -> None:
-    with (docs_copy / "docs" / "index.md").open("a") as index:
-        index.write("\n[a file](../nowhere.py) [a place](reference/tables.md#nowhere)\n")
-    (docs_copy / "docs" / "lonely.md").write_text("# A page that the navigation forgot\n")
-    result = build(docs_copy, docs_copy / "site")
+def test_the_build_fails_for_whatever_leads_nowhere(small_project: Path) -> None:
+    with (small_project / "docs" / "index.md").open("a") as index:
+        index.write("\n[a file](../nowhere.py) [a place](../README.md#nowhere)\n")
+    (small_project / "docs" / "lonely.md").write_text("# A page that the navigation forgot\n")
+    result = build(small_project, small_project / "site")
     assert result.returncode == 1
     nowhere = ["nowhere.py", "#nowhere", "lonely.md"]
     assert [name for name in nowhere if name in result.stderr] == nowhere

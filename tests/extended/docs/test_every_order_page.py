@@ -2,6 +2,8 @@
 
 from textwrap import dedent
 
+import pytest
+
 from tests.support import pages
 from tests.support.new_project import NewProject
 
@@ -17,7 +19,7 @@ def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp
         project.write(path, text)
     (command,) = pages.commands(PAGE)
 
-    output = project.run(f"{command.strip()} || true")
+    output = project.refusal(command)
     errors = [line[1:] for line in output.splitlines() if line.startswith("E ")]
     shown = dedent("\n".join(errors))
     assert pages.example(PAGE, "failure").strip() in shown
@@ -28,13 +30,19 @@ def test_the_search_prints_the_failure_of_the_page_and_passes_after_the_mend(tmp
     assert "1 passed" in project.run(command)
 
 
-def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_is_lost(tmp_path):
+@pytest.mark.parametrize("months", [2, pytest.param(36, marks=pytest.mark.long)])
+def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_is_lost(
+    tmp_path, months
+):
     project = NewProject(tmp_path)
     files = pages.files(PAGE)
     files["shop/component.py"] += pages.example(PAGE, "lists")
+    assert "paid_months == 36" in files[MEMBERSHIP]
+    files[MEMBERSHIP] = files[MEMBERSHIP].replace("== 36", f"== {months}")
     for path, text in files.items():
         project.write(path, text)
-    commands = [pages.example(PAGE, name).strip() for name in ("run sample", "run joint")]
+    names = "run sample", "run joint"
+    commands = [pages.example(PAGE, name).removeprefix("python -m ") for name in names]
     for command in commands:
         assert "1 passed" in project.run(command)
 
@@ -42,4 +50,4 @@ def test_the_long_process_passes_alone_and_with_the_other_component_until_a_fee_
     mistake = "        if membership.dto.has_left:\n            return self.unchanged()\n"
     project.write(MEMBERSHIP, files[MEMBERSHIP].replace(count, mistake + count))
     for command in commands:
-        assert "`check` raises AssertionError" in project.run(f"{command} || true")
+        assert "`check` raises AssertionError" in project.refusal(command)

@@ -7,6 +7,7 @@ of those tests are `long`. A faster test runs the programs of all pages together
 import ast
 from importlib import import_module
 from pathlib import Path
+from shutil import copytree
 from typing import Any
 from xml.etree import ElementTree
 
@@ -17,7 +18,7 @@ from sqlalchemy import create_engine
 
 from tests.support import interpreter, pages
 from tests.support.new_project import NewProject
-from tests.support.project import PACKAGES, environment
+from tests.support.project import PACKAGES, ROOT, environment
 
 JOINED_PAGES = (
     "ask-another-component",
@@ -218,7 +219,10 @@ def test_the_tests_of_each_page_pass_in_memory_and_on_both_databases(
 
 @pytest.mark.slow
 def test_the_programs_and_their_tests_pass_a_strict_type_check(project: Path) -> None:
-    # As for an installed package, errors in the component's own files are not reported.
-    arguments = ["mypy", "--strict", "--follow-imports=silent", "shop", "tests"]
-    result = interpreter.run(arguments, environment(), project)
+    # With the folder and the options of `make lint`, its cache has the component and the libraries.
+    cache = project / ".mypy_cache"
+    if (ROOT / ".mypy_cache").is_dir():
+        copytree(ROOT / ".mypy_cache", cache)
+    arguments = ["mypy", "--strict", f"--cache-dir={cache}", f"{project}/shop", f"{project}/tests"]
+    result = interpreter.run(arguments, environment(PYTHONPATH=""), ROOT)
     assert result.returncode == 0, result.stdout + result.stderr

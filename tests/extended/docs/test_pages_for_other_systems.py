@@ -89,7 +89,8 @@ def terminals(
     system.module = "shop"
     system.call("new", "aggregate", "account", root=project)
     system.call("migrate", root=project)
-    system.start("run", root=project).wait_for_log("consuming")
+    system.start("relay", root=project)
+    system.start("consume", root=project).wait_for_log("consuming")
     terminals = Terminals(system, project)
     yield terminals
     terminals.close()
@@ -150,9 +151,10 @@ def test_a_program_stands_in_for_the_publisher_of_a_subscription(
     system.module = "shop"
     system.call("new", "migration", "seats", root=project)
     system.call("migrate", root=project)
-    system.start("run", root=project).wait_for_log("cannot bind to a subscribed exchange")
+    system.start("relay", root=project)
+    system.start("consume", root=project).wait_for_log("cannot bind to a subscribed exchange")
     terminals = Terminals(system, project)
 
     terminals.run(pages.example(FOREIGN_EVENT_PAGE, "publish"))
 
-    wait_for(lambda: "120.10" in terminals.run("shop show seat 17"), "the payment")
+    wait_for(lambda: "120.10" in system.call("show", "seat", "17", root=project), "the payment")

@@ -40,6 +40,7 @@ def test_the_service_reserves_a_seat_once(reader: Reader, tmp_path: Path) -> Non
 
 
 @pytest.mark.long
+@pytest.mark.new_processes
 @pytest.mark.timeout(1500)
 @pytest.mark.parametrize("origin", ["clone", "wheel", "git"])
 def test_the_service_works_after_a_real_installation(reader: Reader, origin: str) -> None:

@@ -62,6 +62,7 @@ def test_the_tutorial_leads_to_a_service_that_runs_on_the_readers_servers(
 
 
 @pytest.mark.long
+@pytest.mark.new_processes
 @pytest.mark.timeout(900)  # Installing takes minutes on a busy machine.
 def test_the_first_part_works_from_a_fresh_clone(amqp_url: str, tmp_path: Path) -> None:
     source = installed.repository(tmp_path)

@@ -4,6 +4,7 @@ import socket
 from uuid import uuid4
 
 import httpx
+import pytest
 import sqlalchemy as sa
 
 from tests.support import pages
@@ -172,8 +173,15 @@ def test_an_expired_request_needs_a_new_key(make_system, sqlite_database, amqp_u
         assert http.put(account).status_code == 200
 
 
+@pytest.mark.parametrize(
+    "options",
+    [
+        pytest.param("-p tests.support.reversed_order", id="reversed"),
+        pytest.param("-n 2", id="parallel", marks=pytest.mark.long),
+    ],
+)
 def test_an_existing_service_sends_in_its_session_and_keeps_its_tests(
-    make_system, postgresql_database, amqp_url, tmp_path
+    make_system, postgresql_database, amqp_url, tmp_path, options
 ):
     def listing(name):
         return pages.example(PAGE, name)
@@ -199,8 +207,7 @@ def test_an_existing_service_sends_in_its_session_and_keeps_its_tests(
     recording = pages.example("reference/testing.md", "record all")
     project.write("club/tests/conftest.py", CONFTEST + recording)
     project.write("club/tests/test_joining.py", listing("test with world"))
-    for options in ("-n 2", "-p tests.support.reversed_order"):
-        assert "4 passed in" in project.run(f"pytest club -W error {options}")
+    assert "4 passed in" in project.run(f"pytest club -W error {options}")
 
     project.call("shop migrate")
     system = make_system(
