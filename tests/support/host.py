@@ -21,12 +21,15 @@ ROWS = 50  # in each table
 MODELS = {"account": AccountRow, "card": CardRow}
 SETTINGS = {"AGGREGATES": "tests.sample.host", "DATABASE_SCHEMA": "guest"}
 
-_DATABASE = f"""
+_SCHEMAS = f"""
     CREATE SCHEMA shop; CREATE SCHEMA extensions; CREATE SCHEMA guest;
     GRANT USAGE ON SCHEMA shop, extensions, guest TO {WORKER};
-    CREATE EXTENSION citext SCHEMA extensions;
-    ALTER DATABASE "{{0}}" SET search_path = shop, extensions;
-    ALTER DATABASE "{{0}}" SET timezone = 'Asia/Tokyo'
+    CREATE EXTENSION citext SCHEMA extensions
+"""
+# A copy of a database does not have these.
+_DATABASE_SETTINGS = """
+    ALTER DATABASE "{0}" SET search_path = shop, extensions;
+    ALTER DATABASE "{0}" SET timezone = 'Asia/Tokyo'
 """
 _OTHER_OBJECTS = """
     CREATE TABLE outbox (note text);
@@ -105,12 +108,17 @@ class Host:
     def __init__(self, url: str) -> None:
         self.url = url
         with connect(url) as connection:
-            connection.exec_driver_sql(_DATABASE.format(sa.make_url(url).database))
+            connection.exec_driver_sql(_DATABASE_SETTINGS.format(sa.make_url(url).database))
         self.engine = sa.create_engine(url, pool_size=10)
         self._sessions: set[int] = set()
         sa.event.listen(
             self.engine, "connect", lambda new, _: self._sessions.add(new.info.backend_pid)
         )
+
+    def install(self) -> None:
+        """Create the schemas, the tables, their rows and their triggers."""
+        with connect(self.url) as connection:
+            connection.exec_driver_sql(_SCHEMAS)
         Base.metadata.create_all(self.engine)
         self.execute(_OTHER_OBJECTS)
         for table in ("accounts", "cards"):
@@ -180,9 +188,17 @@ def _set_fields(row: AccountRow | CardRow, edit: Edit) -> None:
 
 
 @contextmanager
-def unfriendly_host(url: str) -> Iterator[Host]:
+def open_host(url: str) -> Iterator[Host]:
     host = Host(url)
     try:
         yield host
     finally:
         host.engine.dispose()
+
+
+@contextmanager
+def unfriendly_host(url: str) -> Iterator[Host]:
+    """Install the application in an empty database."""
+    with open_host(url) as host:
+        host.install()
+        yield host

@@ -7,7 +7,7 @@ import pytest
 
 from persistence.engine.database import Database
 from persistence.write_probe import check_database_writable
-from tests.support.host import SETTINGS, edit, unfriendly_host
+from tests.support.host import edit
 from tests.support.neighbours import notifying, repeating
 from tests.support.postgresql import WORKER
 from tests.support.waiting import hold, wait_for
@@ -19,19 +19,6 @@ USERS = """
     ALTER TABLE users ADD PRIMARY KEY (id);
     ALTER TABLE bookings ADD user_id int DEFAULT 1 REFERENCES users DEFERRABLE INITIALLY DEFERRED
 """
-
-
-@pytest.fixture
-def host(postgresql_database):
-    with unfriendly_host(postgresql_database) as host:
-        yield host
-
-
-@pytest.fixture
-def guest(host, make_system):
-    system = make_system(host.url, **SETTINGS, MAX_ATTEMPTS="1")
-    system.call("migrate")
-    return system
 
 
 def applied(guest):

@@ -30,10 +30,9 @@ def guest(make_system: Callable[..., System], postgresql_database: str) -> Syste
 
 
 @pytest.fixture
-def twin(guest: System) -> System:
+def twin(make_system: Callable[..., System], migrated_postgresql_url: str) -> System:
     """The same beside a whole installation in `public`, whose tables would accept any statement."""
-    guest.call("migrate", DATABASE_SCHEMA="")
-    return guest
+    return make_system(migrated_postgresql_url, DATABASE_SCHEMA=SCHEMA)
 
 
 def error_of(system: System, *arguments: str) -> str:

@@ -78,17 +78,20 @@ def tables_in(folder: Path) -> set[str]:
 def test_a_project_in_a_src_folder_gets_aggregates_and_migrations(tmp_path: Path) -> None:
     source = tmp_path / "shop" / "src"
     project = NewProject(tmp_path, PYTHONPATH=f"{ROOT}:{source}")
-    project.run("mkdir src; mv shop src; shop new aggregate order")
+    project.run("mkdir src; mv shop src")
+    project.call("shop new aggregate order")
     order = source / "shop" / "domain" / "order.py"
     field = "    value: str | None = None\n"
     order.write_text(order.read_text().replace(field, f"{field}    colour: str = ''\n", 1))
 
-    output = project.run('shop new migration "colour"; shop migrate; ruff check')
+    output = project.call("shop new migration colour", "shop migrate")
+    project.run("ruff check")
     assert "create  src/shop/persistence/migrations/0002_colour.py" in output
     assert " passed" in project.run("pytest tests/test_order.py -k 'sqlite and not rule'")
     project.write("src/shop/report.py", "import shop.domain.order\n")
     assert "needed by src/shop/report.py" in project.refusal("shop remove aggregate order")
-    project.run("rm src/shop/report.py; shop remove aggregate order --yes; shop migrate")
+    project.run("rm src/shop/report.py")
+    project.call("shop remove aggregate order --yes", "shop migrate")
     assert not (project.folder / "shop").exists()
     assert "orders" not in tables_in(tmp_path)
 

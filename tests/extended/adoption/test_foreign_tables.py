@@ -25,6 +25,7 @@ from tests.sample.wallets import CARDS, WALLETS, WalletRow
 from tests.support import interpreter
 from tests.support.doctor import with_code
 from tests.support.foreign import SentCommand
+from tests.support.postgresql import PostgreSQLServer
 from tests.support.waiting import wait_for
 from worker.runtime.health import require_schema
 from worker.testing import Wire
@@ -33,14 +34,24 @@ SAMPLE = "tests.sample.wallets"
 MAPPINGS = [WALLETS, CARDS]
 
 
+@pytest.fixture(scope="module")
+def bank_template(postgresql_server: PostgreSQLServer) -> Iterator[str]:
+    with postgresql_server.database() as url:
+        with Database(url) as bank:
+            create_foreign_tables(bank, MAPPINGS)
+            bank.write(sa.text("INSERT INTO wallets VALUES (7, 5, 1, NULL, 3, 'Ann', 'app')"))
+            bank.write(sa.text("INSERT INTO bank.cards VALUES (1, 7, 0, 1, 'red')"))
+        with Database(url, schema="guest") as database:
+            migrate(database)
+        yield url
+
+
 @pytest.fixture
-def bank(postgresql_database: str) -> Iterator[Database]:
-    with Database(postgresql_database) as application:
-        create_foreign_tables(application, MAPPINGS)
-        application.write(sa.text("INSERT INTO wallets VALUES (7, 5, 1, NULL, 3, 'Ann', 'app')"))
-        application.write(sa.text("INSERT INTO bank.cards VALUES (1, 7, 0, 1, 'red')"))
-    with Database(postgresql_database, schema="guest") as database:
-        migrate(database)
+def bank(postgresql_server: PostgreSQLServer, bank_template: str) -> Iterator[Database]:
+    with (
+        postgresql_server.database(bank_template) as url,
+        Database(url, schema="guest") as database,
+    ):
         yield database
 
 

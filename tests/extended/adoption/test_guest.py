@@ -16,24 +16,11 @@ import sqlalchemy as sa
 from tests.sample.host import State
 from tests.support.doctor import with_code
 from tests.support.foreign import SentCommand
-from tests.support.host import ROWS, SETTINGS, edit, random_edits, unfriendly_host
+from tests.support.host import ROWS, edit, random_edits, unfriendly_host
 from tests.support.waiting import wait_for
 
 KINDS = ("account", "card")
 REFERENCE = UUID(int=0xABC)
-
-
-@pytest.fixture
-def host(postgresql_database):
-    with unfriendly_host(postgresql_database) as host:
-        yield host
-
-
-@pytest.fixture
-def guest(host, make_system):
-    system = make_system(host.url, **SETTINGS, MAX_ATTEMPTS="1")
-    system.call("migrate")
-    return system
 
 
 def outcomes(guest, commands):
@@ -73,11 +60,19 @@ def read_tables(host):
     return rows, times
 
 
-@pytest.mark.parametrize("is_each_update_counted", [True, False], ids=["always", "when"])
+@pytest.mark.parametrize(
+    ("is_each_update_counted", "count"),
+    [
+        pytest.param(True, 150, id="always"),
+        pytest.param(False, 400, id="when"),
+        pytest.param(True, 2000, id="always-many", marks=pytest.mark.long),
+        pytest.param(False, 2000, id="when-many", marks=pytest.mark.long),
+    ],
+)
 def test_commands_leave_the_database_as_the_application_does(
-    host, guest, postgresql_server, is_each_update_counted
+    host, guest, postgresql_server, is_each_update_counted, count
 ):
-    edits = random_edits(2000, seed=1)
+    edits = random_edits(count, seed=1)
     ((started_at,),) = host.rows("SELECT min(created_at) FROM accounts")
     if is_each_update_counted:
         host.raise_versions(when="true")

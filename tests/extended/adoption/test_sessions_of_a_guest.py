@@ -14,8 +14,7 @@ from persistence.engine import poolers
 from persistence.engine.database import Database
 from persistence.engine.errors import NoAnswer, StatementRefused, UnsuitableDatabase
 from persistence.engine.locks import LockSession, create_inter_process_lock
-from persistence.schema.migrating import migrate
-from tests.support.host import SETTINGS, unfriendly_host
+from tests.support.host import SETTINGS
 from tests.support.postgresql import connect
 from tests.support.system import System
 from tools.pgbouncer import pgbouncer
@@ -28,13 +27,6 @@ SESSION_STATE = """
     WHERE locktype = 'advisory' AND pid = pg_backend_pid()
     UNION ALL SELECT 'session', pg_backend_pid()::text
 """
-
-
-@pytest.fixture
-def host(postgresql_database):
-    with unfriendly_host(postgresql_database) as host:
-        migrate(Database(host.url, schema="guest"))
-        yield host
 
 
 @pytest.fixture
