@@ -87,6 +87,7 @@ def is_at(database: Database) -> set[str]:
         ("9001 c901", "c901"),
     ],
 )
+@pytest.mark.usefixtures("migrated_sqlite_url")
 def test_a_release_works_on_what_a_later_one_has_migrated(
     release, database, monkeypatch, there, ours
 ):
@@ -108,6 +109,7 @@ def test_a_release_works_on_what_a_later_one_has_migrated(
         ("9001 9002 9002_colour c901", "9001 9002 c901 9003", {"9002_colour", "9003"}),
     ],
 )
+@pytest.mark.usefixtures("migrated_sqlite_url")
 def test_a_database_that_is_newer_on_one_branch_is_migrated_on_the_other(
     release, database, monkeypatch, there, ours, then
 ):
@@ -157,6 +159,7 @@ def test_a_later_migration_of_a_team_does_not_hide_that_one_of_the_component_is_
         ("9001 9002_colour 9002_size", {}, "9003_more", ("9002_colour", "9002_size")),
     ],
 )
+@pytest.mark.usefixtures("migrated_sqlite_url")
 def test_a_new_migration_follows_its_own_branch(release, there, asked, number, after):
     config = release(there)
     command.upgrade(config, "heads")

@@ -1,9 +1,10 @@
 # This goes with the sample aggregate.
-"""A project with data goes through the changes of how-to/change-a-class.md, on both databases."""
+"""A project with data goes through the changes of how-to/change-a-class.md."""
 
 import re
 import shlex
 from datetime import UTC, datetime
+from shutil import copytree
 from uuid import UUID
 
 import pytest
@@ -30,8 +31,20 @@ def begun(tmp_path_factory: pytest.TempPathFactory) -> Shop:
 
 
 @pytest.fixture
-def shop(begun, tmp_path, sqlite_database, postgresql_database) -> ChangingShop:
-    return ChangingShop(begun, tmp_path, sqlite_database, postgresql_database)
+def shop(request, begun, tmp_path, sqlite_database, postgresql_database) -> ChangingShop:
+    """The project on both databases, or on the one that a parameter names."""
+    urls = {
+        "both": (sqlite_database, postgresql_database),
+        "sqlite": (sqlite_database,),
+        "postgresql": (postgresql_database,),
+    }
+    return ChangingShop(begun, tmp_path, *urls[getattr(request, "param", "both")])
+
+
+def in_ci_only_on(kind: str) -> pytest.MarkDecorator:
+    """Mark a test of steps that test_migration_steps.py applies to both databases."""
+    kinds = [kind, pytest.param("both", marks=pytest.mark.long)]
+    return pytest.mark.parametrize("shop", kinds, indirect=True)
 
 
 def begin(shop: ChangingShop, fields: list[str], *orders: str, classes: str = "") -> None:
@@ -42,13 +55,14 @@ def begin(shop: ChangingShop, fields: list[str], *orders: str, classes: str = ""
     shop.store(*orders)
 
 
-def write_on_both(shop: ChangingShop):
+def write_on_each(shop: ChangingShop):
     """Write the migration on each database, and check that it is the same file."""
-    on_sqlite = shop.write_migration(shop.urls[0])
-    text = on_sqlite.read_text()
-    on_sqlite.unlink()
-    path = shop.write_migration(shop.urls[1])
-    assert path.read_text() == text
+    path = shop.write_migration()
+    for url in shop.urls[1:]:
+        text = path.read_text()
+        path.unlink()
+        path = shop.write_migration(url)
+        assert path.read_text() == text
     return path
 
 
@@ -74,6 +88,7 @@ def run_example(shop: ChangingShop, name: str) -> None:
             shop.run(url, *shlex.split(line))
 
 
+@in_ci_only_on("postgresql")
 def test_fields_are_added_renamed_and_converted_as_the_page_shows(shop):
     fields = ["total: Number(12, 2)", "due: str"]
     shop.define(*(f"{field} | None = None" for field in fields))
@@ -108,7 +123,7 @@ def test_old_rows_get_each_kind_of_default(shop):
         "secret: str = field(default_factory=token_hex)",
         classes=address("city: str", "since: date"),
     )
-    migration = write_on_both(shop).read_text()
+    migration = write_on_each(shop).read_text()
     assert f"{started:%Y-%m}" not in migration
     shop.migrate()
     for url in shop.urls:
@@ -138,6 +153,7 @@ def test_an_older_worker_can_insert_rows_without_a_new_id_or_time(shop):
         assert len({order["token"] for order in shop.orders(url)}) == 3
 
 
+@in_ci_only_on("sqlite")
 def test_numbers_keep_their_values_and_are_refused_until_they_are_converted(shop):
     fields = ["total: Number(18, 2) = Decimal(1)", "pieces: int = 0", "weight: Number(9, 2) = 0"]
     begin(shop, fields, f'{FIRST}, total=Decimal("12.50"), pieces=12, weight=Decimal(3)')
@@ -145,7 +161,7 @@ def test_numbers_keep_their_values_and_are_refused_until_they_are_converted(shop
     for url in shop.urls:
         said = shop.refusal(url, "shop", "consume")
         assert all(f"orders.{name} is" in said for name in ("total", "pieces", "weight"))
-    write_on_both(shop)
+    write_on_each(shop)
     shop.migrate()
     shop.expect(total=["12.5000"], pieces=["12.0000"], weight=[3])
     assert_nothing_is_missing(shop)
@@ -177,7 +193,7 @@ def test_a_column_without_recorded_places_is_compared_with_its_migration(shop):
     assert "orders.total is a decimal with 18 digits and 2 places" in said
     assert "orders.pieces is an integer" in said
     shop.define("total: Number(18, 4) = 0", "pieces: Number(18, 2) = 0")
-    write_on_both(shop)
+    write_on_each(shop)
     shop.migrate()
     shop.expect(total=["12.5000"], pieces=["12.00"])
 
@@ -194,10 +210,11 @@ def test_every_program_refuses_places_that_a_newer_release_has_changed_on_sqlite
         assert "orders.total is an integer" in shop.refusal(shop.urls[0], "shop", *command.split())
 
 
+@in_ci_only_on("sqlite")
 def test_another_change_of_type_stops_until_a_person_has_completed_it(shop):
     begin(shop, ['due: str = ""', 'size: str = ""'], f'{FIRST}, due="2026-01-31", size="L"')
     shop.define("due: date | None = None", "size: Size = Size.SMALL", classes=SIZE)
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     shop.migration_stops("The type of orders.due has changed")
     edit(path, "convert=None", "convert=date.fromisoformat")
     edit(path, "import sqlalchemy", "from datetime import date\nimport sqlalchemy")
@@ -212,7 +229,7 @@ def test_another_change_of_type_stops_until_a_person_has_completed_it(shop):
 def test_a_required_field_stops_until_old_rows_are_given_a_value(shop):
     begin(shop, [], FIRST)
     shop.define("home: Address", classes=address("city: str"))
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     shop.migration_stops("orders.home is required, but 1 row(s) have no value")
     edit(path, r"#     (steps.fill_column.*?)VALUE", r"""\1'{"city":"Brno"}'""")
     shop.migrate()
@@ -228,19 +245,21 @@ def test_a_default_that_cannot_be_stored_is_not_proposed(begun, tmp_path, sqlite
     assert field.partition(":")[0] in shop.refusal(sqlite_database, "shop", "new", "migration", "x")
 
 
+@in_ci_only_on("postgresql")
 def test_a_renamed_field_keeps_its_values_and_a_removed_one_is_dropped(shop):
     begin(shop, ['colour: str = ""', 'note: str = ""'], f'{FIRST}, colour="red", note="kept"')
     shop.define('color: str = ""', 'note: str = ""')
-    path = shop.write_migration(shop.urls[1])
+    path = shop.write_migration(shop.urls[-1])
     shop.migration_stops("orders.colour would be dropped with 1 value(s)")
     follow_comment(path)
     assert example("rename") in path.read_text()
     shop.define('color: str = ""')
-    write_on_both(shop)
+    write_on_each(shop)
     shop.migrate()
     shop.expect(color=["red"])
 
 
+@in_ci_only_on("postgresql")
 def test_parts_and_enum_members_are_changed_as_the_page_shows(shop):
     fields = ["address: Address | None = None", "size: Size = Size.SMALL"]
     classes = SIZE + '    HUGE = "huge"\n' + address("zip: str", "floor: str", "fax: str")
@@ -250,7 +269,7 @@ def test_parts_and_enum_members_are_changed_as_the_page_shows(shop):
         SIZE + '    TINY = "tiny"\n' + address("postcode: str", "floor: int", 'bell: str = "x"')
     )
     shop.define(*fields, classes=classes)
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     choose(path, 'remove_part("orders", "address", "fax")', '"zip", "postcode"')
     write_by_hand(shop, example("parts"))
     write_by_hand(shop, example("enum"))
@@ -272,7 +291,7 @@ def test_a_renamed_aggregate_takes_its_rows_and_removed_versions_along(shop):
         with Database(url) as database:
             database.write(sa.insert(removed), row)
     edit(shop.folder / "shop/component.py", 'name="order"', 'name="purchase"')
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     shop.migration_stops("The data of orders would be left behind")
     follow_comment(path)
     assert example("rename aggregate") in path.read_text()
@@ -293,6 +312,7 @@ SOLD_OUT = f"{FIRST}, batches=(Batch(5, 5),)"
 RENAMED = [[{"quantity": 5, "allocated": 5}]]
 
 
+@in_ci_only_on("postgresql")
 def test_a_renamed_part_keeps_its_values_in_both_directions(shop):
     begin(shop, [BATCHES], SOLD_OUT, classes=batch("sold: int = 0"))
     shop.define(BATCHES, classes=batch("allocated: int = 0"))
@@ -300,7 +320,7 @@ def test_a_renamed_part_keeps_its_values_in_both_directions(shop):
         for command in ("shop migrate", "shop consume", "alembic check"):
             said = shop.refusal(url, *command.split())
             assert "orders.batches.*.allocated, orders.batches.*.sold" in said
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     assert "Stop the older release first" in path.read_text()
     assert example("record") in path.read_text()
     shop.migration_stops("The part *.sold of orders.batches has vanished")
@@ -320,10 +340,18 @@ def test_a_renamed_part_keeps_its_values_in_both_directions(shop):
     shop.expect(batches=[[{"quantity": 5, "sold": 5}]])
 
 
-@pytest.fixture
-def sold_out(begun, tmp_path, sqlite_database) -> ChangingShop:
-    shop = ChangingShop(begun, tmp_path, sqlite_database)
+@pytest.fixture(scope="module")
+def sold_out_template(begun, tmp_path_factory) -> ChangingShop:
+    folder = tmp_path_factory.mktemp("sold-out")
+    shop = ChangingShop(begun, folder, f"sqlite:///{folder / 'shop.db'}")
     begin(shop, [BATCHES], SOLD_OUT, classes=batch("sold: int = 0"))
+    return shop
+
+
+@pytest.fixture
+def sold_out(begun, sold_out_template, tmp_path) -> ChangingShop:
+    shop = ChangingShop(begun, tmp_path, f"sqlite:///{tmp_path / 'shop.db'}")
+    copytree(sold_out_template.folder.parent, tmp_path, dirs_exist_ok=True)
     return shop
 
 
@@ -418,7 +446,7 @@ def test_durations_and_json_values_are_added_and_converted(shop):
         'labels: dict[str, JsonValue] = field(default_factory=lambda: {"a": [None]})',
         classes=imports,
     )
-    path = write_on_both(shop)
+    path = write_on_each(shop)
     edit(path, "import sqlalchemy", "from datetime import timedelta\nimport sqlalchemy")
     edit(path, "convert=None", "convert=lambda seconds: timedelta(seconds=seconds)")
     shop.migrate()

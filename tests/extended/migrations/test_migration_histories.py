@@ -13,6 +13,7 @@ from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory, is_builtin_migration
 from persistence.schema.migrating import apply_migrations, check_migrations_applied
+from tests.extended.migrations.marks import empty_sqlite_in_ci
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 
@@ -89,6 +90,7 @@ def test_only_the_owner_may_write_to_the_version_table_of_a_project(project, pos
             assert database.read(query, {"worker": WORKER, "table": table}) == [(may_write,)]
 
 
+@empty_sqlite_in_ci
 def test_a_project_may_be_behind_alone(project, database):
     apply_migrations(database)
     write(project, "0001_order", None)
@@ -96,6 +98,7 @@ def test_a_project_may_be_behind_alone(project, database):
         check_migrations_applied(database)
 
 
+@empty_sqlite_in_ci
 def test_a_later_release_of_a_project_is_newer_alone(project, database):
     write(project, "0001_order", None)
     write(project, "0002_colour", "0001_order")
@@ -106,6 +109,7 @@ def test_a_later_release_of_a_project_is_newer_alone(project, database):
     assert taken(database) == ({NEWEST}, {"0002_colour"})
 
 
+@empty_sqlite_in_ci
 def test_a_migration_of_a_project_that_fails_is_named(project, database):
     write(project, "0001_order", None, "op.execute('CREATE TABEL x')")
     with pytest.raises(
@@ -140,7 +144,11 @@ def leave(clone: Path, project: Path) -> None:
             path.rename(project / path.name)
 
 
-@pytest.mark.parametrize("kept", ["newest", "0010", "joined"])
+@pytest.mark.parametrize(
+    ("empty_database_url", "kept"),
+    [("sqlite", "newest"), ("sqlite", "0010"), ("postgresql", "joined")],
+    indirect=["empty_database_url"],
+)
 def test_the_first_migration_after_a_clone_moves_the_team_s_revisions(
     project, clone, tmp_path, database, kept
 ):

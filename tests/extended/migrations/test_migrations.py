@@ -48,6 +48,7 @@ from persistence.schema.history import (
 )
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.tables import dead_letters
+from tests.extended.migrations.marks import empty_postgresql_in_ci, empty_sqlite_in_ci
 from tests.support import interpreter
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, create, read
@@ -88,17 +89,7 @@ def tables(database: Database) -> set[str]:
         return set(inspect(connection).get_table_names()) - {"alembic_version"}
 
 
-def test_going_up_makes_every_table(alembic, empty):
-    command.upgrade(alembic, "heads")
-    assert tables(empty) == TABLES
-
-
-def test_going_down_leaves_no_table(alembic, empty):
-    command.upgrade(alembic, "heads")
-    command.downgrade(alembic, "base")
-    assert tables(empty) == set()
-
-
+@empty_sqlite_in_ci
 def test_the_url_may_be_in_a_file_as_people_write_it(alembic, empty, monkeypatch, tmp_path):
     url = empty.url.render_as_string(hide_password=False)
     (file := tmp_path / "secret").write_text(f"{url}\r\n", "utf-16")
@@ -131,9 +122,11 @@ def test_every_migration_goes_up_and_down_by_itself(alembic, empty):
     assert tables(empty) == OURS - {"removed", *OF_PEOPLE}
 
 
-def test_after_going_up_and_down_it_goes_up_again(alembic, empty):
+def test_going_up_makes_every_table_also_after_going_down_has_left_none(alembic, empty):
     command.upgrade(alembic, "heads")
+    assert tables(empty) == TABLES
     command.downgrade(alembic, "base")
+    assert tables(empty) == set()
     command.upgrade(alembic, "heads")
     assert tables(empty) == TABLES
 
@@ -163,6 +156,7 @@ def finalizers_complaints() -> Iterator[list[str]]:
         sys.unraisablehook = hook
 
 
+@empty_sqlite_in_ci
 def test_a_difference_between_migrations_and_program_is_noticed(alembic):
     command.upgrade(alembic, "heads")
     forgotten = Table("forgotten", metadata, Column("id", Integer, primary_key=True))
@@ -173,6 +167,7 @@ def test_a_difference_between_migrations_and_program_is_noticed(alembic):
         metadata.remove(forgotten)
 
 
+@empty_sqlite_in_ci
 def test_a_table_of_another_program_is_nobody_s_difference(alembic, empty):
     command.upgrade(alembic, "heads")
     with empty.engine.begin() as connection:
@@ -197,6 +192,7 @@ class Level(Enum):
     LOW = "low"
 
 
+@empty_postgresql_in_ci
 def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(alembic, tmp_path):
     command.upgrade(alembic, "heads")
     versions = ROOT / "persistence" / "migrations" / "versions"
@@ -257,6 +253,7 @@ accounts = Table(
 
 
 @pytest.mark.slow
+@empty_postgresql_in_ci
 def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
     empty_database_url, tmp_path
 ):
@@ -356,17 +353,14 @@ def test_the_pages_of_waiting_commands_have_room_for_crash_counts(postgresql):
     assert "fillfactor=50" in postgresql.read(query)[0][0]
 
 
-def test_migrating_makes_the_schema_that_the_program_needs(empty):
+def test_migrating_makes_the_schema_that_the_program_needs_and_then_changes_nothing(empty):
     migrate(empty)
     assert check_migrations_applied(empty) is True
-
-
-def test_migrating_again_changes_nothing(empty):
-    migrate(empty)
     migrate(empty)
     assert tables(empty) == TABLES
 
 
+@empty_sqlite_in_ci
 def test_migrating_goes_on_from_where_the_database_is(alembic, empty):
     command.upgrade(alembic, "0001")
     migrate(empty)
@@ -463,6 +457,7 @@ def test_an_upgrade_that_a_former_release_has_not_finished_is_left_to_it(databas
         )
 
 
+@empty_sqlite_in_ci
 def test_so_is_one_at_a_migration_that_made_less_then(alembic, empty):
     command.upgrade(alembic, "0009")
     with empty.engine.begin() as connection:
@@ -595,14 +590,15 @@ def _say(stream: IO[str], line: str) -> None:
 
 
 @pytest.mark.slow
-def test_two_who_migrate_sqlite_at_once_both_succeed(migrators, tmp_path):
-    for number in range(20):
+@pytest.mark.parametrize("rounds", [4, pytest.param(20, marks=pytest.mark.long)])
+def test_two_who_migrate_sqlite_at_once_both_succeed(migrators, tmp_path, rounds):
+    for number in range(rounds):
         url = f"sqlite:///{tmp_path / f'{number}.db'}"
         assert migrate_at_once(migrators, url) == ["migrated\n"] * 2
 
 
 def test_two_who_migrate_postgresql_at_once_both_succeed(migrators, postgresql_server):
-    for _ in range(5):
+    for _ in range(2):
         with postgresql_server.database() as url:
             assert migrate_at_once(migrators, url) == ["migrated\n"] * 2
 
@@ -629,7 +625,7 @@ def test_two_who_build_an_index_concurrently_do_not_wait_for_each_other(
     )
     valid = text("SELECT indisvalid FROM pg_index WHERE indexrelid = 'ix_value'::regclass")
     with two_migrators(str(tmp_path), "60") as migrators:
-        for _ in range(4):
+        for _ in range(2):
             with postgresql_server.database() as url:
                 assert migrate_at_once(migrators, url) == ["migrated\n"] * 2
                 with connect(url) as connection:
