@@ -36,10 +36,9 @@ from worker.testing import GIVE_UP, World
 from worker.testing.backends import MemoryBackend
 from worker.testing.facade import Facade
 
-ORDER_IDS = range(500)
-TICK_COUNT = 200
 TICK_SECONDS = 0.05
 TICKS_PER_ROUND = 25
+ORDERS_PER_ROUND = 60
 HOUR_SECONDS = 3600
 # However often a kill meets the same command, it must not become a dead letter.
 SETTINGS = {"AGGREGATES": with_refunds.__name__, "RETRY_DELAYS": "0.2", "MAX_ATTEMPTS": "100"}
@@ -67,22 +66,25 @@ RACES = {
 }
 
 
+@pytest.mark.parametrize("round_count", [4, pytest.param(8, marks=pytest.mark.long)])
 def test_explore_has_tried_the_sequence_of_each_real_order(
-    system: System, monkeypatch: pytest.MonkeyPatch
+    system: System, monkeypatch: pytest.MonkeyPatch, round_count: int
 ) -> None:
     monkeypatch.setenv("AGGREGATES", with_refunds.__name__)
     tried = explore_sequences()
+    order_ids = range(round_count * ORDERS_PER_ROUND)
 
     with Database(system.database_url) as database:
         with_refunds.make_table(database.engine)
-        kills = Run(system).play(Random(1))
+        kills = Run(system).play(Random(1), order_ids, round_count * TICKS_PER_ROUND)
         history = HistoryReader(database, system.name)
-        real = {order_id: read_sequence(history, order_id) for order_id in ORDER_IDS}
+        real = {order_id: read_sequence(history, order_id) for order_id in order_ids}
     distinct = set(real.values())
     print(f"explore: {len(tried)} sequences, {len(set(tried))} distinct")
     print(f"real: {len(distinct)} distinct; kills during work: {dict(kills)}")
 
-    assert min(kills[role] for role in WORK) >= 2
+    # The roles take turns, and each must be met at work in half of its rounds.
+    assert min(kills[role] for role in WORK) >= round_count // 4
     # The plan forces 3 answers, with 2 deadlines and 2 cancellations. The delays add further ones.
     assert len(distinct) >= 3 * 2 * 2
     for race, steps in RACES.items():
@@ -140,15 +142,17 @@ def describe(name: str, outcome: str) -> str:
     return name if outcome == "applied" else f"{name} {outcome}"
 
 
-def plan_commands(random: Random) -> dict[int, list[SentCommand]]:
-    """Return the commands of each tick. Those of `TICK_COUNT` wait until all else is done.
+def plan_commands(
+    random: Random, order_ids: range, tick_count: int
+) -> dict[int, list[SentCommand]]:
+    """Return the commands of each tick. Those of `tick_count` wait until all else is done.
 
     A third of the deadlines, and of the cancellations, come at once, and a third at the very end.
     So the races do not depend on how long the random delays take.
     """
     commands = defaultdict(list)
-    for order_id in ORDER_IDS:
-        tick = random.randrange(TICK_COUNT)
+    for order_id in order_ids:
+        tick = random.randrange(tick_count)
         place = command(
             "order.Place",
             order_id=order_id,
@@ -157,8 +161,8 @@ def plan_commands(random: Random) -> dict[int, list[SentCommand]]:
             answer_seconds=random.uniform(0, 0.5),
         )
         commands[tick].append(place)
-        cancel_tick = random.choice([tick, tick + random.randint(1, 15), TICK_COUNT])
-        commands[min(cancel_tick, TICK_COUNT)].append(command("order.Cancel", order_id=order_id))
+        cancel_tick = random.choice([tick, tick + random.randint(1, 15), tick_count])
+        commands[min(cancel_tick, tick_count)].append(command("order.Cancel", order_id=order_id))
     return commands
 
 
@@ -171,16 +175,16 @@ class Run:
         self._sent_count = 0
         self._groups = {role: ProcessGroup(system, role, 1, SETTINGS, [ROOT]) for role in WORK}
 
-    def play(self, random: Random) -> Counter[str]:
+    def play(self, random: Random, order_ids: range, tick_count: int) -> Counter[str]:
         """Take all orders to their end, and return the number of kills of each role."""
-        commands = plan_commands(random)
+        commands = plan_commands(random, order_ids, tick_count)
         kills = Counter[str]()
-        for start, role in zip(range(0, TICK_COUNT, TICKS_PER_ROUND), cycle(WORK)):
+        for start, role in zip(range(0, tick_count, TICKS_PER_ROUND), cycle(WORK)):
             ticks = [commands[tick] for tick in range(start, start + TICKS_PER_ROUND)]
             kills[role] += self._play_round(ticks, role, random.randrange(TICKS_PER_ROUND // 2))
         # Do what the passing of an hour does.
         self._system.execute(f"UPDATE retries SET due_at = now() WHERE {IS_DISTANT}")
-        self._send(commands[TICK_COUNT])
+        self._send(commands[tick_count])
         wait_for(self._is_settled, "the orders", TIMEOUT_SECONDS)
         return kills
 

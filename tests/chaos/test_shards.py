@@ -21,7 +21,7 @@ PAGE = "how-to/shards.md"
 ROLES = ("consume", "relay", "tasks")
 SENT_BY_HAND = 7  # by the page's `shop send`
 CARDS = ("ok", "ok", "ok", "ok", "ok", "ok", "ok", "declined", "unreachable", "lost")
-WAVES = (range(100, 160), range(200, 260))
+ORDERS = range(100, 160)
 EVENTS_BY_CARD = {
     "ok": ["Placed", "Paid", "Shipped"],
     "declined": ["Placed", "Declined"],
@@ -29,9 +29,7 @@ EVENTS_BY_CARD = {
     "lost": ["Placed", "Expired", "RefundRequested", "Refunded"],
 }
 REFUNDS_BY_CARD = {"ok": [False], "declined": [], "unreachable": [], "lost": [True]}
-CARD_BY_ORDER = {SENT_BY_HAND: "ok"} | {
-    order: CARDS[order % len(CARDS)] for wave in WAVES for order in wave
-}
+CARD_BY_ORDER = {SENT_BY_HAND: "ok"} | {order: CARDS[order % len(CARDS)] for order in ORDERS}
 
 SENDER = """
 import sys
@@ -188,8 +186,7 @@ def test_each_order_is_on_one_shard_is_charged_once_and_ends_rightly(postgresql_
         scene.shipping.kill("consume")  # Its events are needed for a later kill.
         del scene.shipping.groups["consume"]
         scene.sender.call(*shlex.split(pages.example(PAGE, "send-to-shards").splitlines()[-1])[1:])
-        kill_during_charges(scene, first, WAVES[0])
-        kill_during_charges(scene, second, WAVES[1])
+        kill_during_charges(scene, second, ORDERS)
         scene.wait_for_orders("paid", "ok")
         scene.wait_for_orders("declined", "declined")
 

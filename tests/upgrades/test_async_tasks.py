@@ -16,10 +16,9 @@ pytestmark = where_it_is_there
 
 
 @pytest.fixture
-def system(make_bare_system, postgresql_database):
-    system = make_bare_system(postgresql_database)
+def system(make_bare_system, migrated_postgresql_url):
+    system = make_bare_system(migrated_postgresql_url)
     system.declare()
-    system.call("migrate")
     with Database(system.database_url) as database:
         with_tasks.make_table(database.engine)
     system.execute("CREATE TABLE ledger (booking_id int, release text)")
@@ -52,6 +51,7 @@ def test_coroutines_that_block_still_run_side_by_side_after_one_warning(system):
 
 
 @pytest.mark.parametrize("release", [Release("3563cb7d")], ids=lambda release: release.commit)
+@pytest.mark.long
 def test_changing_the_base_class_in_a_rolling_update_loses_no_task_and_no_write(system, old):
     before = start_tasks(system, RELEASE="old", root=old)
     after = start_tasks(system, RELEASE="new", BASE="AsyncTaskHandler")

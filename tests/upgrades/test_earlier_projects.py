@@ -56,7 +56,7 @@ ORIGINS = [
     Origin(Release("3563cb7d"), INIT_OPTIONS, extend_derived_order),
     NEWEST,
 ]
-IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]
+IN_CI = (NEWEST, "postgresql")
 
 
 # The four tasks pass the barrier only if each blocks in a thread of its own.
@@ -192,7 +192,7 @@ def database_url(kind: str, request: pytest.FixtureRequest) -> str:
             origin,
             kind,
             id=f"{origin.release.commit}-{kind}",
-            marks=() if (origin, kind) in IN_CI else pytest.mark.long,
+            marks=() if (origin, kind) == IN_CI else pytest.mark.long,
         )
         for origin in ORIGINS
         for kind in ("sqlite", "postgresql")
@@ -237,35 +237,56 @@ def test_a_project_of_an_earlier_release_starts_unchanged_with_its_data(
     assert state_in(earlier.show(new)) == STATE
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], ids=["7b8521ac"])
-@pytest.mark.parametrize("kind", ["sqlite"])
-def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_write_one(
-    origin: Origin, earlier_code: Path, folder: Path, system: System
-) -> None:
+@pytest.fixture
+def with_parts(origin: Origin, earlier_code: Path, folder: Path, system: System) -> Project:
+    """The earlier release's project, migrated, with orders that have parts."""
     earlier = Project(system, folder, earlier_code)
     earlier.call("new", "aggregate", "order")
     origin.extend_order(folder / "shop")
     earlier.call("new", "migration", "orders have more fields")
     earlier.call("migrate")
+    return earlier
 
-    # The fixtures migrate a database, which fails if a migration is missing.
+
+def follow_advice(project: Project, finding: dict[str, Any]) -> None:
+    for command_line in re.findall("`shop (.*?)`", finding["way_out"]):
+        project.call(*shlex.split(command_line))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], ids=["7b8521ac"])
+@pytest.mark.parametrize("kind", ["sqlite"])
+def test_a_project_without_a_record_of_parts_is_advised_to_write_one(
+    with_parts: Project, folder: Path, system: System
+) -> None:
     current = Project(system, folder, ROOT)
-    assert re.search(r"sqlite\S* PASSED", current.run_tests())
-
     current.call("migrate")
     (finding,) = current.findings_about_parts()
     assert finding["state"] == "warning"
     assert "orders.address, orders.lines" in finding["sentence"]
-    for command_line in re.findall("`shop (.*?)`", finding["way_out"]):
-        current.call(*shlex.split(command_line))
+    follow_advice(current, finding)
     assert current.findings_about_parts() == []
     (record,) = folder.glob("shop/persistence/migrations/*_record_parts.py")
     assert "If you have renamed" in record.read_text()
 
     # After a rollback of the component, the record is ignored.
-    assert "No migration is needed" in earlier.call("new", "migration", "nothing")
+    assert "No migration is needed" in with_parts.call("new", "migration", "nothing")
 
+
+@pytest.mark.long
+@pytest.mark.slow
+@pytest.mark.parametrize("origin", [LAST_WITHOUT_PARTS], ids=["7b8521ac"])
+@pytest.mark.parametrize("kind", ["sqlite"])
+@pytest.mark.usefixtures("with_parts")
+def test_a_project_s_tests_pass_without_a_record_of_parts_and_find_a_renamed_part_with_one(
+    folder: Path, system: System
+) -> None:
+    # The fixtures migrate a database, which fails if a migration is missing.
+    current = Project(system, folder, ROOT)
+    assert re.search(r"sqlite\S* PASSED", current.run_tests())
+
+    current.call("migrate")
+    follow_advice(current, *current.findings_about_parts())
     edit(folder / "shop/types.py", "zip:", "postcode:")
     with pytest.raises(AssertionError, match=r"MigrationMissing.*orders\.address\.zip"):
         current.run_tests()
@@ -274,6 +295,7 @@ def test_a_project_without_a_record_of_parts_passes_its_tests_and_is_advised_to_
 @pytest.mark.slow
 @pytest.mark.parametrize("origin", [RELEASE_0_6], ids=["ac803f46"])
 @pytest.mark.parametrize("kind", ["postgresql"])
+@pytest.mark.long
 def test_coroutines_that_block_and_use_a_connection_of_their_thread_run_unchanged(
     origin: Origin, earlier_code: Path, folder: Path, system: System
 ) -> None:

@@ -21,7 +21,7 @@ NAME = "Ada Lovelace"
 INCOMPLETE = "may be incomplete"
 
 
-@pytest.fixture(params=["sqlite", "postgresql"])
+@pytest.fixture(params=[pytest.param("sqlite", marks=pytest.mark.long), "postgresql"])
 def system(request, make_bare_system, tmp_path):
     url = f"sqlite:///{tmp_path}/component.db"
     if request.param == "postgresql":
@@ -67,6 +67,7 @@ def test_the_migration_fills_subjects_and_later_rows_of_the_old_release_are_repo
     assert "older release" not in str(history(system, new_entity)["notes"])
 
 
+@pytest.mark.parametrize("system", ["sqlite", "postgresql"], indirect=True)
 def test_the_migration_gives_an_ended_task_the_subject_of_its_cause(system, release):
     kind = system.database_url.partition(":")[0].partition("+")[0]
     release.left_behind(f"{kind}{STORED_WORK}", system)
@@ -106,6 +107,7 @@ def test_no_migration_builds_an_index_in_a_way_that_stops_commands(system, old):
     assert [statement for statement in builds if "CONCURRENTLY" not in statement] == []
 
 
+@pytest.mark.long
 def test_the_migration_fills_only_the_latest_rows_of_a_large_inbox(system, old):
     system.call("migrate", root=old)
     system.start("consume", root=old)
@@ -123,6 +125,7 @@ def test_the_migration_fills_only_the_latest_rows_of_a_large_inbox(system, old):
 
 
 @pytest.mark.parametrize("by_id", [False, True], ids=["text", "aggregate"])
+@pytest.mark.long
 def test_after_the_old_forget_neither_history_nor_republish_has_the_data(system, old, by_id):
     system.call("migrate")
     system.work()

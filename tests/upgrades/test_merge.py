@@ -115,6 +115,11 @@ def apply(system: System, root: Path, type: str, **content: str) -> None:
     assert worker.stop() == 0, worker.log()
 
 
+@pytest.mark.parametrize(
+    "empty_database_url",
+    ["sqlite", pytest.param("postgresql", marks=pytest.mark.long)],
+    indirect=True,
+)
 def test_a_team_s_rows_are_there_after_a_merge_and_both_releases_go_on(clones, system):
     order = str(uuid4())
     system.call("migrate", root=clones.before)

@@ -14,7 +14,7 @@ NAME = "Ada Lovelace"
 SAMPLE = {"AGGREGATES": with_private_events.__name__}
 
 
-@pytest.fixture(params=["this", "ac803f46"])
+@pytest.fixture(params=["this", pytest.param("ac803f46", marks=pytest.mark.long)])
 def other(request, code_of):
     """The arguments with which a release runs beside the consumer. The old one lacks the sample."""
     if request.param == "this":
@@ -23,10 +23,9 @@ def other(request, code_of):
 
 
 @pytest.fixture
-def system(make_bare_system, postgresql_database):
-    system = make_bare_system(postgresql_database)
+def system(make_bare_system, migrated_postgresql_url):
+    system = make_bare_system(migrated_postgresql_url)
     system.declare()
-    system.migrate()
     with Database(system.database_url) as database:
         with_private_events.make_table(database.engine)
     return system
@@ -72,6 +71,6 @@ def test_a_snapshot_stops_if_its_aggregate_has_become_private_since_the_request(
     wait_for(lambda: system.count("inbox") == 2, "the commands")
 
     system.start("relay", AGGREGATES="tests.sample.private_things")
-    wait_for(lambda: system.count("operations", "state = 'stopped'") == 1, "the stop", 10)
+    wait_for(lambda: system.count("operations", "state = 'stopped'") == 1, "the stop")
     wait_for(lambda: system.count("outbox") == 0, "the relay")
     assert [reply.type for reply in replies.all()] == ["SnapshotBegun"]

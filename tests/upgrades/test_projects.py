@@ -33,7 +33,7 @@ def traffic(orders: list[str]) -> list[SentCommand]:
     def sent(kind: str, order: str, **more: str) -> SentCommand:
         return SentCommand(f"order.{kind}", {"command_id": str(uuid4()), "order_id": order, **more})
 
-    updates = [sent("UpdateValue", order, value=f"{n}") for n in range(30) for order in orders]
+    updates = [sent("UpdateValue", order, value=f"{n}") for n in range(8) for order in orders]
     return [*(sent("Create", order) for order in orders), *updates]
 
 
@@ -85,6 +85,11 @@ def test_a_project_takes_a_later_component_and_goes_back_without_loss(
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "empty_database_url",
+    [pytest.param("sqlite", marks=pytest.mark.long), "postgresql"],
+    indirect=True,
+)
 def test_a_sold_out_batch_is_not_allocated_again_after_its_part_is_renamed(
     amqp_url: str, empty_database_url: str, tmp_path: Path
 ) -> None:

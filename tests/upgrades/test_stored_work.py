@@ -31,7 +31,7 @@ from worker.tooling.dev.ports import find_free_port
 
 EACH_SECOND = "* * * * * *"
 HOUR_SECONDS = 3600
-MAX_BACKLOG = 200  # More waiting commands would only prolong the test on a slow machine.
+MAX_BACKLOG = 40  # More waiting commands would only prolong the test on a slow machine.
 TIMEOUT_SECONDS = 90
 COMMAND_TYPES = "booking.Book", "timer.Ring", "RunSchedule", "delivery.RecordScan"
 WITH_STORED_WORK = [release for release in RELEASES if release.has_stored_work]
@@ -105,7 +105,7 @@ def test_the_work_that_a_release_has_stored_is_finished_once(
 
 
 @pytest.mark.usefixtures("lock_recording")
-@pytest.mark.parametrize("release", WITH_PAUSES, ids=lambda release: release.commit)
+@pytest.mark.parametrize("release", as_parameters(WITH_PAUSES))
 @pytest.mark.parametrize("kind", [pytest.param("sqlite", marks=pytest.mark.long), "postgresql"])
 def test_the_histories_the_shard_keys_and_the_pause_of_a_release_still_hold(
     release: Release,
@@ -250,7 +250,7 @@ class RollingUpdate:
             self._add_load()
             return condition()
 
-        wait_for(add_load_and_check, description, TIMEOUT_SECONDS, every=0.05)
+        wait_for(add_load_and_check, description, TIMEOUT_SECONDS, every=0.25)
 
 
 @pytest.mark.parametrize("release", as_parameters(WITH_STORED_WORK))

@@ -30,10 +30,9 @@ IS_TASK = "task_type IS NOT NULL"
 
 
 @pytest.fixture
-def system(make_bare_system: Callable[[str], System], postgresql_database: str) -> System:
-    system = make_bare_system(postgresql_database)
+def system(make_bare_system: Callable[[str], System], migrated_postgresql_url: str) -> System:
+    system = make_bare_system(migrated_postgresql_url)
     system.declare()
-    system.call("migrate")
     with Database(system.database_url) as database:
         with_tasks.make_table(database.engine)
     return system
@@ -64,6 +63,7 @@ def read_old(system: System, old: Path, *arguments: str) -> Any:
     return json.loads(system.call(*arguments, "--json", root=old))
 
 
+@pytest.mark.long
 def test_it_neither_runs_nor_moves_a_task(system: System, old: Path) -> None:
     store_task(system)
     stored = system.query("SELECT * FROM retries")

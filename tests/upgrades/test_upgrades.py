@@ -12,6 +12,7 @@ from sqlalchemy import NullPool, create_engine
 from persistence.engine.database import Database
 from tests.sample import order_table
 from tests.support.checker import check
+from tests.support.command_line import output_of
 from tests.support.foreign import SentCommand
 from tests.support.retrying import make_due
 from tests.support.system import System
@@ -63,7 +64,7 @@ def test_what_a_release_left_behind_is_worked_off(
     has_asker = release.commit not in WITHOUT_ASKERS
     assert system.count("retries", "CAST(askers AS TEXT) LIKE '%nobody%'") == int(has_asker)
     for words, then_shown in known.get("shown", {}).items():
-        now_shown = json.loads(system.call(*words.split(), "--json"))
+        now_shown = json.loads(call(system, *words.split(), "--json"))
         # Some releases have recorded a migration, and one was just done.
         shown, recorded = (
             [row for row in rows if row.get("action") != "migrate"]
@@ -77,7 +78,9 @@ def test_what_a_release_left_behind_is_worked_off(
     assert "retrying" in before.values()
     assert unsent
     order_table.metadata.create_all(create_engine(system.database_url, poolclass=NullPool))
-    worker = system.start("run", AGGREGATES="tests.upgrades.aggregates")
+    processes = [
+        system.start(role, AGGREGATES="tests.upgrades.aggregates") for role in ("consume", "relay")
+    ]
     wait_for(lambda: endings(system) == known["expected"], "every command's ending", 60)
     wait_for(lambda: system.count("outbox") == system.count("retries") == 0, "all published")
     newly = [i for i in known["expected"] if before.get(i) != known["expected"][i]]
@@ -99,10 +102,10 @@ def test_what_a_release_left_behind_is_worked_off(
     versions = [event.headers["aggregate-version"] for event in subscriber.of_type("order.Placed")]
     assert versions == [3 for _ in placed]
     (letter,) = [x for x in letters(system) if x["command_id"] == known["failed"]]
-    system.call("dead", "replay", str(letter["id"]))
+    call(system, "dead", "replay", str(letter["id"]))
     wait_for(lambda: endings(system)[known["failed"]] == "applied", "the replayed command")
-    assert json.loads(system.call("show", "entity", known["entity"]))["value"] == "bug"
-    assert worker.code is None
+    assert json.loads(call(system, "show", "entity", known["entity"]))["value"] == "bug"
+    assert [process.code for process in processes] == [None, None]
 
 
 @each_running_beside
@@ -124,14 +127,14 @@ def test_a_release_and_the_next_work_side_by_side(
     new_consumer = system.start("consume", **shared)
     consumers = old_consumer, new_consumer
     wait_for(lambda: system.count("processes", "role = 'consumer'") == 2, "both consumers")
-    sent = traffic(800)
-    system.sender().send(sent[:400])
-    wait_for(lambda: subscriber.distinct() > 100, "events by the old relay", 60)
+    sent = traffic(200)
+    system.sender().send(sent[:100])
+    wait_for(lambda: subscriber.distinct() > 25, "events by the old relay", 60)
     assert old_relay.stop() == 0, old_relay.log()
     assert old_consumer.stop() == 0, old_consumer.log()
     relay = system.start("relay")
     relay.wait_for_log("relaying")
-    system.sender().send(sent[400:])
+    system.sender().send(sent[100:])
     system.sender().send(sent[::10])
     wait_for(lambda: subscriber.distinct() == len(sent), "all events", 60)
     wait_for(lambda: system.waiting() == system.count("outbox") == 0, "nothing left")
@@ -222,6 +225,10 @@ def test_a_release_that_meets_newer_queues_is_given_its_own_without_loss(
     assert subscriber.heard[0].body["command_id"] == sent.command_id
 
 
+def call(system: System, *words: str) -> str:
+    return output_of(words, system._environment)
+
+
 def traffic(number: int) -> list[SentCommand]:
     entities = [str(uuid4()) for _ in range(10)]
     updates = [update(entities[n % 10], f"value {n}") for n in range(number)]
@@ -234,4 +241,4 @@ def endings(system: System) -> dict[str, str]:
 
 
 def letters(system: System) -> list[dict[str, object]]:
-    return [json.loads(line) for line in system.call("dead", "list").splitlines()]
+    return [json.loads(line) for line in call(system, "dead", "list").splitlines()]

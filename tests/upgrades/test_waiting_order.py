@@ -102,11 +102,10 @@ def test_waiting_commands_of_one_release_are_applied_in_order_by_the_other(
     release: Release,
     old: Path,
     make_bare_system: Callable[[str], System],
-    postgresql_database: str,
+    migrated_postgresql_url: str,
 ) -> None:
-    system = make_bare_system(postgresql_database)
-    for command in ("migrate", "declare"):
-        system.call(command)
+    system = make_bare_system(migrated_postgresql_url)
+    system.call("declare")
     subscriber = system.subscriber()
     writer_root, reader_root = (ROOT, old) if written_by == "this release" else (old, ROOT)
     writer = Writer(system, writer_root)
