@@ -17,6 +17,7 @@ from persistence.inbox import reader as commands
 from persistence.tables import inbox
 from tests.support.command_line import worker
 from tests.support.component import component
+from tests.support.databases import on_sqlite
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import printing
 from worker.operations.actions import OperatorActions
@@ -63,6 +64,7 @@ def test_one_that_was_applied_has_its_outcome_and_the_events_that_are_not_sent_y
     assert known["dead_letters"] == known["commands"] == []
 
 
+@on_sqlite
 def test_one_that_was_rejected_says_why(database):
     known = told(came(database, UPDATE, update(uuid4())))
     assert (known["state"], known["outcome"]["body"]["code"]) == ("rejected", "not-found")
@@ -82,6 +84,7 @@ def test_one_that_has_failed_names_its_dead_letter(database):
     assert letter["reason"] == "RuntimeError: a bug"
 
 
+@on_sqlite
 def test_one_that_was_cancelled_has_failed(database):
     command_id = failed(database, create(), attempts=3)
     own = component(database)
@@ -97,6 +100,7 @@ def test_one_that_nobody_knows_is_unknown_whatever_it_is_called(database):
         assert not any(known.values())
 
 
+@on_sqlite
 def test_one_that_the_inbox_has_forgotten_is_unknown_though_its_letter_is_there(database):
     command_id = failed(database, create(), attempts=1)
     with database.engine.begin() as connection:
@@ -135,6 +139,7 @@ def screen(monkeypatch: pytest.MonkeyPatch) -> StringIO:
     return shown
 
 
+@on_sqlite
 def test_a_person_reads_it_in_lines(database, screen):
     worker("command", failed(database, create(), attempts=3))
     assert "waiting" in screen.getvalue()

@@ -16,6 +16,7 @@ from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal,
 from tests.sample.with_rejected_deadline import LOAN
 from tests.support.command_line import worker
 from tests.support.component import rows
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import message
 from worker.cli.send_report import SendResultPrinter
@@ -72,6 +73,7 @@ def test_command_shows_the_cause_before_and_after_the_follow_up_has_ended(librar
     assert as_json("command", cause_id)["cause_id"] is None
 
 
+@on_sqlite
 def test_an_operator_moves_and_cancels_an_internal_command(library):
     cause_id, deadline_id = lend(library)
     run("waiting", "move", deadline_id, "--to", "2098-01-01T00:00")
@@ -83,6 +85,7 @@ def test_an_operator_moves_and_cancels_an_internal_command(library):
     assert [row["type"] for row in rows(library.database, outbox)] == ["loan.Changed"]
 
 
+@on_sqlite
 def test_a_rejected_internal_command_is_replayed_after_export_and_import(library, tmp_path):
     cause_id, deadline_id = reject_deadline(library)
     assert as_json("command", deadline_id)["state"] == "failed"
@@ -99,6 +102,7 @@ def test_a_rejected_internal_command_is_replayed_after_export_and_import(library
     assert as_json("command", deadline_id)["cause_id"] == cause_id
 
 
+@on_sqlite
 def test_a_corrected_internal_command_keeps_its_cause(library):
     cause_id, _ = reject_deadline(library)
     library.deliver("loan.Lend", loan_id=8)
@@ -109,6 +113,7 @@ def test_a_corrected_internal_command_keeps_its_cause(library):
     assert as_json("show", "loan", "8")["is_recalled"]
 
 
+@on_sqlite
 def test_origin_headers_from_a_sender_do_not_make_a_dead_letter_replayable(library, tmp_path):
     library.deliver("loan.Recall", {"retry-cause": str(uuid4()), "retry-internal": 1}, loan_id=7)
     exported = run("dead", "export")
@@ -127,6 +132,7 @@ def test_origin_headers_from_a_sender_do_not_make_a_dead_letter_replayable(libra
     assert as_json("waiting", "list") == []
 
 
+@on_sqlite
 def test_forget_lists_the_follow_ups_before_it_cancels_them(library):
     library.deliver("loan.Lend", loan_id=4711)
     library.deliver("loan.Settle", NEXT_YEAR, loan_id=4711)

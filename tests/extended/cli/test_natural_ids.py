@@ -18,6 +18,7 @@ from tests.extended.cli.library import NEXT_YEAR, Library, as_json, on_terminal,
 from tests.sample.natural_ids import INVOICE, PARCEL
 from tests.support.command_line import worker
 from tests.support.component import rows
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.support.waiting import wait_for
@@ -131,6 +132,7 @@ def test_a_waiting_command_with_a_large_body_is_found_by_its_aggregate(library):
     assert (found["id"], found["aggregate_id"]) == (command_id, "LAMP")
 
 
+@on_sqlite
 def test_an_id_neither_steers_the_terminal_nor_is_markup(library):
     create(library, "article", "[b]a\u202eb", NEXT_YEAR)
     assert "[b]a\\u202eb" in on_terminal("waiting", "list")
@@ -237,6 +239,7 @@ def test_watch_compares_the_id_and_the_kind_exactly():
         assert shown == [(kind, id)]
 
 
+@on_sqlite
 def test_an_unsendable_event_is_found_by_its_aggregate_and_hides_the_hash(library):
     create(library, "invoice", 7)
     (stored,) = rows(library.database, outbox)

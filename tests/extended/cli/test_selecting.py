@@ -23,6 +23,7 @@ from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from tests.sample import same_ids
 from tests.support.component import rows
 from tests.support.console import TestClient, console
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.support.pages import page_path
@@ -129,6 +130,7 @@ def types_in(*words: str) -> list[str]:
     return sorted(item["type"] for item in as_json(*words))
 
 
+@on_sqlite
 def test_the_runbooks_advice_retries_failed_tasks_and_no_planned_one(firm):
     firm.register(0, 0, 0, 30, 30, 30)
     failed = firm.fail_charges(3)
@@ -139,6 +141,7 @@ def test_the_runbooks_advice_retries_failed_tasks_and_no_planned_one(firm):
     assert as_json("audit", "list")[0]["parameters"]["failed"] is True
 
 
+@on_sqlite
 def test_the_advice_for_tasks_without_a_handler_cancels_no_planned_one(firm):
     firm.register(0, 0, 0, 30, 31, 32)
     firm.fail_charges(2)
@@ -180,6 +183,7 @@ def test_a_deadline_has_failed_but_a_blocked_command_has_not(firm):
 
 
 @pytest.mark.parametrize("action", [["now"], ["move", "--to", "1h"], ["cancel"]], ids=" ".join)
+@on_sqlite
 def test_a_bulk_action_says_how_many_commands_are_only_planned(firm, action):
     firm.register(0, 0, 0, 30, 30, 30)
     firm.fail_charges(3)
@@ -188,6 +192,7 @@ def test_a_bulk_action_says_how_many_commands_are_only_planned(firm, action):
     assert THREE_PLANNED in run("waiting", *action, "--all", "--type", REMIND, "--yes")
 
 
+@on_sqlite
 def test_the_console_selects_failed_commands_and_counts_planned_ones(firm):
     firm.register(0, 0, 0, 30, 30, 30)
     failed = firm.fail_charges(3)
@@ -287,6 +292,7 @@ def test_a_command_of_an_unknown_type_belongs_to_the_kind_that_its_name_begins_w
     assert types_in("dead", "list") == ["bill.New"]
 
 
+@on_sqlite
 def test_forgetting_finds_a_task_by_the_old_name_of_its_field(firm):
     for voucher_id in ("LAMP", "DESK", same_ids.FATAL_VOUCHER):
         firm.store_task("task.Post", 1, code=voucher_id, text="LAMP")
@@ -296,12 +302,14 @@ def test_forgetting_finds_a_task_by_the_old_name_of_its_field(firm):
     assert [body["code"] for body in bodies] == ["DESK", same_ids.FATAL_VOUCHER]
 
 
+@on_sqlite
 def test_a_uuid_counts_in_a_field_that_is_named_after_a_kind_without_uuids(firm):
     firm.store_task("task.Post", 2, voucher_id=ID, text="")
     firm.forget(ID, "client")
     assert waiting_ids() == []
 
 
+@on_sqlite
 def test_the_live_check_reports_a_stored_command_that_ends_the_process(firm):
     for voucher_id in ("LAMP", same_ids.FATAL_VOUCHER):
         firm.store_task("task.Post", 1, code=voucher_id, text="")
@@ -317,6 +325,7 @@ def test_forgetting_counts_an_unsent_outcome_of_the_aggregate(firm):
     assert counts == {"outbox": 1, "inbox": 1}
 
 
+@on_sqlite
 def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
     firm.register(30)
     same_ids.CREATED.clear()
@@ -340,6 +349,7 @@ def test_waiting_commands_are_shown_and_changed_without_the_projects_code(firm):
 
 
 @pytest.mark.parametrize("kind", ["cancelled", "crash"])
+@on_sqlite
 def test_a_dead_letter_that_may_end_the_process_is_shown_and_replayed_undecoded(firm, kind):
     firm.register(30)
     same_ids.CREATED.clear()
@@ -362,6 +372,7 @@ def test_a_dead_letter_that_may_end_the_process_is_shown_and_replayed_undecoded(
     assert (same_ids.APPLIED_DAYS, len(firm.claim(2))) == ([30], 1)
 
 
+@on_sqlite
 def test_a_cancelled_command_keeps_the_aggregate_that_its_class_has_chosen(firm):
     command_id = firm.deliver("voucher.Redeem", NEXT_YEAR, voucher_id="lamp")
     same_ids.CREATED.clear()

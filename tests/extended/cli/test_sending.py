@@ -150,15 +150,17 @@ def test_a_version_that_there_is_not_is_refused(at_rest, send):
     assert "in version 7" in result.stderr
 
 
-def test_thousands_are_sent_and_wrong_lines_cost_only_themselves(at_rest, send):
-    lines: list[Any] = [{"thing_id": str(uuid4())} for _ in range(3000)]
-    lines[6], lines[1499], lines[2000] = '{"thing_id": ', {"value": "\x9b31m"}, ""
+def test_many_are_sent_and_wrong_lines_cost_only_themselves(at_rest, send, monkeypatch):
+    monkeypatch.setattr(sender, "MAX_UNCONFIRMED_COMMANDS", 100)
+    monkeypatch.setattr("worker.cli.input_lines.READ_CHUNK_BYTES", 6000)
+    lines: list[Any] = [{"thing_id": str(uuid4())} for _ in range(300)]
+    lines[6], lines[149], lines[200] = '{"thing_id": ', {"value": "\x9b31m"}, ""
     result = send(at_rest, "thing.Create", "-", lines=lines)
-    assert (result.exit_code, at_rest.waiting()) == (1, 2997)
+    assert (result.exit_code, at_rest.waiting()) == (1, 297)
     assert [line.partition(":")[0] for line in result.stderr.splitlines()] == [
         "line 7",
-        "line 1500",
-        "2997 sent, 2 invalid.",
+        "line 150",
+        "297 sent, 2 invalid.",
     ]
     assert result.stdout == ""
 

@@ -20,6 +20,7 @@ from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
 from tests.sample import with_tasks, with_yearly_schedule
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
+from tests.support.databases import on_sqlite
 from tests.support.messages import message
 from worker.cli import printing
 from worker.composition import compose
@@ -40,8 +41,6 @@ from worker.tasks.recording import record_attempts
 MAY_BE_DONE = "work may have been done"
 PROVIDER_DOWN = AttemptFailed.from_error(OSError("the provider is down"))
 REFUSED = FailedForGood("rejected", "refused: no such card")
-
-on_sqlite = pytest.mark.parametrize("database", ["sqlite"], indirect=True)
 
 
 class Hotel:
@@ -158,6 +157,7 @@ def test_moving_a_task_does_not_revive_its_ended_lease(hotel):
     assert (task["is_running"], task["may_have_run"]) == (False, True)
 
 
+@on_sqlite
 def test_cancelling_tells_whether_the_work_may_have_been_done(hotel):
     claimed, untouched = hotel.book(1), hotel.book(2)
     hotel.claim()
@@ -192,6 +192,7 @@ def test_a_replay_of_many_gives_one_attempt_and_a_replay_of_one_retries(hotel, m
     assert hotel.finish_due_tasks(PROVIDER_DOWN) == ["retrying"]
 
 
+@on_sqlite
 def test_a_replay_stops_without_a_task_process(hotel, monkeypatch):
     for booking_id in range(3):
         hotel.book(booking_id)
@@ -312,6 +313,7 @@ def test_the_catalogue_offers_no_task_but_guards_its_shape(hotel, tmp_path):
     assert "task.Charge version 1, field card: A field is removed" in result.stderr
 
 
+@on_sqlite
 def test_a_task_names_its_aggregate_and_its_group_has_a_type(hotel, monkeypatch):
     hotel.book(7)
     (task,) = read_json("waiting", "list")

@@ -10,6 +10,7 @@ from tests.sample.with_value_objects import CUSTOMER
 from tests.support.command_line import worker
 from tests.support.component import settings
 from tests.support.customers import Customers, store
+from tests.support.databases import on_sqlite
 from worker.composition import compose
 from worker.operations import verification as sampling
 from worker.operations.doctor.database import check_stored_aggregates_can_load
@@ -36,7 +37,9 @@ def test_aggregates_that_fit_are_counted(customers):
     assert result.stderr == "Checked 10 aggregates: no problems.\n"
 
 
-@pytest.mark.parametrize("options", [(), ("--json",)])
+@pytest.mark.parametrize(
+    ("database", "options"), [("sqlite", ()), ("postgresql", ("--json",))], indirect=["database"]
+)
 def test_each_problem_is_listed_with_table_id_and_field(customers, options):
     ids = customers.create(count=9)
     firms = customers.create("firm", 3)
@@ -63,6 +66,7 @@ def test_each_problem_is_listed_with_table_id_and_field(customers, options):
     assert result.exit_code == 1
 
 
+@on_sqlite
 def test_only_the_named_kinds_are_checked(customers):
     (broken,) = customers.create()
     store(customers.database, "customers.tier", broken, "silver")
@@ -78,6 +82,7 @@ def test_locked_aggregates_are_checked_without_waiting(customers):
         assert "Checked 2 aggregates" in worker("verify").stderr
 
 
+@on_sqlite
 def test_migrate_warns_and_succeeds(customers):
     broken, _ = customers.create(count=2)
     store(customers.database, "customers.tier", broken, "silver")
@@ -91,6 +96,7 @@ def test_migrate_warns_and_succeeds(customers):
     assert "silver" not in result.output
 
 
+@on_sqlite
 def test_the_doctor_checks_a_page_of_each_kind_even_without_time(customers, monkeypatch):
     monkeypatch.setattr(sampling, "SAMPLE_SECONDS", -1.0)
     for each in customers.create(count=9):

@@ -5,7 +5,10 @@ from typing import Any
 import pytest
 from jinja2 import Undefined
 
+from tests.support.warm_caches import warm_caches
 from worker.console.templating import JINJA_ENVIRONMENT
+
+__all__ = ["warm_caches"]
 
 
 @pytest.fixture(autouse=True)

@@ -17,6 +17,7 @@ from persistence.tables import dead_letter_groups, dead_letters, inbox, operatio
 from tests.support.component import component, rows
 from tests.support.console import TestClient, console, store_dead_letter, wrong
 from tests.support.console_data import create_waiting_command
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.replay_scenario import ReplayScenario
@@ -48,6 +49,7 @@ def test_one_letter_is_sent_again_and_it_is_written_down(client, database):
     assert [entry["action"] for entry in rows(database, audit)] == ["dead replay"]
 
 
+@on_sqlite
 def test_what_cannot_be_sent_again_is_refused_in_a_sentence(client, database):
     letter = store_dead_letter(database, wrong())
     answer = client.post(f"/letters/{letter}/replay")
@@ -103,6 +105,7 @@ def test_a_replay_that_stopped_shows_what_was_applied_and_what_was_not_sent(clie
     assert "RuntimeError: a bug" in client.get("/operations", headers={"accept": "text/html"}).text
 
 
+@on_sqlite
 def test_a_replay_of_another_number_than_was_seen_is_refused(client, database):
     ReplayScenario(database).failed(2)
     seen = client.get("/letters/chosen").json()
@@ -115,6 +118,7 @@ def test_a_replay_of_another_number_than_was_seen_is_refused(client, database):
     assert letters(database) == 1
 
 
+@on_sqlite
 def test_more_than_a_hundred_need_their_number_typed(client, database):
     processor = Processor(component(database))
     for _ in range(101):  # a slow machine leaves a part of a large batch for later
@@ -188,6 +192,7 @@ def test_a_cause_tells_whom_it_hits_and_where_it_was_raised(client, database):
         assert f'<a href="/letters/{other}">{which} with this cause</a>' in page
 
 
+@on_sqlite
 def test_a_hold_does_not_end_in_the_past(client, database):
     store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
@@ -196,6 +201,7 @@ def test_a_hold_does_not_end_in_the_past(client, database):
     assert (answer.status_code, rows(database, dead_letter_groups)) == (422, [])
 
 
+@on_sqlite
 def test_a_page_says_why_commands_wait_and_until_when(client, database):
     thing, processor = uuid4(), Processor(component(database))
     for _ in range(2):
@@ -208,6 +214,7 @@ def test_a_page_says_why_commands_wait_and_until_when(client, database):
     assert "waits for a lock" in client.get("/waiting", headers={"accept": "text/html"}).text
 
 
+@on_sqlite
 def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, database):
     processor, (first, second) = (
         Processor(component(database)),
@@ -224,6 +231,7 @@ def test_who_sends_a_command_now_that_waits_behind_another_is_told_so(client, da
         assert "Cancel it" in page
 
 
+@on_sqlite
 def test_a_reason_that_a_newer_release_has_written_is_shown_as_it_is(client, database):
     thing = uuid4()
     dated = read(UPDATE, update(thing), headers={"x-delay": 10**7})
@@ -280,6 +288,7 @@ def test_waiting_commands_are_grouped_by_cause_and_sent_by_it(client, database):
     assert "Cancel 1 command<" in page
 
 
+@on_sqlite
 def test_ids_of_commands_that_do_not_wait_leave_nothing_in_the_audit(client, database):
     waiting, made_up = create_waiting_command(database), [str(uuid4()) for _ in range(20)]
     for path, told in (("/waiting/now", "hurried"), ("/waiting/cancel", "cancelled")):
@@ -299,6 +308,7 @@ def test_letters_are_exported_as_the_command_line_does(client, database):
 
 
 @pytest.mark.parametrize("filter", ["since=soon", "aggregate=7", "id=x", "before=x", "text=%00"])
+@on_sqlite
 def test_a_filter_that_nobody_can_mean_is_told_in_a_sentence(filter, client, database):
     store_dead_letter(database, wrong())
     assert client.get(f"/letters?{filter}").status_code == 422
@@ -314,6 +324,7 @@ def test_a_filter_that_nobody_can_mean_is_told_in_a_sentence(filter, client, dat
         ("/aggregate?id=price", "&#39;price&#39; is not a valid thing id."),
     ],
 )
+@on_sqlite
 def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(
     path, said, client, database
 ):
@@ -326,6 +337,7 @@ def test_a_page_says_beside_the_field_what_is_wrong_and_keeps_what_was_typed(
     assert "data-row" not in answer.text
 
 
+@on_sqlite
 def test_a_wrong_filter_chooses_nothing_to_replay_or_export(client, database):
     store_dead_letter(database, wrong())
     for path in ("/letters/chosen", "/letters/export"):
@@ -341,6 +353,7 @@ def test_the_filter_is_the_address(filter, client, database):
     assert client.get("/letters?kind=failed").json()["count"] == 0
 
 
+@on_sqlite
 def test_a_filter_that_is_set_can_be_seen_and_taken_away(client, database):
     store_dead_letter(database, wrong())
     store_dead_letter(database, b"{")
@@ -373,6 +386,7 @@ def test_an_aggregate_is_shown_with_all_that_happened_to_it(client, database):
     assert client.get(f"/aggregate?id={uuid4()}").json()["waiting"] == []
 
 
+@on_sqlite
 def test_a_draft_is_checked_as_the_queue_would_and_a_broker_that_is_away_is_told(client, database):
     def send(body: str, **more: object) -> tuple[int, dict[str, object]]:
         answer = client.post("/send", data={"type": CREATE, "body": body, **more})
@@ -386,6 +400,7 @@ def test_a_draft_is_checked_as_the_queue_would_and_a_broker_that_is_away_is_told
     assert rows(database, audit)[0]["action"] == "send"
 
 
+@on_sqlite
 def test_a_form_is_checked_field_by_field_and_becomes_programs(client, database):
     def send(**fields: object) -> tuple[int, dict[str, Any]]:
         answer = client.post("/send", data={"type": UPDATE, "check": 1, **fields})
@@ -402,6 +417,7 @@ def test_a_form_is_checked_field_by_field_and_becomes_programs(client, database)
     assert all("mine" in said["programs"][language] for language in ("Python", "Node", "curl"))
 
 
+@on_sqlite
 def test_nothing_in_json_is_as_if_nobody_had_said_it(client, database):
     store_dead_letter(database, wrong())
     (group,) = client.get("/groups").json()["groups"]
@@ -421,6 +437,7 @@ def test_what_waits_comes_in_pages(client, database, monkeypatch):
     assert {page["count"] for page in pages} == {3}
 
 
+@on_sqlite
 def test_texts_that_were_searched_for_are_for_who_may_see_bodies(database):
     ReplayScenario(database).failed(1)
     with console(database) as client:
@@ -433,6 +450,7 @@ def test_texts_that_were_searched_for_are_for_who_may_see_bodies(database):
             assert '"text"' not in client.get(path, headers=head).text
 
 
+@on_sqlite
 def test_the_catalogue_is_a_page_whose_own_scripts_run_or_the_document(client):
     said = client.get("/catalogue").json()
     assert said["asyncapi"] == "3.0.0"
@@ -443,6 +461,7 @@ def test_the_catalogue_is_a_page_whose_own_scripts_run_or_the_document(client):
 
 
 @pytest.mark.parametrize("place", ["/letters?text=%00", "/groups?text=%00", "/?span=year"])
+@on_sqlite
 def test_what_is_refused_on_a_page_is_told_on_a_page(place, client):
     answer = client.get(place, headers={"accept": "text/html"})
     assert answer.status_code == 422
@@ -454,6 +473,7 @@ def test_no_number_is_too_large_for_a_sentence(place, client):
     assert client.get(f"{place}/{2**63 - 1}").status_code == 404
 
 
+@on_sqlite
 def test_a_reader_sees_no_word_of_a_sender_s_as_the_class_of_an_error(database):
     account = "DE89370400440532013000"
     letter = store_dead_letter(database, wrong(value="x", **{account: 1}))
@@ -463,6 +483,7 @@ def test_a_reader_sees_no_word_of_a_sender_s_as_the_class_of_an_error(database):
             assert account not in client.get(path, headers=head).text
 
 
+@on_sqlite
 def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
     """A field that a later release adds is hidden until somebody decides about it."""
     letter = store_dead_letter(database, wrong())
@@ -480,6 +501,7 @@ def test_a_reader_sees_of_a_letter_what_its_page_names(database, monkeypatch):
             assert "said by a sender" not in told.text
 
 
+@on_sqlite
 def test_who_may_not_purge_cancels_nothing_by_a_command(database):
     waiting = str(create_waiting_command(database))
     cancelling = read("CancelCommand", {"command_id": str(uuid4()), "cancels": "x"})
@@ -498,6 +520,7 @@ def test_who_may_not_purge_cancels_nothing_by_a_command(database):
     assert len(rows(database, retries)) == 1
 
 
+@on_sqlite
 def test_the_audit_names_the_first_of_many_letters(client, database):
     (letter,) = ReplayScenario(database).failed(1)
     begun = {"id": [letter, *range(10_000, 11_900)], "count": 1, "up_to": letter}

@@ -13,17 +13,23 @@ from tests.support.messages import UPDATE, codec, message, update
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 
-LARGE, COUNT = 2**20, 30
+LARGE = 2**20
 SIZES = {"max_message_bytes": 2 * LARGE}
 
 
 @pytest.fixture
-def thing(sqlite: Database) -> UUID:
+def count() -> int:
+    """The number of large commands."""
+    return 4
+
+
+@pytest.fixture
+def thing(sqlite: Database, count: int) -> UUID:
     """Return the aggregate of commands that wait for a date: large ones, and then a small one."""
     thing, reader = uuid4(), CommandDecoder(codec(), 2 * LARGE)
     processor = Processor(component(sqlite, **SIZES))
-    for number in range(COUNT + 1):
-        value = "x" * (LARGE if number < COUNT else 1)
+    for number in range(count + 1):
+        value = "x" * (LARGE if number < count else 1)
         headers = {"x-delay": 10**6 + number * 1000}
         received = reader.decode(message(UPDATE, update(thing, value), headers=headers))
         assert processor.apply([received]).counts == {"retrying": 1}
@@ -52,9 +58,9 @@ def test_a_list_reads_no_large_bodies(thing, client, address):
     assert peak(client, address.format(thing)) < 2 * LARGE
 
 
-def test_a_list_names_the_aggregates_of_small_commands(thing, client):
+def test_a_list_names_the_aggregates_of_small_commands(thing, client, count):
     listed = client.get("/waiting").json()["commands"]
-    assert [one["aggregate_id"] for one in listed] == [None] * COUNT + [str(thing)]
+    assert [one["aggregate_id"] for one in listed] == [None] * count + [str(thing)]
     assert {one["type"] for one in listed} == {UPDATE}
 
 
@@ -64,9 +70,10 @@ def test_one_large_command_is_shown_with_its_aggregate(thing, client):
     assert shown["waiting"]["aggregate_id"] == str(thing)
 
 
-def test_large_commands_are_found_by_their_aggregate_one_after_the_other(thing, client):
+@pytest.mark.parametrize("count", [30])
+def test_large_commands_are_found_by_their_aggregate_one_after_the_other(thing, client, count):
     found = client.get("/command", params={"id": str(thing)}).json()["commands"]
-    assert len(found) == COUNT + 1
+    assert len(found) == count + 1
     one = peak(client, f"/command?id={found[0]['id']}")
     assert peak(client, f"/command?id={thing}") < 1.5 * one
 

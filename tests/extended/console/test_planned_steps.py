@@ -1,7 +1,8 @@
 """The page of an aggregate says that nothing is planned only if that is known."""
 
-from tests.extended.forget.test_forgetting_nobody_else import HTML, MEMBER, club, on_sqlite
+from tests.extended.forget.test_forgetting_nobody_else import HTML, MEMBER, club
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from worker.operations.history import DEFAULT_HISTORY_LIMIT
 
 __all__ = ["club"]

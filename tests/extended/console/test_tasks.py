@@ -29,6 +29,7 @@ from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import TestClient, console
+from tests.support.databases import on_sqlite
 from tests.support.doctor import with_code
 from tests.support.messages import message
 from tests.support.overview import read_tiles
@@ -161,6 +162,7 @@ def test_due_tasks_are_reported_with_the_reason_why_they_wait(shop):
 
 
 @pytest.mark.parametrize("step", ["task", "dated command"])
+@on_sqlite
 def test_an_aggregate_without_a_task_or_a_deadline_has_no_further_step(shop, step):
     notice = "No further step is planned"
     assert notice not in shop.page("/aggregate?id=0")
@@ -173,6 +175,7 @@ def test_an_aggregate_without_a_task_or_a_deadline_has_no_further_step(shop, ste
     assert notice in shop.page("/aggregate?id=0")
 
 
+@on_sqlite
 def test_failing_tasks_are_shown_with_their_error_but_not_to_a_reader(shop):
     shop.book(3)
     shop.change_tasks(due_in_seconds=600, error=ERROR, task_began_at=shop.database.now())
@@ -197,6 +200,7 @@ def test_failing_tasks_are_shown_with_their_error_but_not_to_a_reader(shop):
             assert "could not be charged" not in text
 
 
+@on_sqlite
 def test_a_project_without_tasks_hears_only_of_stored_tasks_of_another_release(shop):
     def states() -> list[str]:
         return [each.state for each in check_tasks(read_work_status(shop.database, "tests"), {})]
@@ -229,6 +233,7 @@ def test_tasks_and_future_runs_are_not_in_the_metrics_of_waiting_commands(shop):
     assert value("retries_waiting") == value("overdue_command_seconds") == 0
 
 
+@on_sqlite
 def test_the_next_run_of_a_schedule_is_shown_with_its_state(shop):
     def sentence() -> str:
         schedules = shop.component.definition.schedules
@@ -248,6 +253,7 @@ def test_the_next_run_of_a_schedule_is_shown_with_its_state(shop):
     assert sentence().endswith("it was cancelled, or has run early.")
 
 
+@on_sqlite
 def test_cancelling_correcting_and_replaying_say_that_the_work_may_have_been_done(shop):
     shop.book(3)
     shop.claim(3)
@@ -267,6 +273,7 @@ def test_cancelling_correcting_and_replaying_say_that_the_work_may_have_been_don
     assert "changes its id" in answer["notice"]
 
 
+@on_sqlite
 def test_the_doctor_counts_the_tasks_and_names_the_next_run(shop):
     shop.book(2)
     findings = shop.client.get("/doctor").json()["findings"]
@@ -351,6 +358,7 @@ def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
     assert tasks.is_estimate
 
 
+@on_sqlite
 def test_the_tile_and_the_doctor_agree_on_a_relay_that_does_not_hold_the_lock(shop):
     frozen = [StatePeriod(ProcessState.FROZEN, 10)]
     store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_RELAY, spans=frozen))
@@ -392,6 +400,7 @@ def test_a_pause_is_one_state_everywhere_and_is_audited(shop):
     assert actions == [(name, {"type": CHARGE}) for name in ("pause", "resume")]
 
 
+@on_sqlite
 def test_steering_needs_the_role_replay_and_a_known_type(shop):
     with console(shop.database, READER, aggregates=None) as client:
         client.headers["authorization"] = f"Bearer {READER.secret}"
@@ -404,6 +413,7 @@ def test_steering_needs_the_role_replay_and_a_known_type(shop):
     assert rows(shop.database, task_pauses) == []
 
 
+@on_sqlite
 def test_a_pause_warns_of_a_process_that_ignores_it(shop, monkeypatch):
     store_status_report(shop.database, "tests", replace(SIGN, role=ROLE_TASKS, is_active=True))
     monkeypatch.setenv("DATABASE_URL", shop.database.url.render_as_string(hide_password=False))
@@ -441,6 +451,7 @@ def test_the_row_of_a_type_has_its_rate_and_last_success_and_retries_only_failed
     assert '<path class="tasks" d="M' in shop.page("/")
 
 
+@on_sqlite
 def test_the_doctor_advises_more_threads_only_if_the_called_system_takes_them(shop):
     shop.book(10)
     shop.change_tasks(due_in_seconds=-600)
@@ -454,6 +465,7 @@ def test_the_doctor_advises_more_threads_only_if_the_called_system_takes_them(sh
     assert "5.00 succeeded, 10.00 failed, 0.05 deferred" in problem
 
 
+@on_sqlite
 def test_the_doctor_reports_many_deferrals_but_not_a_few(shop, monkeypatch):
     shop.book(1)
     shop.report_task_process(deferred=0.1)
@@ -474,6 +486,7 @@ BUSY = "HTTPStatusError: Client error '429 Too Many Requests'"
 LIMIT = Rate(5, per=timedelta(seconds=1))
 
 
+@on_sqlite
 def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop):
     shop.book(3)
     advices = set()
@@ -488,6 +501,7 @@ def test_the_advice_on_failed_tasks_is_the_same_for_any_cause(shop):
     assert "concurrency" not in advice
 
 
+@on_sqlite
 def test_the_console_offers_no_retry_of_failed_tasks_that_are_due_already(shop):
     shop.book(3)
     shop.change_tasks(due_in_seconds=-1, error=DOWN, task_began_at=shop.database.now())

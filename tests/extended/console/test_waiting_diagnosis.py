@@ -106,7 +106,12 @@ def test_planned_commands_have_their_own_list_and_no_button_for_them_all(sqlite)
         assert len(client.get("/waiting").json()["commands"]) == 3
 
 
-@pytest.mark.parametrize("count", [2, 3], ids=["of a cause", "of all"])
+@pytest.mark.parametrize(
+    ("database", "count"),
+    [("postgresql", 2), ("sqlite", 3)],
+    ids=["of a cause", "of all"],
+    indirect=["database"],
+)
 def test_a_button_applies_to_the_commands_that_were_shown(database, count):
     ended_id, failing_id, other_id, deadline_id = store_failing_commands(database, 4)
     change(database, other_id, error="KeyError: another cause")

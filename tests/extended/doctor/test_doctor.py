@@ -38,12 +38,34 @@ def ours(managed_broker: ManagedBroker, migrated_sqlite_url: str) -> Settings:
     return declared(managed_broker.component(migrated_sqlite_url))
 
 
-def test_only_its_processes_are_missing_to_what_is_declared_and_migrated(ours):
-    nobody, no_relay = (f for f in examine(ours).findings if f.state in ("wrong", "unknown"))
-    assert (nobody.code, nobody.facts) == ("no-consumer", f"Ready in '{ours.command_queue}': 0.")
+@pytest.fixture(scope="module")
+def declared_once(shared_managed_broker: ManagedBroker) -> Iterator[Settings]:
+    with shared_managed_broker.deleting_queues_afterwards():
+        yield declared(shared_managed_broker.component("sqlite:///never-opened.db"))
+
+
+@pytest.fixture
+def untouched(declared_once: Settings, migrated_sqlite_url: str) -> Settings:
+    """Like `ours`, with queues that are shared by the tests that neither fill nor consume them."""
+    url = migrated_sqlite_url
+    return replace(declared_once, database_url=url, read_database_url=url)
+
+
+@pytest.fixture
+def no_wait_for_reports(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("worker.operations.doctor.examination.sleep", lambda _seconds: None)
+
+
+def test_only_its_processes_are_missing_to_what_is_declared_and_migrated(untouched):
+    nobody, no_relay = (f for f in examine(untouched).findings if f.state in ("wrong", "unknown"))
+    assert (nobody.code, nobody.facts) == (
+        "no-consumer",
+        f"Ready in '{untouched.command_queue}': 0.",
+    )
     assert (no_relay.code, no_relay.facts) == ("no-relay", "")
 
 
+@pytest.mark.usefixtures("no_wait_for_reports")
 def test_another_program_that_takes_our_commands_is_told(ours):
     with pika.BlockingConnection(pika.URLParameters(ours.amqp_url)) as theirs:
         channel = theirs.channel()
@@ -71,9 +93,9 @@ def test_a_consumer_that_has_just_begun_is_no_stranger(ours, monkeypatch):
     assert seconds > STATUS_INTERVAL_SECONDS, "a consumer must have time for one report"
 
 
-def test_a_broker_that_is_away_is_named_by_its_address(ours):
+def test_a_broker_that_is_away_is_named_by_its_address(untouched):
     port = find_free_port()
-    away = replace(ours, amqp_url=f"amqp://guest:s3cret@127.0.0.1:{port}/%2F")
+    away = replace(untouched, amqp_url=f"amqp://guest:s3cret@127.0.0.1:{port}/%2F")
     finding = only_finding(
         diagnosed(away, "broker-unavailable", f"127.0.0.1:{port}", "Connection refused")
     )
@@ -81,10 +103,10 @@ def test_a_broker_that_is_away_is_named_by_its_address(ours):
     assert "s3cret" not in str(examine(away).findings)
 
 
-def test_a_wrong_password_is_called_that_and_not_shown(ours):
+def test_a_wrong_password_is_called_that_and_not_shown(untouched):
     finding = only_finding(
         diagnosed(
-            replace(ours, amqp_url=ours.amqp_url.replace(":guest@", ":s3cret@")),
+            replace(untouched, amqp_url=untouched.amqp_url.replace(":guest@", ":s3cret@")),
             "broker-unavailable",
             "Login",
         )
@@ -94,10 +116,10 @@ def test_a_wrong_password_is_called_that_and_not_shown(ours):
     assert "s3cret" not in finding.sentence + finding.remedy
 
 
-def test_a_virtual_host_that_is_missing_is_named(ours):
+def test_a_virtual_host_that_is_missing_is_named(untouched):
     finding = only_finding(
         diagnosed(
-            replace(ours, amqp_url=ours.amqp_url.replace("%2F", "nowhere")),
+            replace(untouched, amqp_url=untouched.amqp_url.replace("%2F", "nowhere")),
             "broker-unavailable",
             "nowhere",
         )
@@ -118,12 +140,8 @@ RIGHTS = [
 
 @pytest.mark.parametrize(("right", "end", "kind"), RIGHTS)
 @pytest.mark.parametrize("is_declared", [True, False])
-def test_each_missing_right_is_named(
-    managed_broker, migrated_sqlite_url, right, end, kind, is_declared
-):
-    who = managed_broker.component(migrated_sqlite_url)
-    if is_declared:
-        declared(who)
+def test_each_missing_right_is_named(managed_broker, untouched, right, end, kind, is_declared):
+    who = untouched if is_declared else managed_broker.component(untouched.database_url)
     url = managed_broker.user(**{right: rf"^(?!.*\.{end}$).*$"})
     finding = only_finding(
         diagnosed(
@@ -135,9 +153,9 @@ def test_each_missing_right_is_named(
     assert "rabbitmqctl set_permissions -p '/'" in finding.remedy
 
 
-def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
+def test_the_rights_that_it_advises_are_enough(managed_broker, untouched):
     name = managed_broker.user("^$", "^$", "^$").partition("//")[2].partition(":")[0]
-    who = replace(ours, amqp_url=ours.amqp_url.replace("guest:guest", f"{name}:s3cret"))
+    who = replace(untouched, amqp_url=untouched.amqp_url.replace("guest:guest", f"{name}:s3cret"))
     advice = diagnosed(who, "permission-missing", "no read permission")[0].remedy
     command = advice.partition("Grant it: ")[2]
     *_, user, configure, write, read = command.replace("'", "").split()
@@ -149,8 +167,8 @@ def test_the_rights_that_it_advises_are_enough(managed_broker, ours):
 
 
 @pytest.mark.parametrize(("right", "action"), [("configure", "declare"), ("read", "read")])
-def test_a_user_who_may_not_hold_the_token_gets_a_warning(managed_broker, ours, right, action):
-    who = replace(ours, amqp_url=managed_broker.user(**{right: r"^(?!.*\.lock\d$).*$"}))
+def test_a_user_who_may_not_hold_the_token_gets_a_warning(managed_broker, untouched, right, action):
+    who = replace(untouched, amqp_url=managed_broker.user(**{right: r"^(?!.*\.lock\d$).*$"}))
     finding = only_finding(diagnosed(who, "lock-queue-forbidden", f"may not {action}"))
     assert finding.state == "warning"
     assert r"\.lock[1-3]" in finding.remedy
@@ -232,10 +250,10 @@ def test_both_are_named_where_we_may_not_declare(managed_broker, migrated_sqlite
     )
 
 
-def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, ours):
+def test_what_cannot_be_compared_is_said_to_be_so(managed_broker, untouched):
     away = f"http://127.0.0.1:{find_free_port()}"
     blind = replace(
-        ours, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
+        untouched, amqp_url=managed_broker.user(configure="^$"), declare=False, management_url=away
     )
     findings = examine(blind).findings
     (api,) = with_code(findings, "no-management-api", away)
@@ -306,6 +324,7 @@ def test_a_policy_that_takes_something_is_named(sick, number):
     assert words in finding.sentence
 
 
+@pytest.mark.usefixtures("no_wait_for_reports")
 def test_a_queue_that_nobody_consumes_is_named(managed_broker, migrated_sqlite_url):
     who = declared(managed_broker.component(migrated_sqlite_url))
     assert only_finding(diagnosed(who, "no-consumer", "check its /readyz")).state == "wrong"
@@ -360,8 +379,10 @@ def test_without_the_database_processes_and_work_are_unknown(ours):
     assert report.exit_code == 1
 
 
-def test_without_the_broker_the_topology_is_unknown(ours):
-    report = examine(replace(ours, amqp_url=f"amqp://guest:guest@127.0.0.1:{find_free_port()}"))
+def test_without_the_broker_the_topology_is_unknown(untouched):
+    report = examine(
+        replace(untouched, amqp_url=f"amqp://guest:guest@127.0.0.1:{find_free_port()}")
+    )
     assert [(f.code, f.state) for f in report.findings if f.subject == "topology"] == [
         ("topology-unchecked", "unknown")
     ]

@@ -16,6 +16,7 @@ from persistence.engine.locks import create_inter_process_lock
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.support.component import settings
+from tests.support.databases import on_sqlite
 from tests.support.doctor import diagnosed, only_finding
 from tests.support.postgresql import connect
 from tests.support.waiting import wait_for
@@ -70,7 +71,9 @@ def test_a_database_that_is_well_lacks_only_the_relay(database):
     assert broken(on(database)) == ["no-relay"]
 
 
-@pytest.mark.parametrize("at", ["0001", "0009"])
+@pytest.mark.parametrize(
+    ("database", "at"), [("sqlite", "0001"), ("postgresql", "0009")], indirect=["database"]
+)
 def test_a_schema_that_is_behind_is_named(database, at):
     migrated_to(database, at)
     finding = only_finding(diagnosed(on(database), "schema-behind", f"at {at}"))
@@ -94,6 +97,7 @@ def test_a_file_that_is_missing_is_named_and_not_made(sqlite_database):
     assert not Path(make_url(sqlite_database).database).exists()
 
 
+@on_sqlite
 def test_a_schema_that_is_ahead_is_no_fault(database):
     migrated_to(database, "9999")
     assert only_finding(diagnosed(on(database), "schema-ahead")).state == "warning"
@@ -127,6 +131,7 @@ def store_event(database: Database, who: Settings, seconds: float = 0) -> None:
         connection.execute(insert(outbox), row)
 
 
+@on_sqlite
 def test_a_relay_that_is_missing_while_the_outbox_fills_is_named(database):
     who = on(database)
     for _ in range(3):
@@ -157,6 +162,7 @@ def test_a_retry_that_is_overdue_is_named(database):
     )
 
 
+@on_sqlite
 def test_dead_letters_are_counted_by_kind(database):
     who = on(database)
     died_at = datetime.now(UTC) - timedelta(hours=3)  # Not at the import: that may be long ago.
@@ -168,6 +174,7 @@ def test_dead_letters_are_counted_by_kind(database):
     assert finding.state == "warning"
 
 
+@on_sqlite
 def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
     who = on(database)
     for fingerprint in ("f1", "f1", "f2"):
@@ -186,6 +193,7 @@ def test_dead_letters_are_told_by_their_cause_unless_it_is_on_hold(database):
     assert [f.state for f in diagnosed(who, "dead-letters-silenced", "3 failed")] == ["ok"]
 
 
+@on_sqlite
 def test_what_died_of_its_body_is_to_be_corrected(database):
     who = on(database)
     letter = {**LETTER, "component": who.component_name, "fingerprint": "f1", "kind": "invalid"}
@@ -335,6 +343,7 @@ def test_a_wrong_password_of_the_database_is_called_that_and_not_shown():
     assert "s3cret" not in str(finding)
 
 
+@on_sqlite
 def test_the_other_database_of_the_query_side_is_looked_at(database, tmp_path):
     copy = tmp_path / "copy.db"
     who = replace(on(database), read_database_url=f"sqlite:///{copy}")

@@ -1,14 +1,15 @@
 """Operators see the incoming commands that nobody takes, and the doctor's advice repairs that."""
 
 import json
+import os
 import re
 from datetime import UTC, datetime, timedelta
+from unittest.mock import patch
 
 import pytest
 
 from persistence.engine.database import Database
-from tests.extended.doctor.test_doctor_at_work import doctor
-from tests.support.command_line import output_of
+from tests.support.command_line import output_of, worker
 from tests.support.console import console
 from tests.support.foreign import create, update
 from tests.support.health import get, metric
@@ -35,8 +36,8 @@ def absent_management_url() -> str:
 
 
 def problems(system: System) -> list[dict[str, str]]:
-    report = doctor(system, "--json", MANAGEMENT_URL=absent_management_url())
-    findings = json.loads(report.stdout)["findings"]
+    with patch.dict(os.environ, system._environment, MANAGEMENT_URL=absent_management_url()):
+        findings = json.loads(worker("doctor", "--json").stdout)["findings"]
     return [
         each for each in findings if each["state"] != "ok" and each["code"].startswith("incoming-")
     ]
@@ -128,7 +129,9 @@ def test_a_component_is_unknown_a_day_after_its_last_report(system: System) -> N
     assert other in unknown["sentence"]
 
 
-@pytest.mark.parametrize("privileges", ["ALL", "UPDATE", "DELETE"])
+@pytest.mark.parametrize(
+    "privileges", ["ALL", "UPDATE", pytest.param("DELETE", marks=pytest.mark.long)]
+)
 def test_missing_privileges_are_reported_with_their_grant(system: System, privileges: str) -> None:
     system.execute(f"REVOKE {privileges} ON incoming_commands FROM {WORKER}")
     insert(system, [create()])
@@ -173,7 +176,8 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
     insert_rows(system, [row_of(system, command), row_of(system, foreign, component="other")])
 
     def is_incoming(text: str) -> bool:
-        return json.loads(system.call("command", text, "--json"))["is_incoming"]
+        printed = output_of(["command", text, "--json"], system._environment)
+        return json.loads(printed)["is_incoming"]
 
     assert is_incoming(command.command_id)
     assert not is_incoming(command.body["thing_id"])

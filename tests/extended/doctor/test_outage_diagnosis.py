@@ -12,6 +12,7 @@ import pytest
 from sqlalchemy import NullPool, create_engine, make_url, text
 
 from persistence.engine.database import Database
+from tests.support.command_line import output_of
 from tests.support.console import console
 from tests.support.doctor import ManagedBroker, with_code
 from tests.support.foreign import update
@@ -65,7 +66,7 @@ class MonitoredComponent:
         return list(json.loads(printed)["findings"])
 
     def handover(self) -> str:
-        return self.system.call("handover")
+        return output_of(["handover"], self.system._environment)
 
 
 @pytest.fixture
@@ -81,7 +82,7 @@ def make_monitored(
             system = stack.enter_context(
                 running_system(managed_broker.node.url, url, tmp_path, MANAGEMENT_URL=api)
             )
-            system.call("declare")
+            output_of(["declare"], system._environment)
             own = {
                 "component_name": system.name,
                 "command_queue": system.queue,

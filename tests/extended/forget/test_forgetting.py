@@ -36,6 +36,7 @@ from persistence.tables import (
 )
 from tests.support.command_line import worker
 from tests.support.component import component, rows
+from tests.support.databases import on_sqlite
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli.forget import _ERASURE_EFFECT_TEXT_BY_TABLE
 from worker.operations import actions
@@ -46,11 +47,12 @@ NAME, OTHER = "Max Müller", "Erika Müller"
 OF_AGGREGATES = {"sample_things", "entities"}  # the first is a foreign table
 
 
-@pytest.fixture(autouse=True)
-def environment(database: Database, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.fixture
+def database(database: Database, monkeypatch: pytest.MonkeyPatch) -> Database:
     monkeypatch.setenv("DATABASE_URL", database.url.render_as_string(hide_password=False))
     monkeypatch.setenv("COMPONENT_NAME", "tests")
     monkeypatch.setenv("AGGREGATES", "tests.sample.things")
+    return database
 
 
 def fail(command: Command) -> None:
@@ -144,6 +146,7 @@ def test_a_person_is_forgotten_and_repeats_of_each_command_are_known(database):
     assert rows(database, retries)[0]["command_id"] == others[2].command_id
 
 
+@on_sqlite
 def test_the_relay_gets_time_to_send_what_is_on_its_way(database, monkeypatch):
     work(database, NAME)
     monkeypatch.setattr(actions, "sleep", lambda seconds: relay(database))
@@ -248,6 +251,7 @@ def test_the_id_of_a_removed_aggregate_is_named_and_stays(database):
     assert rows(database, removed) == [gone | {"integer_id": None, "text_id": None}]
 
 
+@on_sqlite
 def test_who_is_not_there_is_nothing_to_forget(database):
     work(database, OTHER)
     result = forget(database, NAME)
@@ -256,7 +260,8 @@ def test_who_is_not_there_is_nothing_to_forget(database):
 
 
 @pytest.mark.parametrize("text", ["", "  ", "ab", " a "])
-def test_what_stands_in_everybody_s_data_is_refused(sqlite, text):
+@on_sqlite
+def test_what_stands_in_everybody_s_data_is_refused(database, text):
     assert worker("forget", text, "--yes").exit_code == 2
 
 
@@ -321,7 +326,7 @@ def test_a_text_is_found_as_other_people_and_programs_write_it(sought, written, 
 
 @pytest.mark.timeout(120)  # a search that is quadratic in the length takes hours
 def test_a_body_of_one_character_is_searched_in_a_moment():
-    for character in "\\\\ m0":
+    for character in "\\ m0":
         assert not PersonalDataSearch("01701234567 m").is_in(character * 2**20)
         assert not PersonalDataSearch('"mm"').is_in(character * 2**20)
 

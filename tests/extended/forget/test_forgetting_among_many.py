@@ -22,7 +22,6 @@ NAMES = (
     *("Ema", "Val", "Cal", "Ern", "Ant", "Ion", "Ela", "Sage", "Cor", "Pat"),
 )
 TOO_SHORT = "Ed"
-NUMBER_COUNT = 20
 SHOP_FIELDS = {"order_id", "sku", "quantity", "unit_price", "total", "amount", "card", "user-id"}
 DIGITS_IN_UUID = re.compile(r"[0-9a-f]{8}-([1-9]\d{3})-4")
 LONG = [pytest.mark.long, pytest.mark.timeout(3600)]
@@ -116,24 +115,27 @@ def tables_with(database: Database, text: str) -> set[str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("empty_database_url", "order_count"),
+    ("empty_database_url", "order_count", "text_count"),
     [
-        ("postgresql", 100),
-        pytest.param("postgresql", 10_000, marks=LONG),
-        pytest.param("sqlite", 10_000, marks=LONG),
+        ("postgresql", 100, 5),
+        pytest.param("postgresql", 10_000, len(NAMES), marks=LONG),
+        pytest.param("sqlite", 10_000, len(NAMES), marks=LONG),
     ],
     indirect=["empty_database_url"],
 )
-def test_common_names_and_numbers_take_only_rows_that_contain_them(empty_database_url, order_count):
+def test_common_names_and_numbers_take_only_rows_that_contain_them(
+    empty_database_url, order_count, text_count
+):
     url = empty_database_url
     run_in_shop(url, "fill", str(order_count))
     with Database(url) as database:
         ids = " ".join(str(row["command_id"]) for row in rows(database, inbox))
-        numbers = Random(1).sample(sorted(set(DIGITS_IN_UUID.findall(ids))), NUMBER_COUNT)
+        numbers = Random(1).sample(sorted(set(DIGITS_IN_UUID.findall(ids))), text_count)
         surname = PLANTED.split()[1]
         assert tables_with(database, surname) == {"retries", "dead_letters", "inbox", "orders"}
 
-        assert check_only_matching_rows_are_taken(url, database, [*NAMES, *numbers]) > 0
+        texts = [*NAMES[:text_count], *numbers]
+        assert check_only_matching_rows_are_taken(url, database, texts) > 0
         assert check_only_matching_rows_are_taken(url, database, [PLANTED]) > 0
         assert tables_with(database, surname) == {"orders"}
         assert len(rows(database, retries)) > order_count

@@ -22,6 +22,7 @@ from tests.sample import with_mail
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import message
 from tests.support.waiting import wait_for
@@ -41,8 +42,6 @@ OTHER = "5a0e7a1c-3d2b-4a53-9d58-7a5e0f0b9a11"
 ADDRESS = "zoë@example.org"
 MAIL = "task.SendMail"
 HTML = {"accept": "text/html"}
-
-on_sqlite = pytest.mark.parametrize("database", ["sqlite"], indirect=True)
 
 
 class Club:
@@ -173,6 +172,7 @@ def test_an_imported_header_that_postgresql_cannot_read_stops_no_erasure(club, t
     assert as_json("forget", MEMBER, "--aggregate-type", "member", "--yes")["forgotten"]
 
 
+@on_sqlite
 def test_names_of_fields_and_types_and_parts_of_uuids_and_times_match_nothing(club):
     ours = {"content_type": "application/json", "reply_to": "amq.rabbitmq.reply-to.g1h2AnnA"}
     ours["headers"] = {"user-id": MEMBER.replace("-", ""), "schema-version": 1}

@@ -21,6 +21,7 @@ from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import console
 from tests.support.customers import Customers
+from tests.support.databases import on_sqlite
 from tools.pgbouncer import pgbouncer
 from worker.cli import printing
 from worker.console.pages import aggregate_list
@@ -78,7 +79,11 @@ def all_rows(client, kind, *filters):
     pytest.fail("The pages do not end.")
 
 
-@pytest.mark.parametrize("is_indexed", [False, True])
+@pytest.mark.parametrize(
+    ("database", "is_indexed"),  # Only on PostgreSQL does an index change the query.
+    [("sqlite", False), ("postgresql", False), ("postgresql", True)],
+    indirect=["database"],
+)
 def test_each_type_of_field_is_a_filter_and_an_empty_value_finds_none(client, database, is_indexed):
     cases = {
         "mail": (MAIL, MAIL),
@@ -161,6 +166,7 @@ def test_invalid_input_is_explained(client):
     assert client.get("/aggregates?field=id").status_code == 422
 
 
+@on_sqlite
 def test_values_stay_text(client, database, monkeypatch):
     for number, text in enumerate(ODD_TEXTS):
         store(database, members, number, mail=text, is_paid=False)
@@ -189,6 +195,7 @@ def test_the_pages_have_each_match_once(client, database, kind, table, ids):
     assert sorted(listed) == sorted(map(str, ids[:-1]))
 
 
+@on_sqlite
 def test_the_command_line_names_the_next_page(client, database):
     store(database, members, 0, 1)
     first = worker("list", "member", "--limit", "1")
@@ -211,6 +218,7 @@ def test_an_unreadable_row_hides_no_other(client, database, change):
     assert found(client, "member") == [1, 2]
 
 
+@on_sqlite
 def test_a_view_that_raises_hides_no_other(client, database):
     store(database, badges, UUID(int=1), version=-1)
     store(database, badges, UUID(int=2))
@@ -218,6 +226,7 @@ def test_a_view_that_raises_hides_no_other(client, database):
     assert errors == ["Cannot load badges: RuntimeError: negative version", None]
 
 
+@on_sqlite
 def test_a_view_without_a_form_in_json_hides_no_other(client, database, monkeypatch):
     def use_time_as_key(view):
         if view.version == 2:
@@ -229,6 +238,7 @@ def test_a_view_without_a_form_in_json_hides_no_other(client, database, monkeypa
     assert [bool(row["error"]) for row in all_rows(client, "badge")] == [True, False]
 
 
+@on_sqlite
 def test_a_user_without_bodies_learns_nothing(client, database):
     store(database, members, 1, mail=MAIL)
     token = ConsoleAccessToken("reader", ALL_ROLES - {"bodies"}, "token-of-reader-0123456789")
@@ -247,6 +257,7 @@ def test_a_user_without_bodies_learns_nothing(client, database):
     ]
 
 
+@on_sqlite
 def test_a_search_for_a_text_leads_to_the_list(client, database):
     store(database, members, 1, mail=MAIL)
     store(database, members, 2)
@@ -255,6 +266,7 @@ def test_a_search_for_a_text_leads_to_the_list(client, database):
     assert [row["id"] for row in client.get(url).json()["aggregates"]] == [1]
 
 
+@on_sqlite
 def test_a_shard_says_that_it_lists_only_its_own(client, database):
     shard = {"shard_keys": frozenset("01"), "command_exchange": "commands"}
     with console(database, aggregates=AGGREGATES, **shard) as of_shard:

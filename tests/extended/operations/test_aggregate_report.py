@@ -20,12 +20,12 @@ from tests.extended.cli.test_tasks_and_schedules import (
     PROVIDER_DOWN,
     REFUSED,
     hotel,  # noqa: F401 - a fixture
-    on_sqlite,
 )
 from tests.sample.things import THING
 from tests.support.command_line import worker
 from tests.support.component import component, rows
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.processes import SIGN
@@ -74,6 +74,7 @@ def answers(database: Database, aggregate_id: object, **options) -> list[str]:
     return [*pages, terminal("show", str(aggregate_id)), terminal("command", str(aggregate_id))]
 
 
+@on_sqlite
 def test_waiting_commands_are_shown_with_their_types_errors_and_blockers(things):
     thing = uuid4()
     Processor(component(things)).apply([read(CREATE, create(thing))])

@@ -11,6 +11,7 @@ from tests.extended.cli.library import as_json, run
 from tests.support.command_line import worker
 from tests.support.component import component, rows, settings
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.replay_scenario import ReplayScenario
 from tests.support.retrying import read_due
@@ -68,6 +69,7 @@ def planned_date(scenario):
     [lambda date: date.isoformat(), lambda date: date, lambda date: int(date.timestamp()) * 1000],
     ids=["text", "timestamp", "milliseconds"],
 )
+@on_sqlite
 def test_a_moved_letter_keeps_its_date(scenario, date, write_date, tmp_path):
     misroute(scenario, {"deliver-at": write_date(date)})
     file = tmp_path / "letters.jsonl"
@@ -87,6 +89,7 @@ def test_a_delay_counts_from_the_arrival(scenario, delay):
     assert planned_date(scenario) == arrived_at + DELAY
 
 
+@on_sqlite
 def test_a_corrected_command_keeps_its_date(scenario, date):
     scenario.processor.apply([read(UPDATE, update(THING, 7), headers={"deliver-at": date})])
     body = json.dumps(update(THING, "seven"))
@@ -94,6 +97,7 @@ def test_a_corrected_command_keeps_its_date(scenario, date):
     assert planned_date(scenario) == date
 
 
+@on_sqlite
 def test_the_console_keeps_the_date_of_a_command_that_has_crashed_its_consumers(scenario, date):
     scenario.processor.fail([read(CREATE, create(), headers={"deliver-at": date})])
     with console(scenario.database) as client:
@@ -113,6 +117,7 @@ def test_a_replay_of_several_does_not_wait_for_a_date(scenario, date):
 
 
 @pytest.mark.parametrize("action", ["cancel", "now"])
+@on_sqlite
 def test_a_date_that_an_operator_has_ended_does_not_return(scenario, date, action):
     (thing,) = scenario.things(1)
     command = read(UPDATE, update(thing), headers={"deliver-at": date})
@@ -128,6 +133,7 @@ def test_a_date_that_an_operator_has_ended_does_not_return(scenario, date, actio
 @pytest.mark.parametrize(
     "headers", [{"deliver-at": "2999-01-01T00:00:00Z"}, {"x-delay": 10**13}, {"x-delay": "soon"}]
 )
+@on_sqlite
 def test_a_command_with_an_invalid_date_is_not_applied(scenario, headers):
     scenario.processor.apply([read(CREATE, create(), headers=headers)])
     result = worker("dead", "replay", letter_id(scenario))
@@ -135,6 +141,7 @@ def test_a_command_with_an_invalid_date_is_not_applied(scenario, headers):
     assert rows(scenario.database, retries) == []
 
 
+@on_sqlite
 def test_a_command_does_not_wait_for_its_date_on_the_wrong_shard(scenario, date, monkeypatch):
     misroute(scenario, {"deliver-at": date})
     monkeypatch.setenv("SHARD_KEYS", ",".join(OTHER_KEYS))

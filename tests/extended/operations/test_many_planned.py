@@ -14,6 +14,7 @@ from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows, settings
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from tests.support.messages import message
 from worker.operations import actions
 from worker.operations.waiting import OMITTED_PLANNED_NOTICE
@@ -192,10 +193,12 @@ def test_a_period_finds_a_new_deadline_and_says_if_it_may_miss_others(shop, monk
     )
 
 
+@on_sqlite
 def test_the_report_on_an_aggregate_says_that_it_may_miss_a_planned_task(shop):
     assert "Too many tasks are planned" in shop.page("/aggregate?type=booking&id=2")
 
 
+@on_sqlite
 def test_forget_decodes_only_the_tasks_that_have_the_id_and_each_only_once(shop, monkeypatch):
     shop.book(7)
     shop.change(

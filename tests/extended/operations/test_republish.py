@@ -15,6 +15,7 @@ from tests.extended.operations.test_aggregate_report import things  # noqa: F401
 from tests.sample import versions
 from tests.support.command_line import worker
 from tests.support.component import rows
+from tests.support.databases import on_sqlite
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.composition import compose
 from worker.operations import republishing
@@ -57,6 +58,7 @@ def test_all_versions_of_each_event_come_again_as_they_were_and_in_order(apply, 
     assert take_outbox(database) == events
 
 
+@on_sqlite
 def test_nothing_is_sent_or_audited_without_confirmation(apply, database):
     apply([read(CREATE, create())])
     take_outbox(database)

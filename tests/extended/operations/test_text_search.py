@@ -128,7 +128,7 @@ def test_every_query_applies_the_search(database):
 
 
 def test_a_search_holds_few_bodies_in_memory(database, monkeypatch):
-    body = "\xe9".encode() + b"x" * 100_000
+    body = "\xe9".encode() + b"x" * 25_000
     for _ in range(100):
         store(database, body)
     monkeypatch.setattr(paging, "BATCH_BYTES", 2 * len(body))

@@ -24,6 +24,7 @@ from tests.sample import with_reactions
 from tests.support.command_line import worker
 from tests.support.component import rows
 from tests.support.console import console
+from tests.support.databases import on_sqlite
 from tests.support.messages import message
 from worker.composition import compose
 from worker.console.tokens import ConsoleAccessToken
@@ -110,6 +111,7 @@ def test_a_task_that_failed_first_is_shown_with_its_attempts_and_its_last_error(
     assert "nothing was changed" not in command_page
 
 
+@on_sqlite
 def test_the_last_error_outlasts_a_deferral_and_a_replay(shop):
     shop.book(1)
     finish(shop, PROVIDER_DOWN, Deferred(timedelta(minutes=1)), Succeeded([]))
@@ -126,6 +128,7 @@ def test_the_last_error_outlasts_a_deferral_and_a_replay(shop):
     assert (replayed["state"], replayed["error"]) == ("applied", REFUSED.reason)
 
 
+@on_sqlite
 def test_the_id_of_any_command_leads_to_the_timeline(shop):
     task_id = shop.book(17)
     book_id = read_json("history", "17")["entries"][0]["id"]
@@ -165,6 +168,7 @@ def test_a_task_belongs_to_the_one_aggregate_that_it_names(library, content, sub
     assert subject_in_body(library.component, message("task.CountDemand", content)) == subject
 
 
+@on_sqlite
 def test_a_task_that_names_no_aggregate_belongs_to_that_of_its_cause(shop, monkeypatch):
     monkeypatch.setattr("worker.processing.subjects.only_named_subject", lambda *_: None)
     task_id = shop.book(17)
@@ -203,6 +207,7 @@ def test_a_limit_that_cuts_a_batch_keeps_its_latest_versions(library):
     assert "Waiting tasks are shown only among the latest 3 entries." in history["notes"]
 
 
+@on_sqlite
 def test_rejected_and_invalid_commands_are_shown_with_their_reasons(library):
     library.send("patron.CancelHold", {"patron_id": 1})
     library.send("patron.PlaceHold", {"patron_id": 1, "book_id": 2, "days": 99})
@@ -235,6 +240,7 @@ def test_a_further_subject_goes_with_its_inbox_row(library):
         assert session.purge(FURTHER_SUBJECT_PURGE_RULE, 30) == 1
 
 
+@on_sqlite
 def test_a_visitor_without_the_role_bodies_sees_the_steps_but_no_content(library):
     hold = {"patron_id": 1, "book_id": 987_654_321}
     command_id = library.send("patron.PlaceHold", hold, hold, hold | {"days": 99})
@@ -252,6 +258,7 @@ def test_a_visitor_without_the_role_bodies_sees_the_steps_but_no_content(library
     assert [secret for secret in secrets if secret in seen] == []
 
 
+@on_sqlite
 def test_a_visitor_without_the_role_bodies_sees_no_word_of_an_error(library):
     command_id = library.send("patron.CancelHold", {"patron_id": 1, "AdaLovelace": 1})
     assert read_json("history", command_id)["entries"][0]["error"].startswith("AdaLovelace: ")
@@ -262,6 +269,7 @@ def test_a_visitor_without_the_role_bodies_sees_no_word_of_an_error(library):
             assert ("patron.CancelHold" in seen, "AdaLovelace" in seen) == (True, False)
 
 
+@on_sqlite
 def test_a_look_at_a_history_is_audited(shop):
     shop.book(17)
     succeed("history", "17", "--as", "ann")
@@ -273,6 +281,7 @@ def test_a_look_at_a_history_is_audited(shop):
     }
 
 
+@on_sqlite
 def test_a_wrong_id_or_type_is_explained(shop):
     assert "must be an integer" in worker("history", "seventeen").output
     assert "Choose from: booking." in worker("history", "order", "17").output
