@@ -70,7 +70,7 @@ def test_a_look_does_not_grow_with_rows_that_are_dead_but_kept(with_old_snapshot
     assert due(commands) == ["-1"]
 
 
-@pytest.mark.parametrize("seconds_late", [0.2, 1.5, 4, 3600])
+@pytest.mark.parametrize("seconds_late", [0.2, pytest.param(1.5, marks=pytest.mark.long), 4, 3600])
 def test_a_row_that_is_committed_late_is_found_while_a_snapshot_is_held(
     with_old_snapshot, monkeypatch, seconds_late
 ):

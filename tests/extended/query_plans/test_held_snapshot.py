@@ -13,9 +13,10 @@ from tests.sample import with_tasks
 from tests.support.foreign import SentCommand
 from tests.support.waiting import wait_for
 
-TASKS = 10_000
-TASKS_PER_STEP = 2000
+STEP_COUNT = 5
+BACKLOG = 600
 MAX_ROWS_PER_TASK = 150
+MAX_INDEX_ROWS_PER_CLAIMED_TASK = 20  # Claims of 8 that read the whole backlog need about 40.
 STATISTICS_DELAY_SECONDS = 1.6  # A session reports once a second, at the end of a transaction.
 SELECT_STATISTICS = """
     SELECT seq_tup_read + (
@@ -59,22 +60,24 @@ def book_and_wait(system, sender, booking_ids):
     )
 
 
-def test_the_rows_read_for_each_task_do_not_grow(system, backup):
+@pytest.mark.parametrize("tasks_per_step", [400, pytest.param(2000, marks=pytest.mark.long)])
+def test_the_rows_read_for_each_task_do_not_grow(system, backup, tasks_per_step):
     # Looks also pass the lease ends of finished tasks, once their time has come. That cost does
     # not grow, but on a slow machine it would begin between the first steps and the last.
     for role in ("consume", "tasks"):
         system.start(role, AGGREGATES=long_leases.__name__)
     sender = system.sender()
     totals = [0]
-    for first in range(0, TASKS, TASKS_PER_STEP):
-        book_and_wait(system, sender, range(first, first + TASKS_PER_STEP))
+    task_count = STEP_COUNT * tasks_per_step
+    for first in range(0, task_count, tasks_per_step):
+        book_and_wait(system, sender, range(first, first + tasks_per_step))
         sleep(STATISTICS_DELAY_SECONDS)
         ((rows_read, dead_rows),) = system.query(SELECT_STATISTICS)
         totals.append(int(rows_read))
 
-    assert dead_rows > TASKS
+    assert dead_rows > task_count
     assert backup.scalar(text("SELECT count(*) FROM inbox")) == 0, "the snapshot is still held"
-    per_task = [(after - before) / TASKS_PER_STEP for before, after in pairwise(totals)]
+    per_task = [(after - before) / tasks_per_step for before, after in pairwise(totals)]
     details = f"{per_task}, {system.query(SELECT_READS_BY_INDEX)}"
     assert max(per_task[-2:]) < 2 * max(per_task[:2]), details
     assert max(per_task[1:]) < MAX_ROWS_PER_TASK, details
@@ -86,8 +89,8 @@ def test_claims_do_not_read_a_backlog_that_the_statistics_miss(make_system, post
         with_tasks.make_table(database.engine)
     system.execute("ALTER TABLE retries SET (autovacuum_enabled = false)")
     consumer = system.start("consume", AGGREGATES=with_tasks.__name__)
-    book(system.sender(), range(TASKS_PER_STEP))
-    wait_for(lambda: system.count("retries") == TASKS_PER_STEP, "the backlog", 120, every=0.3)
+    book(system.sender(), range(BACKLOG))
+    wait_for(lambda: system.count("retries") == BACKLOG, "the backlog", 120, every=0.3)
     assert consumer.stop() == 0
     for statement in ANALYZE_BETWEEN_TWO_BURSTS:
         system.execute(statement)
@@ -99,4 +102,4 @@ def test_claims_do_not_read_a_backlog_that_the_statistics_miss(make_system, post
     assert tasks.stop() == 0
 
     rows_read = {index: rows for index, _, rows in system.query(SELECT_READS_BY_INDEX)}
-    assert 0 < rows_read["ix_retries_tasks"] / TASKS_PER_STEP < MAX_ROWS_PER_TASK / 2
+    assert 0 < rows_read["ix_retries_tasks"] / BACKLOG < MAX_INDEX_ROWS_PER_CLAIMED_TASK

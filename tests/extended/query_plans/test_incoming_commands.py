@@ -10,7 +10,7 @@ from tests.extended.query_plans.test_dead_rows import pages_read
 from tests.support.component import component
 from worker.operations.incoming import is_incoming, open_incoming_search
 
-ROW_COUNT = 200_000
+ROW_COUNT = 30_000  # Their pages are more than the limit below.
 
 
 def fill(database: Database, name_sql: str) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from pkgutil import resolve_name
 from uuid import uuid4
 
 import pytest
@@ -30,6 +31,11 @@ from worker.runtime.backlog_metrics import BacklogMetrics
 
 # The numbers of deadlines, of planned tasks and of applied commands. The first exceeds all limits.
 FEW, MANY = 7000, 70_000
+LIMITS = (
+    "persistence.waiting.agendas.MAX_EXAMINED_PLANNED",
+    "persistence.waiting.reader.MAX_RECENT_COMMANDS",
+    "persistence.inbox.reader.MAX_SEARCHED_ROWS",
+)
 MAX_GROWTH = 1.3
 NOISE = 1500  # a sample has some hundred rows more, and a planner may probe an index
 CHARGE = "task.Charge"
@@ -195,14 +201,7 @@ def actions(url) -> dict[str, Callable[[], object]]:
     )
 
 
-@pytest.fixture(
-    params=[
-        "sqlite",
-        "old statistics",
-        pytest.param("fresh statistics", marks=pytest.mark.long),
-        pytest.param("no statistics", marks=pytest.mark.long),
-    ]
-)
+@pytest.fixture
 def tables(request, monkeypatch):
     """The URL of a database, a function that counts the rows read, and one that adds rows.
 
@@ -234,15 +233,32 @@ def tables(request, monkeypatch):
 
 
 @pytest.mark.server
-def test_ten_times_as_many_planned_and_ended_commands_cost_no_more_rows(tables):
+@pytest.mark.parametrize(
+    ("tables", "divisor"),
+    [
+        ("sqlite", 5),
+        ("old statistics", 5),
+        pytest.param("sqlite", 1, marks=pytest.mark.long),
+        pytest.param("old statistics", 1, marks=pytest.mark.long),
+        pytest.param("fresh statistics", 1, marks=pytest.mark.long),
+        pytest.param("no statistics", 1, marks=pytest.mark.long),
+    ],
+    indirect=["tables"],
+)
+def test_ten_times_as_many_planned_and_ended_commands_cost_no_more_rows(
+    tables, divisor, monkeypatch
+):
+    """The divisor shrinks the tables and the product's limits alike."""
+    for name in LIMITS:
+        monkeypatch.setattr(name, resolve_name(name) // divisor)
     url, rows_read, grow_by = tables
-    grow_by(FEW)
+    grow_by(FEW // divisor)
     few = {name: rows_read(action) for name, action in actions(url).items()}
-    grow_by(MANY - FEW)
+    grow_by((MANY - FEW) // divisor)
     many = {name: rows_read(action) for name, action in actions(url).items()}
 
-    assert few["/waiting"] > FEW, "the rows are counted"
-    grown = [name for name in few if many[name] > MAX_GROWTH * few[name] + NOISE]
+    assert few["/waiting"] > FEW // divisor, "the rows are counted"
+    grown = [name for name in few if many[name] > MAX_GROWTH * few[name] + NOISE // divisor]
     assert {name: (few[name], many[name]) for name in grown} == {}
 
     is_of_booking = f"subject_id = '{BOOKING_ID}'"

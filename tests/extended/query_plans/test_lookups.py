@@ -77,6 +77,12 @@ STEPS_BY_STATISTICS = {
     "analyzed with another component": [FILL.format(component="b", count=50), "ANALYZE", FILL_MANY],
     "up to date": [FILL_MANY, "ANALYZE"],
 }
+QUICK_STATISTICS = [
+    "never analyzed",
+    "analyzed with only deleted rows",
+    "vacuumed while empty, behind a backup",
+    "up to date",
+]
 SELECT_RELATIONS = "SELECT oid FROM pg_class WHERE relnamespace = 'public'::regnamespace"
 SELECT_ROWS_READ = """
     SELECT oid::regclass::text, pg_stat_get_xact_tuples_returned(oid) FROM unnest(%s::oid[]) AS oid
@@ -172,7 +178,13 @@ def hold_snapshot(connection: Connection) -> None:
     connection.execute(text("SELECT count(*) FROM retries"))
 
 
-@pytest.mark.parametrize("statistics", STEPS_BY_STATISTICS)
+@pytest.mark.parametrize(
+    "statistics",
+    [
+        pytest.param(name, marks=[] if name in QUICK_STATISTICS else [pytest.mark.long])
+        for name in STEPS_BY_STATISTICS
+    ],
+)
 def test_no_statement_scans_a_table_or_an_index(postgresql_copies, postgresql_url, statistics):
     url = postgresql_copies().url
     with Database(url) as database, connect(url) as owner, connect(url) as backup:
