@@ -19,13 +19,13 @@ import pytest
 from persistence.engine.database import Database
 from tests.sample import kitchen as kitchen_sample
 from tests.support import pages
+from tests.support.doctor import ManagedBroker
 from tests.support.errands import LONG_AGO
 from tests.support.new_project import NewProject
 from tests.support.project import ROOT
 from tests.support.samples import command
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import wait_for
-from tools.rabbitmq import private_rabbitmq
 
 pytestmark = pytest.mark.server
 
@@ -126,12 +126,11 @@ class Shop:
 
 
 @pytest.fixture(scope="module")
-def broker_url() -> Iterator[str]:
+def broker_url(shared_managed_broker: ManagedBroker) -> str:
     _, *grant = shlex.split(pages.example("reference/security.md", "task-permissions"))
-    with private_rabbitmq() as node:
-        node.ctl("add_user", TASK_USER, TASK_PASSWORD)
-        node.ctl(*grant)
-        yield node.url
+    shared_managed_broker.put(f"users/{TASK_USER}", {"password": TASK_PASSWORD, "tags": ""})
+    shared_managed_broker.node.ctl(*grant)
+    return shared_managed_broker.node.url
 
 
 @pytest.fixture
@@ -241,6 +240,7 @@ def test_the_kitchen_is_killed_between_its_commit_and_its_reply(
     assert_cooked_and_accepted_once(kitchen, shop)
 
 
+@pytest.mark.long
 def test_the_task_process_is_killed_after_the_kitchen_has_committed(
     kitchen: System, shop: Shop
 ) -> None:

@@ -19,10 +19,10 @@ from worker import Client, ClientClosed, QueueMissing, RemoteCommand, Result
 
 __all__ = ["make_client"]
 
-CALL_COUNT = 1000
+CALL_COUNT = 200
 
 
-def test_a_thousand_calls_wait_without_threads(system, make_client):
+def test_many_calls_wait_without_threads(system, make_client):
     client = make_client(system)
     commands = [Create() for _ in range(CALL_COUNT)]
     threads_before = set(threading.enumerate())

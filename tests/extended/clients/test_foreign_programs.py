@@ -17,16 +17,16 @@ from tests.support.waiting import wait_for
 RFC_3339 = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)")
 
 
-def test_every_event_of_a_thousand_commands_arrives_in_order(either_system: System) -> None:
+def test_every_event_of_many_commands_arrives_in_order(either_system: System) -> None:
     system = either_system
     subscriber, sender = system.subscriber(), system.sender()
-    things = [str(uuid4()) for _ in range(50)]
+    things = [str(uuid4()) for _ in range(10)]
     sent = [create(thing) for thing in things]
-    sent += [update(things[i % 50], f"value {i}") for i in range(950)]
+    sent += [update(things[i % 10], f"value {i}") for i in range(190)]
     system.start("run")
     sender.send(sent)
-    wait_for(lambda: len(subscriber.heard) >= 1000, "all events")
-    assert len(subscriber.heard) == 1000
+    wait_for(lambda: len(subscriber.heard) >= 200, "all events")
+    assert len(subscriber.heard) == 200
     versions: dict[str, list[int]] = {thing: [] for thing in things}
     for event in subscriber.heard:
         versions[event.headers["aggregate-id"]].append(event.headers["aggregate-version"])

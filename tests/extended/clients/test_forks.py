@@ -8,8 +8,10 @@ from tests.support.batch_harness import BatchHarness
 from tests.support.component import component
 from tests.support.project import environment
 
-# Like uWSGI, the second one runs none of Python's hooks.
-each_fork = pytest.mark.parametrize("fork", ["os.fork", "ctypes.PyDLL(None).fork"])
+FORK_IN_C = "ctypes.PyDLL(None).fork"  # Like uWSGI, it runs none of Python's hooks.
+each_fork = pytest.mark.parametrize(
+    "fork", [pytest.param("os.fork", marks=pytest.mark.long), FORK_IN_C]
+)
 
 READ_AT_IMPORT = """
 import ctypes, os, sys

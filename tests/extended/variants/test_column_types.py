@@ -11,13 +11,14 @@ from tests.support.waiting import wait_for
 
 
 @pytest.mark.parametrize(
-    "change", ["outbox ALTER headers TYPE jsonb", "inbox ALTER attempt TYPE bigint"]
+    "change",
+    [
+        "outbox ALTER headers TYPE jsonb",
+        pytest.param("inbox ALTER attempt TYPE bigint", marks=pytest.mark.long),
+    ],
 )
-def test_a_column_of_another_type_costs_time_only(make_system, postgresql_database, change):
-    system = make_system(postgresql_database)
-    system.migrate()
+def test_a_column_of_another_type_costs_time_only(system, change):
     system.execute(f"ALTER TABLE {change}")
-    system.call("declare")
     subscriber, sent = (
         system.subscriber(),
         [create(str(uuid4())) for _ in range(6 * MIN_ROWS_FOR_COPY)],

@@ -108,6 +108,11 @@ MISTAKES = {
         "No money is made or lost.",
     ),
 }
+QUICK_MISTAKES = (
+    "a late payment is not refunded",
+    "a late decline is rejected",
+    "a transfer is cancelled while its credit is on the way",
+)
 
 
 class Shop:
@@ -239,7 +244,11 @@ def run_on_copy(search: str, folder: Path) -> dict[str, Any]:
     return report
 
 
-@pytest.mark.parametrize("search", PROJECT_BY_SEARCH)
+# The tests of examples/shop run its searches, too.
+@pytest.mark.parametrize(
+    "search",
+    [*Bank.searches, *(pytest.param(search, marks=pytest.mark.long) for search in Shop.searches)],
+)
 def test_the_code_without_a_mistake_passes(search: str, tmp_path: Path) -> None:
     copy_project(search, tmp_path)
 
@@ -249,7 +258,13 @@ def test_the_code_without_a_mistake_passes(search: str, tmp_path: Path) -> None:
     assert report["sequence_count"] > 10
 
 
-@pytest.mark.parametrize("mistake", MISTAKES.values(), ids=MISTAKES)
+@pytest.mark.parametrize(
+    "mistake",
+    [
+        pytest.param(mistake, id=name, marks=[] if name in QUICK_MISTAKES else [pytest.mark.long])
+        for name, mistake in MISTAKES.items()
+    ],
+)
 def test_a_mistake_that_the_happy_paths_miss_is_found_and_its_steps_fail_alike(
     mistake: Mistake, tmp_path: Path
 ) -> None:

@@ -504,9 +504,21 @@ def impatient(connection: Any, record: object) -> None:
     connection.commit()
 
 
-@pytest.mark.parametrize("ordered_retries", [True, False], ids=["ordered", "unordered"])
-@pytest.mark.parametrize("share", [3, pytest.param(1, marks=pytest.mark.long)])
-def test_any_interleaving_does_what_the_model_says(database, share, ordered_retries, monkeypatch):
+@pytest.mark.parametrize(
+    ("database", "ordered_retries", "examples"),
+    [
+        ("postgresql", True, 5),
+        ("sqlite", False, 10),
+        pytest.param("postgresql", True, 15, marks=pytest.mark.long),
+        pytest.param("postgresql", False, 15, marks=pytest.mark.long),
+        pytest.param("sqlite", True, 30, marks=pytest.mark.long),
+        pytest.param("sqlite", False, 30, marks=pytest.mark.long),
+    ],
+    indirect=["database"],
+)
+def test_any_interleaving_does_what_the_model_says(
+    database, ordered_retries, examples, monkeypatch
+):
     with Database(database.url.render_as_string(hide_password=False)) as other:
         if database.is_postgresql:
             event.listen(other.engine, "connect", impatient)
@@ -514,7 +526,6 @@ def test_any_interleaving_does_what_the_model_says(database, share, ordered_retr
         monkeypatch.setattr(database, "now", clock.now)
         monkeypatch.setattr(other, "now", clock.now)
         monkeypatch.setattr(attempts, "MAX_JITTER_FACTOR", 1)
-        examples = 15 if database.is_postgresql else 30  # each takes about twice as long there
         attributes = {
             "database": database,
             "other": other,
@@ -524,7 +535,5 @@ def test_any_interleaving_does_what_the_model_says(database, share, ordered_retr
         machine = type("Machine", (Interleavings,), attributes)
         run_state_machine_as_test(
             machine,
-            settings=settings(
-                max_examples=examples // share, stateful_step_count=40, deadline=None
-            ),
+            settings=settings(max_examples=examples, stateful_step_count=40, deadline=None),
         )

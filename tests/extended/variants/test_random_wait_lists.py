@@ -21,14 +21,15 @@ from worker.processing.decoding import DecodedMessage
 __all__ = ["empty"]
 
 
-@pytest.fixture(params=["half", pytest.param("rest", marks=pytest.mark.long)])
+@pytest.fixture(params=["few", pytest.param("all", marks=pytest.mark.long)])
 def seeds(request: pytest.FixtureRequest, database: Database) -> Callable[[int], range]:
-    """Return the seeds below a number: one half on SQLite, the other on PostgreSQL.
+    """Return the seeds below a number: the first two on SQLite, and the last two on PostgreSQL.
 
-    `make long` runs the rest, too, so that each seed is tried on both.
+    `make long` tries each seed on both.
     """
-    is_first = database.is_postgresql is (request.param == "rest")
-    return lambda count: range(count // 2) if is_first else range(count // 2, count)
+    if request.param == "all":
+        return range
+    return lambda count: range(count)[-2:] if database.is_postgresql else range(2)
 
 
 def trouble(harness: WaitListHarness) -> None:

@@ -21,7 +21,7 @@ from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from tests.support.records import PUT, Records, record_aggregate
 from worker.tooling.contract.document import build_asyncapi_document
 
-SEEDS = range(12)
+SEEDS = [*range(4), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(4, 12))]
 TEXTS = ["", " ", "007", "1e3", "null", "\\N", "a'b\"c\\", "tab\tline\r\n", "žluť 😀", "%s :x"]
 FLOATS = [0.0, 0.1, 0.1 + 0.2, 1e22, 2.0**53, 2.0**63, 5e-324, -1.7976931348623157e308]
 

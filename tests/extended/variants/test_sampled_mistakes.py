@@ -91,7 +91,6 @@ MISTAKES = {
 }
 QUICK_MISTAKES = (
     "a payment after the end is rejected",
-    "a new card repeats a charge that is on its way",
     "the expiry does not wait for the last answer",
 )
 MISSED_MISTAKE = "a delayed renewal moves the day of billing"
