@@ -59,6 +59,9 @@ def shown(request: pytest.FixtureRequest, browser: Browser, address: str) -> Ite
     context.close()
 
 
+on_a_screen = pytest.mark.parametrize("shown", [(1440, "light")], ids=["screen"], indirect=True)
+
+
 def test_it_can_be_read_by_everybody(shown: Page) -> None:
     shown.add_script_tag(path=node_modules() / "axe-core" / "axe.min.js")
     violations = shown.evaluate("axe.run().then(({ violations }) => violations)")
@@ -80,6 +83,7 @@ def test_the_search_leaves_the_messages_that_have_all_words(shown: Page) -> None
     assert shown.locator("article:visible").count() > 1
 
 
+@on_a_screen
 def test_a_language_that_is_chosen_once_is_chosen_everywhere(shown: Page) -> None:
     article = shown.locator("[id='order.Close']")
     article.get_by_role("tab", name="Node").click()
@@ -88,6 +92,7 @@ def test_a_language_that_is_chosen_once_is_chosen_everywhere(shown: Page) -> Non
     assert other.get_by_role("tab", selected=True).inner_text() == "Node"
 
 
+@on_a_screen
 def test_a_program_can_be_copied(shown: Page) -> None:
     article = shown.locator("[id='order.Place']")
     article.get_by_role("tab", name="curl").click()

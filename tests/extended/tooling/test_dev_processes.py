@@ -17,6 +17,18 @@ from tools.packages import install_rabbitmq
 
 TIMEOUT_SECONDS = 120  # seconds: each step starts processes
 HANDLER = "domain/entity.py"
+MIGRATION = '''"""Add a table."""
+
+from alembic import op
+
+revision = "0999"
+down_revision = "0010"
+branch_labels = depends_on = None
+
+
+def upgrade() -> None:
+    op.execute("CREATE TABLE made_while_it_runs (id integer)")
+'''
 
 
 @pytest.fixture
@@ -53,7 +65,7 @@ def workers(system: System, clone: Path) -> list[str]:
     return [name for name in remaining_processes(system, clone) if name.startswith("python")]
 
 
-def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
+def test_saved_code_and_its_migration_take_effect_and_a_mistake_costs_nothing(
     system: System, clone: Path
 ) -> None:
     entity = str(uuid4())
@@ -65,6 +77,10 @@ def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
     process = start(system, clone)
     answer("Create")
     assert answer("UpdateValue", "value=quiet") == "quiet"
+
+    (clone / "persistence/migrations/versions/0999_table.py").write_text(MIGRATION)
+    process.wait_for_log("Restarted with 0999_table.py", TIMEOUT_SECONDS)
+    assert system.count("made_while_it_runs") == 0
 
     handler = clone / HANDLER
     right = handler.read_text().replace("(command.value)", "(command.value.upper())")
@@ -80,7 +96,7 @@ def test_a_saved_change_answers_the_next_command_and_a_mistake_costs_nothing(
         f"{handler}, line {line}: NameError: name 'forgotten' is not defined.", TIMEOUT_SECONDS
     )
     assert answer("UpdateValue", "value=still") == "STILL"
-    assert process.log().count("Restarted") == 1
+    assert process.log().count("Restarted") == 2
 
     assert len(workers(system, clone)) == 5  # with `run`, a consumer, a relay and the console
     process.signal(signal.SIGINT)
@@ -129,30 +145,6 @@ def test_a_task_process_runs_while_the_saved_code_has_a_task_handler(
 
     save(without_tasks)
     assert len(workers(system, clone)) == 5
-    assert process.stop() == 0
-
-
-MIGRATION = '''"""Add a table."""
-
-from alembic import op
-
-revision = "0999"
-down_revision = "0010"
-branch_labels = depends_on = None
-
-
-def upgrade() -> None:
-    op.execute("CREATE TABLE made_while_it_runs (id integer)")
-'''
-
-
-def test_a_new_migration_is_applied_before_the_component_starts_anew(
-    system: System, clone: Path
-) -> None:
-    process = start(system, clone)
-    (clone / "persistence/migrations/versions/0999_table.py").write_text(MIGRATION)
-    process.wait_for_log("Restarted with 0999_table.py", TIMEOUT_SECONDS)
-    assert system.count("made_while_it_runs") == 0
     assert process.stop() == 0
 
 

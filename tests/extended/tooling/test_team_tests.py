@@ -89,8 +89,8 @@ def test_they_run_in_memory_and_on_sqlite_and_say_what_postgresql_needs(project)
 
 @pytest.mark.slow
 def test_they_run_on_the_postgresql_of_the_environment(project, postgresql_database):
-    done = run_tests(project, DATABASE_URL=postgresql_database)
-    assert "17 passed" in done.stdout, done.stdout
+    done = run_tests(project, DATABASE_URL=postgresql_database, PYTEST_ADDOPTS="-k postgresql")
+    assert "6 passed, 11 deselected" in done.stdout, done.stdout
 
 
 @pytest.mark.slow

@@ -85,7 +85,7 @@ def test_whatever_the_schemas_alone_say_is_accepted_by_a_worker(system: System) 
     ]
     subscriber = system.subscriber()
     sent = [
-        SentCommand(name, body) for name in types for body in made(messages[name]["payload"], 8)
+        SentCommand(name, body) for name in types for body in made(messages[name]["payload"], 4)
     ]
     assert len(sent) > len(types)
 

@@ -250,10 +250,11 @@ def nearly(draw: st.DrawFn, texts: list[str]) -> str:
 
 
 @pytest.mark.parametrize("name", TEXTS)
-def test_a_text_that_a_lenient_validator_accepts_is_accepted(name):
+@pytest.mark.parametrize("count", [50, pytest.param(300, marks=pytest.mark.long)])
+def test_a_text_that_a_lenient_validator_accepts_is_accepted(name, count):
     validator = Draft7Validator(PROPERTIES[name], format_checker=LENIENT)
 
-    @settings(max_examples=300, derandomize=True, database=None)
+    @settings(max_examples=count, derandomize=True, database=None)
     @given(nearly(TEXTS[name]))
     def each(value: str) -> None:
         if validator.is_valid(value):

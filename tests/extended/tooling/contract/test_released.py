@@ -46,10 +46,11 @@ def commands() -> list[Any]:
 
 
 @pytest.mark.parametrize(("said", "aggregates"), commands())
-def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, aggregates):
+@pytest.mark.parametrize("count", [6, pytest.param(25, marks=pytest.mark.long)])
+def test_whatever_a_released_contract_says_is_read_by_the_codec_of_today(said, aggregates, count):
     reader = CommandDecoder(MessageCodec(build_message_catalogue(aggregates)), 1_000_000)
 
-    @hypothesis_settings(max_examples=25, database=None)
+    @hypothesis_settings(max_examples=count, database=None)
     @given(from_schema(said["payload"]))
     def read(body: Said) -> None:
         headers = {"schema-version": said["x-schema-version"]}

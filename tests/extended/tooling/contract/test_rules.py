@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable
 from copy import deepcopy
 from datetime import date
+from functools import cache
 from typing import Any
 
 import pytest
@@ -39,9 +40,14 @@ NULL: Said = {"type": ["string", "null"]}
 TODAY = date(2030, 1, 1)
 
 
+@cache
+def document_of_things() -> str:
+    return json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1"))
+
+
 def described() -> Said:
     """Return a contract whose messages have fields of every kind."""
-    now = json.loads(json.dumps(build_asyncapi_document(compose(settings(), [THING]), "1")))
+    now = json.loads(document_of_things())
     for key in ("thing.UpdateValue", "thing.Updated"):
         now["components"]["messages"][key]["payload"]["properties"] |= deepcopy(
             {

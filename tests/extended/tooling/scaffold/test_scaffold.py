@@ -212,13 +212,12 @@ def scenarios(copy: RepositoryCopy, backend: str, **settings: str) -> str:
     return result.stdout
 
 
-@pytest.mark.parametrize("backend", ["memory", "sqlite"])
-def test_one_scenario_is_red_and_says_what_to_do(with_account, backend):
-    said = scenarios(with_account, backend)
-    assert (
-        f"FAILED tests/features/test_account.py::test_your_first_business_rule[{backend}]" in said
-    )
-    assert re.search(r"\n1 failed, 5 passed, \d+ deselected", said), said
+def test_one_scenario_is_red_and_says_what_to_do(with_account):
+    said = scenarios(with_account, "memory or sqlite")
+    for backend in ("memory", "sqlite"):
+        test = f"tests/features/test_account.py::test_your_first_business_rule[{backend}]"
+        assert f"FAILED {test}" in said
+    assert re.search(r"\n2 failed, 10 passed, \d+ deselected", said), said
     assert "then implement it in domain/account.py" in said
 
 
