@@ -29,9 +29,10 @@ from tests.upgrades.workload import (
 )
 from worker.tooling.dev.ports import find_free_port
 
-EACH_SECOND = "* * * * * *"
+# A run causes 14 commands. With one each second, a busy machine would do little else.
+EACH_THIRD_SECOND = "*/3 * * * * *"
 HOUR_SECONDS = 3600
-MAX_BACKLOG = 40  # More waiting commands would only prolong the test on a slow machine.
+MAX_BACKLOG = 60  # More waiting commands would only prolong the test on a slow machine.
 TIMEOUT_SECONDS = 90
 COMMAND_TYPES = "booking.Book", "timer.Ring", "RunSchedule", "delivery.RecordScan"
 WITH_STORED_WORK = [release for release in RELEASES if release.has_stored_work]
@@ -144,7 +145,11 @@ class Deployment:
         self.root = root
         self._ports: dict[str, int] = {}
         self.processes: dict[str, Process] = {}
-        settings = {**workload.settings, "CRONS": EACH_SECOND, "DRAIN_TIMEOUT": str(HOLD_SECONDS)}
+        settings = {
+            **workload.settings,
+            "CRONS": EACH_THIRD_SECOND,
+            "DRAIN_TIMEOUT": str(HOLD_SECONDS),
+        }
         for role in ("consume", "relay", "tasks"):
             port = self._ports[role] = find_free_port()
             self.processes[role] = system.start(role, root=root, HTTP_PORT=str(port), **settings)
