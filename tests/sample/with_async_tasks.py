@@ -23,6 +23,7 @@ from sqlalchemy.ext.asyncio import async_sessionmaker, create_async_engine
 from domain import Task, handles
 from tests.sample.with_tasks import AGGREGATES, Book, Charge, Confirm, make_table
 from worker import AsyncTaskHandler, Client, Result
+from worker.tasks import loop_watch
 
 __all__ = ["AGGREGATES", "TASK_HANDLERS", "make_table"]
 
@@ -30,6 +31,9 @@ APPLICATION = "the application"
 EFFECTS = "CREATE TABLE effects (booking_id int, kind text, PRIMARY KEY (booking_id, kind))"
 FOLDER = Path(os.environ.get("NOTES", ""))
 PROVIDER_URL = os.environ.get("PROVIDER_URL", "")
+
+if "MAX_BLOCKED_SECONDS" in os.environ:
+    loop_watch.MAX_BLOCKED_SECONDS = float(os.environ["MAX_BLOCKED_SECONDS"])
 
 engine = create_async_engine(
     make_url(os.environ.get("DATABASE_URL", "postgresql://")).set(drivername="postgresql+asyncpg"),

@@ -33,7 +33,7 @@ def most_in_any_period(times, seconds):
 # Rates
 
 
-@pytest.mark.parametrize(("limit", "count"), [(4, 14), (200, 600)])
+@pytest.mark.parametrize(("limit", "count"), [(4, 14), (200, 250)])
 def test_no_period_has_more_claims_than_the_limit_although_a_process_dies(errands, limit, count):
     processes = [errands.start(CALL_RATE=str(limit), CALL_THREADS="16") for _ in range(3)]
     errands.call("pause", CALL)

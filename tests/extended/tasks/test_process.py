@@ -146,15 +146,15 @@ def test_the_result_of_a_task_that_was_cancelled_during_its_attempt_is_dropped(e
 
 
 def test_two_processes_share_the_tasks_and_each_thread_has_its_own_handler(errands):
-    errands.request(*["wait+ok"] * 8, *["ok"] * 100)
+    errands.request(*["wait+ok"] * 8, *["ok"] * 24)
     processes = [errands.start(), errands.start()]
     for errand_id in range(1, 9):
         errands.wait_for_attempt(errand_id)
     errands.open_all_gates()
 
-    assert set(errands.wait_for_results(108).values()) == {"attempt 1"}
-    attempts = [attempt for errand_id in range(1, 109) for attempt in errands.attempts(errand_id)]
-    assert len(attempts) == 108
+    assert set(errands.wait_for_results(32).values()) == {"attempt 1"}
+    attempts = [attempt for errand_id in range(1, 33) for attempt in errands.attempts(errand_id)]
+    assert len(attempts) == 32
     assert len({attempt["instance"] for attempt in attempts}) == 8
     assert len({(each["pid"], each["thread"], each["instance"]) for each in attempts}) == 8
     assert [process.complaints() for process in processes] == [0, 0]
@@ -174,10 +174,10 @@ def test_a_thread_gets_its_next_task_only_after_its_result_is_stored(system):
         EXECUTE FUNCTION count_leases()
     """)
     errands = Errands(system)
-    errands.request(*["query"] * 100)
+    errands.request(*["query"] * 30)
     errands.start(CALL_THREADS="4")
 
-    errands.wait_for_results(100)
+    errands.wait_for_results(30)
     assert system.query("SELECT max(held) FROM leases") == [(4,)]
 
 

@@ -7,12 +7,13 @@ from time import sleep
 
 import pytest
 
-from tests.sample import with_async_tasks
+from persistence.engine.database import Database
+from tests.sample import with_async_tasks, with_tasks
 from tests.sample.with_async_tasks import APPLICATION, EFFECTS, Way
 from tests.support.errands import LONG_AGO, log_lines
 from tests.support.health import metric
 from tests.support.provider import running_provider
-from tests.support.samples import command, start_sample
+from tests.support.samples import command
 from tests.support.waiting import wait_for
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tooling.dev.ports import find_free_port
@@ -26,7 +27,9 @@ class Bookings:
         self.provider = provider
         self.count = 0
         system.execute(EFFECTS)
-        start_sample(system, with_async_tasks)
+        with Database(system.database_url) as database:
+            with_tasks.make_table(database.engine)
+        system.start("consume", AGGREGATES=with_tasks.__name__)  # It needs no async libraries.
 
     def start(self, **settings):
         return self.system.start(
@@ -57,6 +60,10 @@ class Bookings:
     def wait_until_waiting(self, count):
         wait_for(lambda: sum(each["what"] == "waiting" for each in self.notes()) == count, "all")
 
+    def wait_for_more_calls(self, count):
+        total = len(self.provider.paths) + count
+        wait_for(lambda: len(self.provider.paths) >= total, f"{count} calls", 120, every=0.02)
+
     def confirmed(self):
         return self.system.count("bookings", "state = 'confirmed'")
 
@@ -78,11 +85,15 @@ def bookings(make_system, migrated_postgresql_url):
         yield Bookings(make_system(migrated_postgresql_url), provider)
 
 
-@pytest.mark.timeout(900)
-def test_each_task_that_is_done_has_its_row_through_all_troubles(bookings):
-    system, count = bookings.system, 2500
+@pytest.mark.parametrize(
+    ("count", "rounds"),
+    [(150, 1), pytest.param(2500, 2, marks=[pytest.mark.long, pytest.mark.timeout(900)])],
+)
+def test_each_task_that_is_done_has_its_row_through_all_troubles(bookings, count, rounds):
+    system = bookings.system
+    calls_between_troubles = count // (6 * rounds)  # A third of all calls precedes the last one.
     ways = [Way.RAISE_AT_FIRST, Way.AIOHTTP, *[Way.PLAIN] * 8] * (count // 10)
-    ways[5::1000] = [Way.SLOW_AT_FIRST] * 3
+    ways[5] = ways[-5] = Way.SLOW_AT_FIRST
     bookings.book(*ways)
     settings = {"TIMEOUT": "4", "RETRY_FOR": "600"}
     end_sessions = (
@@ -90,11 +101,11 @@ def test_each_task_that_is_done_has_its_row_through_all_troubles(bookings):
         f" WHERE datname = current_database() AND application_name = '{APPLICATION}'"
     )
     logs = ""
-    for number, stop_signal in enumerate([signal.SIGKILL, signal.SIGTERM] * 2):
+    for number, stop_signal in enumerate([signal.SIGKILL, signal.SIGTERM] * rounds):
         tasks = bookings.start(**settings)
-        bookings.wait_until_confirmed(bookings.confirmed() + 100)
+        bookings.wait_for_more_calls(calls_between_troubles)
         assert system.query(end_sessions)
-        bookings.wait_until_confirmed(bookings.confirmed() + 100)
+        bookings.wait_for_more_calls(calls_between_troubles)
         assert system.count("retries", "task_type IS NOT NULL"), number
         tasks.signal(stop_signal)
         assert tasks.wait() == (0 if stop_signal is signal.SIGTERM else -stop_signal)
@@ -116,6 +127,7 @@ def test_tasks_call_the_component_and_nothing_that_they_do_ends_the_loop(booking
     bookings.book(Way.CALL, Way.EXIT_IN_CHILD, Way.STOP_LOOP, Way.BLOCK_BRIEFLY_IN_CHILD)
     blocker = "SELECT command_id FROM retries ORDER BY id DESC LIMIT 1"
     ((blocker_id,),) = bookings.system.query(blocker)
+    bookings.system.start("relay")
     tasks = bookings.start()
     bookings.wait_until_confirmed(4)  # One of them is the booking that a task has made.
 
@@ -135,9 +147,18 @@ def test_attempts_that_overlap_keep_their_own_user_in_sentry(bookings):
     assert sorted(events) == [("1", 1), ("2", 2), ("3", 3)]
 
 
-def test_among_500_tasks_only_those_pay_that_block_resist_or_hang(bookings):
+@pytest.mark.parametrize(
+    ("concurrency", "times"),
+    [
+        (40, {"TIMEOUT": "5", "MAX_BLOCKED_SECONDS": "6"}),
+        pytest.param(500, {"TIMEOUT": "10"}, marks=pytest.mark.long),
+    ],
+    ids=["40", "500"],
+)
+def test_among_many_tasks_only_those_pay_that_block_resist_or_hang(bookings, concurrency, times):
     system, port = bookings.system, find_free_port()
-    tasks = bookings.start(CONCURRENCY="500", TIMEOUT="10", HTTP_PORT=str(port))
+    bystanders = concurrency - 22  # 21 tasks will be overdue, and one will block.
+    tasks = bookings.start(CONCURRENCY=str(concurrency), HTTP_PORT=str(port), **times)
     bookings.book(Way.RESIST, *[Way.HANG_IN_THREAD] * 20)
     wait_for(lambda: bookings.dead_letters() == {"TaskTimeout": 21}, "their timeouts")
     wait_for(lambda: metric(port, "task_threads_overdue", 'handler="Payments"') == 21, "overdue")
@@ -146,8 +167,8 @@ def test_among_500_tasks_only_those_pay_that_block_resist_or_hang(bookings):
     bookings.wait_until_confirmed(30)
 
     (system.folder / "go").unlink()
-    bookings.book(Way.BLOCK, *[Way.WAIT] * 478)
-    bookings.wait_until_waiting(30 + 478)
+    bookings.book(Way.BLOCK, *[Way.WAIT] * bystanders)
+    bookings.wait_until_waiting(30 + bystanders)
     bookings.touch("misbehave")
     assert tasks.wait(60) == HUNG_EXIT_CODE
 
@@ -157,17 +178,17 @@ def test_among_500_tasks_only_those_pay_that_block_resist_or_hang(bookings):
     (line,) = log_lines(tasks, "the event loop of tasks stays blocked; exiting")
     assert (line["command_id"], crashes) == (str(blocker_id), 1)
     assert "time.sleep(600)" in line["traceback"]
-    assert system.count("retries", f"{CHARGES} AND starts = 0 AND error IS NULL") == 478
+    assert system.count("retries", f"{CHARGES} AND starts = 0 AND error IS NULL") == bystanders
     system.call("waiting", "cancel", str(blocker_id), "--yes")
     bookings.touch("go")
-    bookings.start(CONCURRENCY="500", TIMEOUT="100")
-    bookings.wait_until_confirmed(30 + 478)
+    bookings.start(CONCURRENCY=str(concurrency), TIMEOUT="100")
+    bookings.wait_until_confirmed(30 + bystanders)
     assert system.count("dead_letters", "kind <> 'cancelled'") == 21
 
 
 def test_if_no_task_is_known_to_block_the_loop_all_on_it_count_a_crash(bookings):
     bookings.book(Way.WAIT, Way.BLOCK_IN_BACKGROUND)
-    assert bookings.start().wait(60) == HUNG_EXIT_CODE
+    assert bookings.start(MAX_BLOCKED_SECONDS="2").wait(60) == HUNG_EXIT_CODE
     assert bookings.system.query("SELECT starts FROM retries") == [(1,), (1,)]
 
 
