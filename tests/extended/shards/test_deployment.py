@@ -1,4 +1,4 @@
-"""Four shards behind one exchange, as examples/shards.py runs them."""
+"""Shards behind one exchange, as examples/shards.py runs them."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from uuid import UUID, uuid4
 import pika
 import pytest
 
-from examples.shards import routing_key
+from examples.shards import KEYS, routing_key
 from tests.support import pages
 from tests.support.foreign import Subscriber
 from tests.support.project import PYTHON, ROOT, environment
@@ -47,12 +47,17 @@ async function main(url, exchange, changes, ...ids) {
 main(...process.argv.slice(1));
 """
 
+STARTS = {  # by the number of shards
+    2: ["-c", f"from examples import shards; shards.SHARDS = 2; shards.main({NAME!r})"],
+    4: ["-m", "examples.shards", NAME],
+}
+
 
 @pytest.fixture
-def shards(amqp_url: str) -> Iterator["subprocess.Popen[str]"]:
+def shards(amqp_url: str, shard_count: int) -> Iterator["subprocess.Popen[str]"]:
     """Start the example, in a group of its own, and return when one can publish."""
     with subprocess.Popen(
-        [PYTHON, "-m", "examples.shards", NAME],
+        [PYTHON, *STARTS[shard_count]],
         cwd=ROOT,
         env=environment(AMQP_URL=amqp_url),
         stdout=subprocess.PIPE,
@@ -107,10 +112,13 @@ def test_each_language_of_the_page_computes_the_same_routing_key(aggregate_id: i
     assert keys == {routing_key(aggregate_id)} == {shards_module.routing_key(aggregate_id)}
 
 
-def test_four_shards_keep_the_order_of_each_aggregate_and_leave_nothing_behind(
-    amqp_url: str, shards: "subprocess.Popen[str]"
+@pytest.mark.parametrize(
+    ("shard_count", "ids_per_key"), [(2, 2), pytest.param(4, 25, marks=pytest.mark.long)]
+)
+def test_shards_keep_the_order_of_each_aggregate_and_leave_nothing_behind(
+    amqp_url: str, shards: "subprocess.Popen[str]", shard_count: int, ids_per_key: int
 ) -> None:
-    ids = [str(uuid4()) for _ in range(400)]
+    ids = [str(uuid4())[:-1] + key for key in KEYS * ids_per_key]
     with closing(Subscriber(amqp_url, f"{NAME}.events")) as subscriber:
         send_with_both(amqp_url, ids)
         wait_for(lambda: len(subscriber.heard) >= len(ids) * CHANGES, "all events")
@@ -122,13 +130,13 @@ def test_four_shards_keep_the_order_of_each_aggregate_and_leave_nothing_behind(
         places[aggregate].add(event.properties.app_id)
     assert changes == {id: [None, "2", "3", "4", "5"] for id in ids}
     assert {len(names) for names in places.values()} == {1}
-    assert set.union(*places.values()) == {f"{NAME}-{number}" for number in range(4)}
+    assert set.union(*places.values()) == {f"{NAME}-{number}" for number in range(shard_count)}
 
     shards.send_signal(signal.SIGINT)
     assert shards.wait(60) == 0
     with pytest.raises(ProcessLookupError):
         os.killpg(shards.pid, 0)
     with pika.BlockingConnection(pika.URLParameters(amqp_url)) as connection:
-        for queue in (f"{NAME}-0.commands", f"{NAME}-3.commands.dead"):
+        for queue in (f"{NAME}-0.commands", f"{NAME}-{shard_count - 1}.commands.dead"):
             with pytest.raises(pika.exceptions.ChannelClosedByBroker):
                 connection.channel().queue_declare(queue, passive=True)

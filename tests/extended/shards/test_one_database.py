@@ -12,6 +12,7 @@ from sqlalchemy import text
 from examples.shards import routing_key
 from tests.support import pages
 from tests.support.postgresql import WORKER, PostgreSQLServer, as_worker, connect
+from tests.support.samples import command
 from tests.support.shards import HIGH_KEYS, LOW_KEYS
 from tests.support.system import ROOT, System
 from tests.support.waiting import wait_for
@@ -21,7 +22,7 @@ from tools.servers import postgresql
 PAGE = "how-to/shards.md"
 LOW_ORDERS = [order for order in range(1, 20) if routing_key(order) in LOW_KEYS][:2]
 HIGH_ORDERS = [order for order in range(1, 20) if routing_key(order) in HIGH_KEYS][:2]
-LINES = 'lines:=[{"sku": "tea", "quantity": 2, "unit_price": "4.50"}]'
+LINES = [{"sku": "tea", "quantity": 2, "unit_price": "4.50"}]
 
 
 @pytest.fixture
@@ -67,8 +68,16 @@ def create_schema(shard, schema):
     shard.execute(listing.replace("component_worker", WORKER).replace("component_reader", WORKER))
 
 
-def place(sender, order, *options):
-    sender.call("send", "order.Place", f"order_id={order}", "card=ok", LINES, *options)
+def place(shard, order, **properties):
+    shard.sender().send(
+        [command("order.Place", properties, order_id=order, card="ok", lines=LINES)]
+    )
+
+
+def place_and_wait(shard, order):
+    replies = shard.replies()
+    place(shard, order, reply_to=replies.queue)
+    wait_for(lambda: replies.of_type("order.Placed"), "the reply")
 
 
 def run_tool(name, url, *arguments):
@@ -83,14 +92,14 @@ def test_both_shards_work_at_once_and_keep_their_rows_apart(create_shard):
     high = create_shard(HIGH_KEYS, **{variable: "shop1"})
     low.work()
     high.work()
-    place(low, LOW_ORDERS[0], "--wait")
-    place(low, HIGH_ORDERS[0], "--wait")
+    place_and_wait(low, LOW_ORDERS[0])
+    place_and_wait(high, HIGH_ORDERS[0])
 
     is_blocked = "datname = current_database() AND wait_event_type = 'Lock'"
     with low.locked("shop0.orders"):
         place(low, LOW_ORDERS[1])
         wait_for(lambda: low.count("pg_stat_activity", is_blocked), "a blocked batch")
-        place(low, HIGH_ORDERS[1], "--wait")
+        place_and_wait(high, HIGH_ORDERS[1])
     wait_for(lambda: low.count("shop0.orders") == 2, "the blocked order")
 
     for shard, schema, orders in ((low, "shop0", LOW_ORDERS), (high, "shop1", HIGH_ORDERS)):
@@ -106,7 +115,7 @@ def test_a_shard_goes_on_after_its_schema_has_moved_to_another_server(create_sha
     create_shard(LOW_KEYS, DATABASE_SCHEMA="shop0")
     shard = create_shard(HIGH_KEYS, DATABASE_SCHEMA="shop1")
     shard.work()
-    place(shard, HIGH_ORDERS[0], "--wait")
+    place_and_wait(shard, HIGH_ORDERS[0])
     shard.stop("consume")
     shard.stop("relay")
     place(shard, HIGH_ORDERS[1])

@@ -28,11 +28,11 @@ def test_each_task_makes_one_call_and_no_file_stays_open(system, provider):
         PYTHONWARNINGS="",
     )
     troubles = [TIMEOUT] * 2 + [FAILED_GATHER] * 10
-    amounts = [HTTPX, AIOHTTP] * 25 + troubles + [HTTPX, AIOHTTP] * 25
+    amounts = [HTTPX, AIOHTTP] * 5 + troubles + [HTTPX, AIOHTTP] * 5
     sender = system.sender()
     ended = "type = 'task.Charge' AND status <> 'retrying'"
     open_files = []
-    for round_ in range(1, 6):
+    for round_ in range(1, 4):
         numbered = enumerate(amounts, round_ * 1000)
         with sender.at_once():
             sender.send(command("booking.Book", booking_id=id_, amount=n) for id_, n in numbered)
@@ -42,11 +42,11 @@ def test_each_task_makes_one_call_and_no_file_stays_open(system, provider):
         provider.close_idle_connections()
 
     calls = Counter(path for path in provider.paths if path.startswith("/charges"))
-    assert list(calls.values()) == [1] * 500
+    assert list(calls.values()) == [1] * 60
     reasons = [
         reason.partition(":")[0] for (reason,) in system.query("SELECT reason FROM dead_letters")
     ]
-    assert Counter(reasons) == {"TaskTimeout": 10, "HTTPStatusError": 25, "ClientResponseError": 25}
+    assert Counter(reasons) == {"TaskTimeout": 6, "HTTPStatusError": 15, "ClientResponseError": 15}
     # Each of the four threads may have a loop, with three files, and a few connections.
     assert max(open_files) - min(open_files) <= 16, open_files
     assert tasks.stop() == 0

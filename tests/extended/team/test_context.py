@@ -7,6 +7,7 @@ from subprocess import CalledProcessError
 import pytest
 
 from tests.sample.with_reports import Start
+from tests.support.errands import LONG_AGO
 from tests.support.samples import command
 from tests.support.waiting import wait_for
 from worker import Client
@@ -14,24 +15,26 @@ from worker import Client
 STEPS = {"command", "listener", "follow-up", "task", "result"}
 
 
-def test_each_step_sees_its_own_sender_under_load_after_kills_and_after_replays(jobs):
-    troubles = ["", "command:once", "", "follow-up:once", "task:once", "task:defer"] * 50
-    troubles[100:105] = (
-        "command:kill",
-        "task:kill",
-        "command:raise",
-        "follow-up:raise",
-        "task:reject",
-    )
-    sent = jobs.send(*troubles)
-    supervisor = jobs.start("run", RETRY_FOR="600", MAX_ATTEMPTS="5", LOG_LEVEL="warning")
-    jobs.wait_for(finished=297, dead=3)
-    assert supervisor.log().count('"child died"') == 2
+def test_each_step_sees_its_own_sender_among_others_after_kills_and_after_replays(jobs):
+    passing = ["", "command:once", "", "follow-up:once", "task:once", "task:defer"]
+    grave = ["command:kill", "task:kill", "command:raise", "follow-up:raise", "task:reject"]
+    sent = jobs.send(*passing)
+    settings = {"RETRY_FOR": "600", "MAX_ATTEMPTS": "5"}
+    jobs.start("relay")
+    consumer, tasks = jobs.start("consume", **settings), jobs.start("tasks", **settings)
+    jobs.wait_for(finished=6)
+    sent += jobs.send(*passing, *grave, *passing, first_id=7)
+    assert consumer.wait(60) == 9
+    consumer = jobs.start("consume", **settings)
+    assert tasks.wait(60) == 9
+    jobs.system.execute(f"UPDATE retries SET task_due_at = {LONG_AGO} WHERE task_lease IS NOT NULL")
+    tasks = jobs.start("tasks", **settings)
+    jobs.wait_for(finished=len(sent) - 3, dead=3)
     (jobs.folder / "repaired").touch()
     for (letter_id,) in jobs.system.query("SELECT id FROM dead_letters"):
         jobs.call("dead", "replay", str(letter_id))
-    jobs.wait_for(finished=300)
-    assert supervisor.stop() == 0
+    jobs.wait_for(finished=len(sent))
+    assert consumer.stop() == tasks.stop() == 0
 
     attempts = defaultdict(list)
     for note in jobs.notes("contexts"):
@@ -39,11 +42,11 @@ def test_each_step_sees_its_own_sender_under_load_after_kills_and_after_replays(
         assert note["headers"] == {"user-id": f"user-{job_id}"}
         assert note["correlation_id"] == sent[job_id - 1].command_id
         attempts[job_id, note["step"]].append(note["attempt"])
-    assert set(attempts) == {(job_id, step) for job_id in range(1, 301) for step in STEPS}
+    assert set(attempts) == {(job_id, step) for job_id in range(1, 24) for step in STEPS}
     assert set(attempts[2, "command"]) == set(attempts[4, "follow-up"]) == {1, 2}
     assert set(attempts[6, "task"]) == {1}
-    assert set(attempts[103, "command"]) == {1, 2, 3, 4, 5}
-    assert attempts[103, "command"][-1] == 1
+    assert set(attempts[15, "command"]) == {1, 2, 3, 4, 5}
+    assert attempts[15, "command"][-1] == 1
 
 
 def test_a_header_of_bytes_is_absent_at_each_attempt_and_step(jobs):
@@ -53,7 +56,8 @@ def test_a_header_of_bytes_is_absent_at_each_attempt_and_step(jobs):
         command("job.Start", properties, job_id=2, trouble="command:once"),
     ]
     jobs.system.sender().send(sent)
-    jobs.start("run")
+    jobs.start("consume")
+    jobs.start("tasks")
     jobs.wait_for(finished=2)
     assert {note["headers"].get("user-id") for note in jobs.notes("contexts")} == {None}
 

@@ -186,7 +186,10 @@ def test_a_handler_of_the_records_that_raises_harms_no_command(jobs):
 
 
 @pytest.mark.new_processes
-@pytest.mark.parametrize("role", ["consume", "relay", "tasks"])
+@pytest.mark.parametrize(
+    "role",
+    ["consume", *(pytest.param(role, marks=pytest.mark.long) for role in ("relay", "tasks"))],
+)
 def test_a_start_function_that_raises_ends_the_start_and_is_reported_once(jobs, role):
     process = jobs.start(role, SENTRY="1", START_SCRIPT="1 / 0")
     assert process.wait() == 1

@@ -46,12 +46,17 @@ def test_a_line_of_a_handler_has_its_fields_and_its_command(jobs):
     assert "command_id" not in log_lines(consumer, "stopped")[0]
 
 
-@pytest.mark.parametrize("when", ["IMPORT_SCRIPT", "START_SCRIPT"])
+ON_ROOT = '"root": {"handlers": ["own"], "level": "INFO"}'
+ON_PACKAGE = '"loggers": {"tests": {"handlers": ["own"]}}'
+
+
 @pytest.mark.parametrize(
-    "entry",
+    ("when", "entry"),
     [
-        '"root": {"handlers": ["own"], "level": "INFO"}',
-        '"loggers": {"tests": {"handlers": ["own"]}}',
+        ("IMPORT_SCRIPT", ON_ROOT),
+        ("START_SCRIPT", ON_PACKAGE),
+        pytest.param("IMPORT_SCRIPT", ON_PACKAGE, marks=pytest.mark.long),
+        pytest.param("START_SCRIPT", ON_ROOT, marks=pytest.mark.long),
     ],
 )
 def test_a_handler_of_the_project_prints_each_line_in_place_of_ours(jobs, when, entry):
