@@ -120,22 +120,21 @@ def test_the_applications_own_options_do_not_matter(postgresql):
     assert postgresql.read(COUNT_ROWS) == [(3,)]
 
 
-@pytest.mark.parametrize("kind", transactions.KINDS)
-def test_each_kind_finds_the_schema_and_explains_a_missing_table(
-    make_system, postgresql_database, kind
-):
+def test_each_kind_finds_the_schema_and_explains_a_missing_table(make_system, postgresql_database):
     system = make_system(postgresql_database, DATABASE_URL=postgresql_database)
     thing = str(uuid4())
     system.execute("CREATE TABLE sample_things (id uuid, version integer)")
     system.execute(f"{transactions.CREATE_COUNTERS}; INSERT INTO counters VALUES ('{thing}', 0)")
     system.call("migrate", DATABASE_SCHEMA="Our-Shop", AGGREGATES="worker.aggregates")
 
-    wrong = system.start(kind, "1", thing, module=transactions.__name__, PYTHONWARNINGS="")
-    right = system.start(kind, "1", thing, module=transactions.__name__, DATABASE_SCHEMA="Our-Shop")
-    assert wrong.wait() == 1
-    assert f"{WRONG_DATABASE}: it finds no table incoming_commands" in wrong.log()
-    assert right.wait() == 0, right.log()
-    assert system.count('"Our-Shop".incoming_commands') == 1
+    module = transactions.__name__
+    for count, kind in enumerate(transactions.KINDS, 1):
+        wrong = system.start(kind, "1", thing, module=module, PYTHONWARNINGS="")
+        right = system.start(kind, "1", thing, module=module, DATABASE_SCHEMA="Our-Shop")
+        assert wrong.wait() == 1, kind
+        assert f"{WRONG_DATABASE}: it finds no table incoming_commands" in wrong.log(), kind
+        assert right.wait() == 0, right.log()
+        assert system.count('"Our-Shop".incoming_commands') == count, kind
 
 
 def test_another_sqlite_file_is_explained_and_a_schema_is_ignored_there(

@@ -18,6 +18,7 @@ from tests.support.waiting import hold, wait_for
 from tools.postgresql import postgresql_programs
 
 FATAL = "tests.sample.with_fatal_class"
+EARLY_MARKS = "tests.support.early_marks"
 TRACEPARENT = f"00-{'a' * 32}-{'b' * 16}-01"
 
 
@@ -146,7 +147,7 @@ def test_odd_rows_end_as_the_same_messages_do(request, make_system, database):
 
 def test_huge_and_unreadable_columns_harm_no_other_row(either_system):
     system = either_system
-    size = 50 * 2**20
+    size = 10 * 2**20  # more than all rows of a batch may have
     before, after = create(), create()
     insert_rows(
         system,
@@ -211,12 +212,12 @@ def test_a_row_that_ends_the_process_becomes_a_dead_letter_alone(system, value):
 def test_a_call_behind_poison_and_a_backlog_is_stored_after_two_crashes(system):
     things, replies = [str(uuid4()) for _ in range(12)], system.replies()
     poison = [update(thing, "exit") for thing in things]
-    insert(system, [*map(create, things), *poison, *(create() for _ in range(3000))])
+    insert(system, [*map(create, things), *poison, *(create() for _ in range(90))])
     call = create(reply_to=replies.queue)
     system.sender().send([call])
     for _ in range(3):
         assert not system.count("inbox", f"command_id = '{call.command_id}'")
-        assert system.start("consume", AGGREGATES=FATAL).wait(120) == 1
+        assert system.start("consume", AGGREGATES=FATAL, BATCH_SIZE="30").wait(120) == 1
     assert system.count("inbox", f"command_id = '{call.command_id}'") == 1
 
 
@@ -323,12 +324,13 @@ def test_each_component_takes_only_its_own_rows(system):
 def test_parallel_consumers_apply_each_row_once(system):
     subscriber = system.subscriber()
     system.start("relay")
-    consumers = [system.start("consume", SINGLE_ACTIVE_CONSUMER="false") for _ in range(2)]
+    settings = {"SINGLE_ACTIVE_CONSUMER": "false", "BATCH_SIZE": "10"}
+    consumers = [system.start("consume", **settings) for _ in range(2)]
     for consumer in consumers:
         consumer.wait_for_log("consuming")
-    insert(system, [create() for _ in range(1000)])
+    insert(system, [create() for _ in range(200)])
     wait_until_settled(system)
-    assert len(subscriber.all()) == 1000
+    assert len(subscriber.all()) == 200
     assert sum(consumer.complaints() for consumer in consumers) == 0
 
 
@@ -378,11 +380,11 @@ def test_a_commit_with_an_unknown_result_makes_one_dead_letter(proxied):
 def test_a_late_commit_below_the_mark_of_the_search_is_not_overtaken(system):
     """The search skips ids only when no open transaction can have one of them."""
     replies, thing = system.replies(), str(uuid4())
-    system.work()
+    system.work(module=EARLY_MARKS, BATCH_SIZE="10")
     with create_engine(system.database_url, poolclass=NullPool).begin() as slow:
         slow.execute(INSERT, row_of(system, create(thing)))
         for _ in range(2):
-            insert(system, [create() for _ in range(2500)])
+            insert(system, [create() for _ in range(50)])
             wait_for(lambda: not system.count("incoming_commands"), "the rows", 60)
     system.sender().send([update(thing, "blue", reply_to=replies.queue)])
     wait_for(lambda: replies.heard, "the reply", 60)
@@ -399,13 +401,13 @@ def test_a_search_passes_neither_deleted_rows_nor_those_of_others(system):
     engine = create_engine(system.database_url, poolclass=NullPool)
     with engine.connect().execution_options(isolation_level="REPEATABLE READ") as backup:
         backup.execute(text("SELECT count(*) FROM inbox"))
-        insert(system, [create() for _ in range(12_000)])
+        insert(system, [create() for _ in range(1200)])
         system.execute(
             "INSERT INTO incoming_commands (component, type, body)"
             " SELECT 'stopped', '', '' FROM generate_series(1, 50000); ANALYZE incoming_commands"
         )
-        system.work(BATCH_SIZE="200")
-        wait_for(lambda: system.count("inbox") == 12_000, "the rows", 120, every=0.5)
+        system.work(module=EARLY_MARKS, BATCH_SIZE="50")
+        wait_for(lambda: system.count("inbox") == 1200, "the rows", 120, every=0.5)
         hold(2)  # A session reports its statistics once a second.
         ((before,),) = system.query(select_rows_read)
         for count in range(1, 21):
@@ -413,5 +415,5 @@ def test_a_search_passes_neither_deleted_rows_nor_those_of_others(system):
             wait_for(lambda: len(replies.heard) == count, "the reply", 60)  # noqa: B023 - called at once
         hold(2)
         ((after,),) = system.query(select_rows_read)
-    # That is about 40 searches. One in five seconds begins at the first row, and passes 24,000.
-    assert after - before < 400_000
+    # That is about 40 searches. One in five seconds begins at the first row, and passes 2,400.
+    assert after - before < 40_000
