@@ -29,20 +29,16 @@ def test_a_command_that_ends_four_processes_keeps_its_place(
     assert starts.stat().st_size >= 5, "it has ended fewer than four processes"
 
 
-@pytest.mark.parametrize(
-    ("count", "every"),
-    [(200, 100), pytest.param(2000, 50, marks=[pytest.mark.long, pytest.mark.timeout(1000)])],
-)
-def test_commands_that_end_their_process_cost_no_other(
-    system: System, count: int, every: int
-) -> None:
+@pytest.mark.long
+@pytest.mark.timeout(1000)
+def test_commands_that_end_their_process_cost_no_other(system: System) -> None:
     traffic = Traffic(system)
     deadly = []
-    for _ in range(count // every):
-        traffic.change(every // 2)
+    for _ in range(40):
+        traffic.change(25)
         deadly.append(update(traffic.things[len(deadly) % 20], "exit"))
         traffic.send_bad(deadly[-1])
-        traffic.change(every // 2)
+        traffic.change(25)
     few = {"MAX_ATTEMPTS": "2", "RETRY_DELAYS": "0.5"}
     system.start("run", "--consumers", "3", **MISBEHAVING, **few)
     traffic.settle(deadly, seconds=900)

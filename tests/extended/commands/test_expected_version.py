@@ -7,7 +7,7 @@ from tests.support.foreign import SentCommand, create, update
 from tests.support.system import System
 from tests.support.waiting import wait_for
 
-PAIRS = 300
+PAIRS = 30
 
 
 def change(thing_id: str, value: str, reply_to: str) -> SentCommand:

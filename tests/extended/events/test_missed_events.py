@@ -28,7 +28,7 @@ def channel(amqp_url):
 def publish(system, *commands):
     """Send commands, and wait until the relay has published their events."""
     expected = system.count("inbox") + len(commands)
-    system.sender().send(commands)
+    system.sender().send_at_once(commands)
     wait_for(lambda: system.count("inbox") == expected, "the commands")
     wait_for(lambda: system.count("outbox") == 0, "their events")
 

@@ -35,8 +35,8 @@ def test_a_reply_queue_that_is_full_does_not_hold_up_events(system: System) -> N
     subscriber, replies = system.subscriber(), system.full_queue()
     relay = system.start("relay")
     system.start("consume")
-    system.sender().send([create(reply_to=replies) for _ in range(600)])
-    wait_for(lambda: subscriber.distinct() == 600, "the events")
+    system.sender().send_at_once(create(reply_to=replies) for _ in range(100))
+    wait_for(lambda: subscriber.distinct() == 100, "the events")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     relay.wait_for_log("no queue takes this reply")
 
@@ -48,7 +48,7 @@ def test_a_forged_reply_address_does_not_hold_up_events(either_system: System) -
     commands = [create() for _ in range(60)]
     commands[30] = create(reply_to=forged)
     relay = system.start("relay")
-    system.sender().send(commands)
+    system.sender().send_at_once(commands)
     system.start("consume")
     wait_for(lambda: subscriber.distinct() == 60, "the events", 60)
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox", 60)

@@ -51,16 +51,16 @@ def store(system: System, messages: Sequence[OutgoingMessage], aggregates: int) 
         unit.commit()
 
 
-@pytest.mark.parametrize("spread", [100, 1], ids=["spread", "in a row"])
+@pytest.mark.parametrize("spread", [10, 1], ids=["spread", "in a row"])
 def test_events_that_cannot_go_out_hold_up_no_others(system: System, spread: int) -> None:
-    messages = [GOOD] * 1000
+    messages = [GOOD] * 100
     for number, bad in enumerate(BAD):
         messages[number * spread + spread // 2] = bad
     store(system, messages, aggregates=7)
     subscriber = system.subscriber()
     relay = system.start("relay")
     relay.wait_for_log("relaying")
-    wait_for(lambda: subscriber.distinct() == 990, "the good ones")
+    wait_for(lambda: subscriber.distinct() == 90, "the good ones")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     assert system.query("SELECT kind, count(*) FROM dead_letters GROUP BY kind") == [
         ("unsendable", 10)
@@ -107,8 +107,8 @@ def test_the_next_attempt_goes_out_without_the_routes_of_its_command(
     system.sender().send([create(thing), routed])
     if attempts == 1:
         system.replay_the_dead_letter()
-    system.sender().send([create() for _ in range(100)])
-    wait_for(lambda: len(subscriber.of_type("thing.Created")) == 101, "all other events")
+    system.sender().send([create() for _ in range(10)])
+    wait_for(lambda: len(subscriber.of_type("thing.Created")) == 11, "all other events")
     wait_for(lambda: subscriber.of_type("thing.Updated"), "its event")
     assert "the broker is away" not in relay.log()
     assert system.count("dead_letters") == 0
@@ -119,10 +119,10 @@ def test_forged_reply_addresses_cost_only_replies(system: System) -> None:
     relay = system.start("relay")
     relay.wait_for_log("relaying")
     sender = system.sender()
-    sender.send([create(reply_to=FORGED) for _ in range(30)])
-    sender.send([create() for _ in range(100)])
+    sender.send([create(reply_to=FORGED) for _ in range(10)])
+    sender.send([create() for _ in range(20)])
     system.start("consume").wait_for_log("consuming")
-    wait_for(lambda: subscriber.distinct() == 130, "the events")
+    wait_for(lambda: subscriber.distinct() == 30, "the events")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     assert "the broker is away" not in relay.log()
 

@@ -19,7 +19,7 @@ from persistence.engine.database import Database
 from tests.sample import with_deadlines, with_paid_tickets
 from tests.support import pages
 from tests.support.foreign import SentCommand, Subscriber, create, update
-from tests.support.postgresql import connect
+from tests.support.postgresql import PostgreSQLServer, connect
 from tests.support.system import DEFAULT_AGGREGATES, ROOT, System, running_system
 from tests.support.waiting import wait_for
 
@@ -28,21 +28,21 @@ DAY_SECONDS = 24 * 3600
 
 
 @pytest.fixture
-def system(amqp_url: str, postgresql_database: str, tmp_path: Path) -> Iterator[System]:
+def system(
+    amqp_url: str, postgresql_server: PostgreSQLServer, postgresql_template: str, tmp_path: Path
+) -> Iterator[System]:
     """A component whose database no later test uses, because a restore replaces it."""
-    with running_system(amqp_url, postgresql_database, tmp_path) as system:
-        system.migrate()
-        yield system
-    url = make_url(postgresql_database)
-    with connect(url) as connection:
-        connection.execute(text(f'DROP DATABASE IF EXISTS "{url.database}_old"'))
+    with postgresql_server.database(postgresql_template) as url:
+        with running_system(amqp_url, url, tmp_path) as system:
+            yield system
+        with connect(url) as connection:
+            connection.execute(text(f'DROP DATABASE IF EXISTS "{make_url(url).database}_old"'))
 
 
 @pytest.fixture
-def publisher(amqp_url: str, sqlite_database: str, tmp_path: Path) -> Iterator[System]:
+def publisher(amqp_url: str, migrated_sqlite_url: str, tmp_path: Path) -> Iterator[System]:
     (folder := tmp_path / "publisher").mkdir()
-    with running_system(amqp_url, sqlite_database, folder) as system:
-        system.migrate()
+    with running_system(amqp_url, migrated_sqlite_url, folder) as system:
         yield system
 
 

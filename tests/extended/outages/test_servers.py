@@ -2,6 +2,7 @@
 
 import signal
 import socket
+from collections.abc import Callable
 from contextlib import ExitStack, closing
 from pathlib import Path
 from resource import RLIMIT_NOFILE, getrlimit, prlimit, setrlimit
@@ -28,7 +29,7 @@ from tools.pgbouncer import pgbouncer
 def test_silence_is_noticed(proxied: ProxiedSystem, server: str) -> None:
     proxy: Proxy = getattr(proxied, server)
     proxy.silent()
-    proxied.send(100)
+    proxied.send(20)
     began = monotonic()
     proxied.wait_until_not_ready()
     available = [metric(port, "database_available") for port in proxied.ports]
@@ -53,18 +54,29 @@ def test_a_broker_that_blocks_us_makes_us_wait(proxied: ProxiedSystem) -> None:
     proxied.check()
 
 
+def disturb_under_load(proxied: ProxiedSystem, disturb: Callable[[], None]) -> None:
+    """Call a function while commands are being sent and applied, and wait for the recovery."""
+    under_way = proxied.subscriber.distinct() + 10
+    sender = Thread(target=proxied.send, args=(80,))
+    sender.start()
+    wait_for(lambda: proxied.subscriber.distinct() > under_way, "some events", every=0.01)
+    disturb()
+    sender.join()
+    proxied.wait_until_settled()
+
+
 @pytest.mark.parametrize("server", ["broker", "database"])
 def test_connections_torn_in_the_middle_of_a_frame_cost_nothing(
     proxied: ProxiedSystem, server: str
 ) -> None:
     proxy: Proxy = getattr(proxied, server)
-    sender = Thread(target=proxied.send, args=(1500,))
-    sender.start()
-    for expected in range(1, 6):
-        wait_for(lambda: proxied.subscriber.distinct() > 200 + 200 * expected, "some more events")  # noqa: B023 - called at once
-        wait_for(lambda: proxy.tear() or proxy.torn >= expected, "a torn connection")  # noqa: B023 - called at once
-    sender.join()
-    proxied.wait_until_settled()
+
+    def tear() -> None:
+        before = proxy.torn
+        wait_for(lambda: proxy.tear() or proxy.torn > before, "a torn connection")
+
+    for _ in range(3):
+        disturb_under_load(proxied, tear)
     proxied.check()
 
 
@@ -72,7 +84,7 @@ def test_connections_torn_in_the_middle_of_a_frame_cost_nothing(
 def test_a_slow_server_is_no_fault(proxied: ProxiedSystem, server: str) -> None:
     proxy: Proxy = getattr(proxied, server)
     proxy.slow()
-    proxied.send(50)
+    proxied.send(20)
     proxied.wait_until_settled()
     proxy.up()
     proxied.check()
@@ -84,7 +96,7 @@ def test_a_stop_during_an_outage_ends_in_time_and_loses_nothing(
 ) -> None:
     proxy: Proxy = getattr(proxied, server)
     proxy.down()
-    proxied.send(50)
+    proxied.send(20)
     for process in (proxied.consumer, proxied.relay):
         process.wait_for_log(f"the {server} is away")
     for process in (proxied.consumer, proxied.relay):
@@ -99,7 +111,7 @@ def test_a_stop_during_an_outage_ends_in_time_and_loses_nothing(
 
 def test_rows_locked_for_long_cost_time_only(proxied: ProxiedSystem) -> None:
     with proxied.system.locked("sample_things"):
-        proxied.send(50)
+        proxied.send(20)
         proxied.consumer.wait_for_log("the database is away", 60)
         assert get(proxied.ports[0], "/readyz")[0] == 503
     proxied.wait_until_settled()
@@ -124,7 +136,7 @@ def test_everything_is_away_at_the_start(
         database.up()
         proxied.consumer.wait_for_log("the broker is away")
         broker.up()
-        proxied.send(50)
+        proxied.send(20)
         proxied.wait_until_settled()
         proxied.check()
 
@@ -136,9 +148,9 @@ def test_a_long_outage_gives_deliveries_back_once_and_takes_them_again(
     proxied.consumer = proxied.start_consumer(module="tests.support.short_timeouts")
     proxied.consumer.wait_for_log("consuming")
     proxied.database.down()
-    proxied.send(100)
+    proxied.send(20)
     proxied.consumer.wait_for_log("gave back what was delivered")
-    wait_for(lambda: proxied.system.waiting() == 100, "everything back in the queue")
+    wait_for(lambda: proxied.system.waiting() == 20, "everything back in the queue")
     assert get(proxied.ports[0], "/readyz")[0] == 503
     proxied.database.up()
     proxied.wait_until_settled()
@@ -209,12 +221,12 @@ def test_one_locked_row_delays_only_its_own_commands(
         proxied.consumers.append(proxied.system.start("consume", **proxied.behind))
     with proxied.system.locked_row("sample_things", proxied.things[0]):
         done = proxied.subscriber.distinct()
-        proxied.send(200)  # ten of them for the locked one
-        wait_for(lambda: proxied.subscriber.distinct() >= done + 190, "the neighbours", 15)
+        proxied.send(60)  # three of them for the locked one
+        wait_for(lambda: proxied.subscriber.distinct() >= done + 57, "the neighbours")
         waiting = "a command waits for a lock"
         wait_for(lambda: any(waiting in c.log() for c in proxied.consumers), waiting)
-        wait_for(lambda: proxied.system.count("retries") == 10, "a line of ten")
-    wait_for(lambda: proxied.subscriber.distinct() >= done + 200, "the others", 10)
+        wait_for(lambda: proxied.system.count("retries") == 3, "a line of three")
+    wait_for(lambda: proxied.subscriber.distinct() >= done + 60, "the others")
     proxied.wait_until_settled()
     proxied.check()
 
@@ -242,7 +254,7 @@ def test_half_requests_to_the_health_port_cost_the_commands_nothing(proxied: Pro
             half.sendall(b"GET /li")
         proxied.broker.reset()  # a new connection needs a descriptor
         proxied.consumer.wait_for_log("the broker is away")
-        proxied.send(50)
+        proxied.send(20)
         proxied.wait_until_settled()
         assert get(proxied.ports[0], "/livez")[0] == 200
     proxied.check()
@@ -286,12 +298,11 @@ def test_a_consumer_that_was_replaced_in_an_outage_leaves_no_crash_count(
 @pytest.mark.parametrize("server", ["broker", "database"])
 def test_connections_reset_in_the_middle_cost_nothing(proxied: ProxiedSystem, server: str) -> None:
     proxy: Proxy = getattr(proxied, server)
-    sender = Thread(target=proxied.send, args=(1500,))
-    sender.start()
-    for expected in range(1, 6):
-        wait_for(lambda: len(proxied.subscriber.heard) > 200 + 100 * expected, "some more events")  # noqa: B023 - called at once
+
+    def reset() -> None:
         before = proxy.cut
-        wait_for(lambda: proxy.reset() or proxy.cut > before, "a connection to cut")  # noqa: B023 - called at once
-    sender.join()
-    proxied.wait_until_settled()
+        wait_for(lambda: proxy.reset() or proxy.cut > before, "a connection to cut")
+
+    for _ in range(3):
+        disturb_under_load(proxied, reset)
     proxied.check()

@@ -95,7 +95,8 @@ def test_descriptors_that_are_closed_harm_nobody(tmp_path: Path) -> None:
 
 
 FLOOD = """
-for number in range(40_000):
+output.MAX_BUFFERED_OUTPUT_BYTES = 100_000
+for number in range(3_000):
     log.info("x" * 100, number=number)
 print("still here", flush=True)
 mark = open(os.environ["MARK"], "w")

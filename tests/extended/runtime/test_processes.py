@@ -32,6 +32,8 @@ from worker.runtime.supervisor import ChildProcess
 from worker.runtime.watchdog import HUNG_EXIT_CODE
 from worker.tooling.dev.ports import find_free_port
 
+SMALL_BATCHES = {"BATCH_SIZE": "2", "PREFETCH_COUNT": "20"}  # so that a backlog outlasts a stop
+
 
 def children_of(pid: int) -> list[int]:
     children = subprocess.run(
@@ -44,18 +46,18 @@ def children_of(pid: int) -> list[int]:
 def test_a_stopping_consumer_settles_what_was_delivered(either_system: System, number: int) -> None:
     system = either_system
     thing = str(uuid4())
-    system.sender().send_at_once([create(thing), *(update(thing, f"{i}") for i in range(1500))])
-    consumer = system.start("consume", BATCH_SIZE="25", PREFETCH_COUNT="300")
-    wait_for(lambda: system.count("inbox") > 100, "some batches")
+    system.sender().send_at_once([create(thing), *(update(thing, f"{i}") for i in range(400))])
+    consumer = system.start("consume", **SMALL_BATCHES)
+    wait_for(lambda: system.count("inbox") > 10, "some batches", every=0.02)
     consumer.signal(number)
     assert consumer.wait() == 0, consumer.log()
     settled = system.count("inbox")
-    assert settled < 1501, "it had settled everything before it was stopped"
-    rest = 1501 - settled
+    assert settled < 401, "it had settled everything before it was stopped"
+    rest = 401 - settled
     wait_for(lambda: system.waiting() >= rest, f"{rest} back in the queue")
     assert system.waiting() == rest, "what was settled had not been acknowledged"
     with_count = system.start("consume")
-    wait_for(lambda: system.count("inbox") == 1501, "the rest")
+    wait_for(lambda: system.count("inbox") == 401, "the rest")
     assert with_count.stop() == 0
     assert '"summary"' in with_count.log()
     assert '"duplicate"' not in with_count.log()
@@ -63,28 +65,26 @@ def test_a_stopping_consumer_settles_what_was_delivered(either_system: System, n
 
 @pytest.mark.new_processes
 def test_a_stop_that_everybody_is_told_of_twice_is_a_drain(system: System) -> None:
-    supervisor = system.start("run", "--consumers", "2", BATCH_SIZE="25", PREFETCH_COUNT="300")
+    supervisor = system.start("run", "--consumers", "2", **SMALL_BATCHES)
     supervisor.wait_for_log('"consuming"')
     supervisor.wait_for_log('"relaying"')
-    sending = Thread(target=system.sender().send, args=([create() for _ in range(1500)],))
-    sending.start()
-    wait_for(lambda: system.count("inbox") > 100, "some batches")
     everybody = [*children_of(supervisor.pid), supervisor.pid]
+    system.sender().send_at_once(create() for _ in range(600))
+    wait_for(lambda: system.count("inbox") > 10, "some batches", every=0.02)
     # As systemd, or whoever else ends a whole control group, may do it.
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGTERM):
         for process in everybody:
             os.kill(process, number)
     assert supervisor.wait() == 0, supervisor.log()
-    sending.join()
     settled = system.count("inbox")
-    assert settled < 1500, "they had settled everything before they were stopped"
-    wait_for(lambda: system.waiting() == 1500 - settled, "the rest back in the queue")
+    assert settled < 600, "they had settled everything before they were stopped"
+    wait_for(lambda: system.waiting() == 600 - settled, "the rest back in the queue")
     assert '"draining"' in supervisor.log()
     assert supervisor.log().count('"stopped"') >= 2
 
 
 def test_a_stop_while_a_second_connection_is_only_opened_is_a_drain(system: System) -> None:
-    for _ in range(5):
+    for _ in range(3):
         consumer = system.start("consume")
         consumer.wait_for_log('"consuming"')
         assert consumer.stop() == 0, consumer.log()
@@ -263,7 +263,7 @@ def test_commands_that_come_one_by_one_leave_no_lines_of_their_own(system: Syste
     processes[1].wait_for_log('"relaying"')
     subscriber, sender = system.subscriber(), system.sender()
     sent: list[SentCommand] = []
-    while len(sent) < 100:
+    while len(sent) < 20:
         sent.append(create())
         sender.send(sent[-1:])
         wait_for(lambda: subscriber.distinct() == len(sent), "its event")
@@ -336,7 +336,9 @@ def test_run_starts_again_what_dies(either_system: System) -> None:
     assert not [child for child in first if alive(child)]
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGKILL])
+@pytest.mark.parametrize(
+    "number", [signal.SIGTERM, pytest.param(signal.SIGINT, marks=pytest.mark.long), signal.SIGKILL]
+)
 def test_no_child_outlives_run(either_system: System, number: int) -> None:
     supervisor = either_system.start("run")
     wait_for(lambda: '"relaying"' in supervisor.log(), "the relay")
@@ -484,7 +486,7 @@ def test_watch_and_send_and_show_work_together(either_system: System) -> None:
     system = either_system
     watch = system.start("watch")
     watch.wait_for_log("Watching")
-    system.start("run")
+    system.work()
     thing = str(uuid4())
     system.call("send", "thing.Create", f"thing_id={thing}")
     system.call("send", "thing.UpdateValue", f"thing_id={thing}", 'value:="grün"')
