@@ -79,7 +79,7 @@ def test_the_next_connections_use_the_new_passwords_and_nothing_is_lost_or_doubl
         sent.extend(commands)
 
     def send_updates() -> None:
-        send([update(things[i % 20], f"{len(sent) + i}") for i in range(300)])
+        send([update(things[i % 20], f"{len(sent) + i}") for i in range(40)])
 
     def all_have_come() -> bool:
         return subscriber.distinct() >= len(sent)

@@ -113,7 +113,7 @@ def test_what_a_sender_wrote_is_nowhere_but_in_the_tables(system: System, tmp_pa
         finish_all_attempts(system)
         seen += [pages(ports[2], READER), *(get(port, "/metrics")[1] for port in ports[:2])]
         seen += [get(port, "/readyz")[1] for port in ports[:2]]
-        assert MARK in pages(ports[2], ALL)  # so it was there to be found
+        assert MARK in pages(ports[2], ALL, "/letters")  # so it was there to be found
         wait_for(lambda: bytes.fromhex(TRACE) in b"".join(spans), "the trace")
         for process in (consumer, relay, console):
             assert process.stop() == 0, process.log()
@@ -129,13 +129,14 @@ def kinds(system: System) -> set[object]:
     return {kind for (kind,) in system.query("SELECT DISTINCT kind FROM dead_letters")}
 
 
-def pages(port: int, token: str) -> str:
-    """Return all that the console shows this visitor, as pages and as JSON."""
+def pages(port: int, token: str, prefix: str = "/") -> str:
+    """Return all that the console shows this visitor under a path, as pages and as JSON."""
     shown = []
     with httpx.Client(base_url=f"http://127.0.0.1:{port}", timeout=30) as client:
         for page in CONSOLE_HTTP_ROUTES:
             for accept in ("text/html", "application/json"):
-                if page.method == "GET" and page.path != "/events/stream":
+                is_page = page.method == "GET" and page.path != "/events/stream"
+                if is_page and page.path.startswith(prefix):
                     headers = {"authorization": f"Bearer {token}", "accept": accept}
                     answer = client.get(page.path.replace("{id:int}", "1"), headers=headers)
                     assert answer.status_code < 500, answer.text

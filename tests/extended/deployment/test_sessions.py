@@ -74,11 +74,12 @@ def test_no_setting_that_a_promise_rests_on_is_inherited(hostile):
     assert settings(hostile) == {setting: ours for setting, (_, ours) in HOSTILE.items()}
 
 
-@pytest.mark.parametrize("name", [name for name in HOSTILE if name.endswith("_timeout")])
-def test_no_inherited_timeout_ends_a_session_before_it_is_ours(postgresql_database, name):
+def test_no_inherited_timeout_ends_a_session_before_it_is_ours(postgresql_database):
     own = postgresql_database.rpartition("/")[2]
     with connect(postgresql_database) as connection:
-        connection.execute(text(f"ALTER DATABASE \"{own}\" SET {name} = '1ms'"))
+        for name in HOSTILE:
+            if name.endswith("_timeout"):
+                connection.execute(text(f"ALTER DATABASE \"{own}\" SET {name} = '1ms'"))
     for _ in range(10):
         with Database(postgresql_database) as database:
             assert migrate(database)

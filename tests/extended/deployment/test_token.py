@@ -8,7 +8,7 @@ import pytest
 from tests.support.foreign import create, parameters_without_heartbeat
 from tests.support.health import get
 from tests.support.system import System, running_system
-from tests.support.waiting import wait_for
+from tests.support.waiting import hold, wait_for
 from worker.tooling.dev.ports import find_free_port
 
 
@@ -47,7 +47,12 @@ def test_a_policy_that_expires_queues_lets_nobody_overtake_a_frozen_consumer(
         unused = f"{system.queue}.lock-unused"
         with pika.BlockingConnection(parameters_without_heartbeat(url)) as connection:
             connection.channel().queue_declare(unused, durable=True)
-        wait_for(lambda: not system.queue_exists(unused), "the policy's effect", every=1.5)
+
+        def has_expired() -> bool:
+            hold(1.5)  # Each look counts as a use of the queue.
+            return not system.queue_exists(unused)
+
+        wait_for(has_expired, "the policy's effect")
         system.execute(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
             f" WHERE application_name = 'ddd-component {first.pid}'"
