@@ -26,13 +26,13 @@ BY_LIBRARY = tests/unit/persistence/config tests/unit/persistence/schema/test_co
 IN_MEMORY = $(shell $(PYTHON) -c 'import os; s = os.statvfs("/dev/shm"); \
 	print("TMPDIR=/dev/shm" * (s.f_bavail * s.f_frsize > 8e9 and not s.f_flag & os.ST_NOEXEC))' 2>/dev/null)
 
-TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL)
+TEST = $(if $(TMPDIR),,$(IN_MEMORY)) $(PYTHON) $(PARALLEL) --durations=10
 
 # Without compiled files, each process that a test starts would take a third longer.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo example example-test run test test-extended test-all test-python test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
+.PHONY: help setup setup-others demo example example-test run test test-extended test-all test-python test-lowest test-lowest-short long check lint docs reference bench chaos compat libraries containers lock
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -42,6 +42,10 @@ setup: .venv/installed ## set up .venv from the lock file (other targets do it, 
 .venv/installed: requirements-dev.lock pyproject.toml tools/setup.sh
 	@sh tools/setup.sh requirements-dev.lock
 	@touch $@
+
+setup-others: setup ## set up what test-python and test-lowest need (they do it, too)
+	@$(MAKE) --no-print-directory .venv/python-$(VERSION)/installed
+	@$(MAKE) --no-print-directory .venv/lowest/installed
 
 # What the component needs to run is a quarter of that.
 .venv/runnable: requirements.lock tools/setup.sh
@@ -70,7 +74,7 @@ test: setup ## unit tests, scenarios and every promise (or ARGS="-k some"), PROC
 	@$(TEST) $(or $(ARGS),$(CORE))
 
 test-extended: setup ## the tests of further features, tools and upgrades, which `test` leaves out
-	@$(TEST) -m "not long" --durations=20 $(EXTENDED) $(ARGS)
+	@$(TEST) -m "not long" $(EXTENDED) $(ARGS)
 
 test-all: ## both of these, as CI runs them
 	@$(MAKE) --no-print-directory test
@@ -80,8 +84,9 @@ test-python: PYTHON := .venv/python-$(VERSION)/bin/python
 test-python: .venv/python-$(VERSION)/installed ## the tests whose result can differ on Python VERSION (3.14)
 	@$(TEST) $(or $(ARGS),-m "not server and not long" $(BY_PYTHON))
 
+# Python compiles the few modules that tests import faster than pip compiles all.
 .venv/python-%/installed: .venv/installed
-	@python="$$(sh tools/python.sh $*)" && PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
+	@python="$$(sh tools/python.sh $*)" && PIP_COMPILE=no PYTHON3="$$python" sh tools/setup.sh requirements-dev.lock $(@D)
 	@touch $@
 
 test-lowest: PYTHON := .venv/lowest/bin/python
@@ -92,8 +97,7 @@ test-lowest-short: PYTHON := .venv/lowest/bin/python
 test-lowest-short: .venv/lowest/installed ## a few tests with these versions, as CI runs them
 	@$(TEST) -m "not long" $(BY_LIBRARY) $(ARGS)
 
-# Some of these versions have no wheels for a newer Python. Python compiles the few modules that
-# tests import faster than pip compiles all.
+# Some of these versions have no wheels for a newer Python.
 .venv/lowest/installed: requirements-lowest.lock .venv/installed
 	@python="$$(sh tools/python.sh 3.11)" && PIP_COMPILE=no PYTHON3="$$python" sh tools/setup.sh $< $(@D)
 	@touch $@

@@ -24,6 +24,8 @@ from worker.tooling.dev.processes import (
     run_program,
 )
 
+# Otherwise `rabbitmqctl` spins while it waits, and is slow on a busy machine.
+_NO_BUSY_WAITING = "+sbwt none +sbwtdcpu none +sbwtdio none"
 _ADVANCED = "advanced.config"
 _COOKIE = ".erlang.cookie"  # who knows it belongs to the cluster
 
@@ -138,7 +140,7 @@ class RabbitMQNode(IsolatedRabbitMQNode):
         return {
             **super()._environment(),
             "RABBITMQ_ADVANCED_CONFIG_FILE": str(self._folder / _ADVANCED),
-            "RABBITMQ_CTL_ERL_ARGS": ERLANG_ISOLATION_ARGUMENTS,
+            "RABBITMQ_CTL_ERL_ARGS": f"{ERLANG_ISOLATION_ARGUMENTS} {_NO_BUSY_WAITING}",
             "RABBITMQ_CTL_DIST_PORT_MIN": str(self._ctl_port),
             "RABBITMQ_CTL_DIST_PORT_MAX": str(self._ctl_port + 10),
         }

@@ -6,17 +6,12 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.command_line import output_of
 from tests.support.foreign import create, update
 from tests.support.system import System
 from tests.support.two_consumers import let_two_take_one_retry
 from tests.support.waiting import wait_for
 
 MISBEHAVING = "tests.support.misbehaving"
-
-
-def call(system: System, *words: str) -> str:
-    return output_of(words, system._environment)
 
 
 def test_a_command_whose_handler_always_fails_ends_as_a_dead_letter(either_system: System) -> None:
@@ -34,12 +29,12 @@ def test_a_command_whose_handler_always_fails_ends_as_a_dead_letter(either_syste
     assert (failed.body["code"], failed.body["command_type"]) == ("failed", command.type)
     assert failed.body["reason"] == "It could not be applied; attempts: 3."
     assert replies.heard[0].body == failed.body
-    (line,) = call(system, "dead", "list").splitlines()
+    (line,) = system.call_in_process("dead", "list").splitlines()
     letter = json.loads(line)
     assert len(letter["attempts"]) == 3
     assert "RuntimeError: the handler has a bug" in letter["traceback"]
     assert json.loads(letter["body"]) == command.body
-    assert json.loads(call(system, "show", thing))["value"] is None
+    assert json.loads(system.call_in_process("show", thing))["value"] is None
 
 
 def test_a_command_that_the_database_refuses_costs_only_itself(system: System) -> None:
@@ -150,7 +145,7 @@ def test_a_waiting_command_needs_no_queue(either_system: System) -> None:
     wait_for(lambda: subscriber.of_type("thing.Updated"), "the event")
     wait_for(lambda: system.count("retries") == 0, "no retry")
     assert system.count("inbox", "status = 'applied'") == 2
-    assert json.loads(call(system, "show", thing))["value"] == "bug"
+    assert json.loads(system.call_in_process("show", thing))["value"] == "bug"
 
 
 def test_another_content_under_a_known_command_id_is_a_dead_letter(either_system: System) -> None:
@@ -169,7 +164,7 @@ def test_another_content_under_a_known_command_id_is_a_dead_letter(either_system
     assert (refused.type, refused.body["code"]) == ("CommandFailed", "command-id-reused")
     assert created.body["command_id"] == later.command_id
     assert system.query("SELECT kind FROM dead_letters") == [("command-id-reused",)]
-    assert json.loads(call(system, "show", thing))["value"] == "first"
+    assert json.loads(system.call_in_process("show", thing))["value"] == "first"
 
 
 def test_a_replayed_dead_letter_is_applied_and_answered(either_system: System) -> None:
@@ -181,14 +176,14 @@ def test_a_replayed_dead_letter_is_applied_and_answered(either_system: System) -
     command = update(thing, "bug", reply_to=replies.queue)
     system.sender().send([create(thing), command])
     wait_for(lambda: len(replies.heard) == 1, "the failure")
-    (letter,) = call(system, "dead", "list").splitlines()
+    (letter,) = system.call_in_process("dead", "list").splitlines()
     assert broken.stop() == 0
     system.start("consume")  # the bug is mended
-    call(system, "dead", "replay", str(json.loads(letter)["id"]))
+    system.call_in_process("dead", "replay", str(json.loads(letter)["id"]))
     wait_for(lambda: len(replies.heard) == 2, "the new outcome")
     assert [reply.type for reply in replies.heard] == ["CommandFailed", "thing.Updated"]
     assert subscriber.heard[-1].body["command_id"] == command.command_id
-    assert call(system, "dead", "list") == ""
+    assert system.call_in_process("dead", "list") == ""
     system.sender().send([command])
     wait_for(lambda: len(replies.heard) == 3, "the stored outcome")
     assert replies.heard[2].body == replies.heard[1].body

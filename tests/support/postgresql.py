@@ -76,6 +76,11 @@ _TABLES = """
     SELECT relname FROM pg_class
     WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p')
 """
+_FUNCTIONS = """
+    SELECT oid::regprocedure::text FROM pg_proc
+    WHERE oid >= 16384 AND pronamespace = 'public'::regnamespace AND prokind = 'f'
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = pg_proc.oid AND deptype IN ('e', 'i'))
+"""
 # The versions of the schema, and all else that a test may leave behind: columns, indexes, types,
 # triggers, settings of the database. The views of `information_schema` would take much longer.
 _STRUCTURE = f"""
@@ -112,14 +117,15 @@ class MigratedDatabase:
         self.url = url
         self._session = self._connect()
         self._migrated = self._session.execute(_STRUCTURE).fetchall()
-        self._tables = self._read_tables()
+        self._tables = self._read_names(_TABLES)
+        self._functions = self._read_names(_FUNCTIONS)
         tables = sorted(self._tables - {_VERSION})
         # What the audit's trigger forbids to everybody, a replica may do.
         settings = "SET session_replication_role = replica", "SET synchronous_commit = off"
         self._delete = "; ".join([*settings, *(f'DELETE FROM "{table}"' for table in tables)])
 
     def clean(self) -> bool:
-        """Delete all rows and new tables; return False if a test has changed the structure.
+        """Delete all rows, new tables and new functions; return False after any other change.
 
         Sequences and statistics stay as they are.
         """
@@ -129,8 +135,10 @@ class MigratedDatabase:
             self.close()
             self._session = self._connect()
             self._session.execute(_END_SESSIONS)
-        for table in self._read_tables() - self._tables:
+        for table in self._read_names(_TABLES) - self._tables:
             self._session.execute(SQL("DROP TABLE IF EXISTS {} CASCADE").format(Identifier(table)))
+        for signature in self._read_names(_FUNCTIONS) - self._functions:
+            self._session.execute(f"DROP FUNCTION IF EXISTS {signature} CASCADE")
         if self._session.execute(_STRUCTURE).fetchall() != self._migrated:
             return False
         self._session.execute(self._delete)
@@ -139,8 +147,8 @@ class MigratedDatabase:
     def close(self) -> None:
         self._session.close()
 
-    def _read_tables(self) -> set[str]:
-        return {table for (table,) in self._session.execute(_TABLES)}
+    def _read_names(self, query: str) -> set[str]:
+        return {name for (name,) in self._session.execute(query)}
 
     def _connect(self) -> psycopg.Connection[Any]:
         address = self.url.replace("+psycopg", "", 1)

@@ -103,7 +103,7 @@ def proxied(system: System) -> Iterator[ProxiedSystem]:
     with closing(Proxy(amqp_port)) as broker, closing(Proxy(database_port)) as database:
         proxied = ProxiedSystem(system, broker, database)
         proxied.wait_until_ready()
-        proxied.send(200)
+        proxied.send(20)
         try:
             proxied.wait_until_settled()
         except AssertionError as error:

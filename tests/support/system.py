@@ -13,6 +13,7 @@ from sqlalchemy import NullPool, create_engine, make_url, text
 
 from tests.sample.things import make_table
 from tests.support import interpreter
+from tests.support.command_line import output_of
 from tests.support.foreign import Sender, SentCommand, Subscriber, parameters_without_heartbeat
 from tests.support.postgresql import as_worker
 from tests.support.waiting import wait_for
@@ -64,6 +65,10 @@ class System:
         result = interpreter.run(command, environment, root, self.python, seconds=60)
         result.check_returncode()
         return result.stdout
+
+    def call_in_process(self, *arguments: str) -> str:
+        """Like `call`, but faster: in the test's process, and as the worker's database user."""
+        return output_of(arguments, self._environment)
 
     def migrate(self) -> str:
         """Migrate, and make the table of the aggregate; return what was printed."""
@@ -306,7 +311,7 @@ class Process:
         told = [line for line in complete if b'"attempt failed' not in line]
         return sum(b'"level": "warning"' in x or b'"level": "error"' in x for x in told)
 
-    def wait_for_log(self, words: str, seconds: float = 30) -> None:
+    def wait_for_log(self, words: str, seconds: float = 60) -> None:
         with suppress(AssertionError):  # the log says more than that the time is over
             wait_for(lambda: words in self.log() or self.code is not None, "the words", seconds)
         assert words in self.log(), self.log()

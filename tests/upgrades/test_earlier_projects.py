@@ -56,7 +56,7 @@ ORIGINS = [
     Origin(Release("3563cb7d"), INIT_OPTIONS, extend_derived_order),
     NEWEST,
 ]
-IN_CI = (NEWEST, "postgresql")
+IN_CI = [(OLDEST, "sqlite"), (NEWEST, "postgresql")]
 
 
 # The four tasks pass the barrier only if each blocks in a thread of its own.
@@ -192,7 +192,7 @@ def database_url(kind: str, request: pytest.FixtureRequest) -> str:
             origin,
             kind,
             id=f"{origin.release.commit}-{kind}",
-            marks=() if (origin, kind) == IN_CI else pytest.mark.long,
+            marks=() if (origin, kind) in IN_CI else pytest.mark.long,
         )
         for origin in ORIGINS
         for kind in ("sqlite", "postgresql")

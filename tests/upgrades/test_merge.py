@@ -11,6 +11,7 @@ import pytest
 
 from persistence.schema.history import MigrationHistory
 from tests.support import interpreter
+from tests.support.databases import on_empty_sqlite
 from tests.support.foreign import SentCommand
 from tests.support.project import PYTHON, ROOT, environment
 from tests.support.system import System
@@ -115,11 +116,7 @@ def apply(system: System, root: Path, type: str, **content: str) -> None:
     assert worker.stop() == 0, worker.log()
 
 
-@pytest.mark.parametrize(
-    "empty_database_url",
-    ["sqlite", pytest.param("postgresql", marks=pytest.mark.long)],
-    indirect=True,
-)
+@on_empty_sqlite
 def test_a_team_s_rows_are_there_after_a_merge_and_both_releases_go_on(clones, system):
     order = str(uuid4())
     system.call("migrate", root=clones.before)

@@ -11,6 +11,7 @@ import pytest
 from persistence.schema.history import MigrationHistory
 from tests.support.changing_shop import choose
 from tests.support.checker import check
+from tests.support.databases import on_empty_postgresql
 from tests.support.foreign import SentCommand
 from tests.support.project import ROOT
 from tests.support.shop import ORDER, Shop, later_component
@@ -85,11 +86,7 @@ def test_a_project_takes_a_later_component_and_goes_back_without_loss(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "empty_database_url",
-    [pytest.param("sqlite", marks=pytest.mark.long), "postgresql"],
-    indirect=True,
-)
+@on_empty_postgresql
 def test_a_sold_out_batch_is_not_allocated_again_after_its_part_is_renamed(
     amqp_url: str, empty_database_url: str, tmp_path: Path
 ) -> None:

@@ -3,18 +3,17 @@
 import json
 from collections import ChainMap
 from contextlib import closing
+from datetime import timedelta
 from itertools import accumulate
 
 import pytest
 
 from tests.support.system import ROOT, System
 from tests.support.waiting import wait_for
-from tests.upgrades.release import PROJECT, RELEASES, Release, as_parameters
+from tests.upgrades.release import PREVIOUS, PROJECT, RELEASES, Release, as_parameters
 from tests.upgrades.shop import Shop
 
-pytestmark = pytest.mark.parametrize(
-    "release", as_parameters(release for release in RELEASES if release.has_project)
-)
+WITH_PROJECT = [release for release in RELEASES if release.has_project]
 ROLES = "consume", "relay", "tasks"
 WITH_DURATIONS = RELEASES[RELEASES.index(Release("507c41b5")) :]
 
@@ -57,20 +56,32 @@ def assert_each_took_effect_once(system, subscriber, amounts):
 
 
 def assert_durations_and_json_are_whole(shop, subscriber, amounts):
-    extensions = [f"P{cents}DT0.000001S" for cents in amounts]
+    extensions = [timedelta(days=cents, microseconds=1) for cents in amounts]
     details = [{str(cents): [cents, 1.5, True, None, {"city": "Žilina"}]} for cents in amounts]
     card, till = (json.loads(shop.call("show", name, "1")) for name in ("card", "till"))
     events = [event.body for event in subscriber.of_type("card.ToppedUp")]
-    assert [event["extension"] for event in events] == extensions
+    assert [event["extension"] for event in events] == [f"P{cents}DT0.000001S" for cents in amounts]
     assert [event["details"] for event in events] == details
-    assert card["validity"] == f"P{sum(amounts)}DT0.{len(amounts):06}S"
+    assert card["validity"] == str(sum(extensions, timedelta(0)))
     assert card["details"] == dict(ChainMap(*details))
     # The results of tasks have no order.
-    assert sorted(till["extensions"]) == sorted(extensions)
+    assert sorted(till["extensions"]) == sorted(map(str, extensions))
     assert sorted(till["details"], key=list) == sorted(details, key=list)
 
 
-@pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
+@pytest.mark.parametrize(
+    ("release", "kind"),
+    [
+        pytest.param(
+            release,
+            kind,
+            id=f"{release.commit}-{kind}",
+            marks=() if release == PREVIOUS or kind == "postgresql" else pytest.mark.long,
+        )
+        for release in WITH_PROJECT
+        for kind in ("sqlite", "postgresql")
+    ],
+)
 def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
     release, system, known, tmp_path
 ):
@@ -105,6 +116,7 @@ def test_a_recorded_project_shows_its_data_finishes_its_work_and_takes_more(
         assert "copy_balance" not in processes[0].log(), "a harmless trigger is no reason to log"
 
 
+@pytest.mark.parametrize("release", as_parameters(WITH_PROJECT))
 @pytest.mark.parametrize("kind", ["postgresql"])
 def test_each_release_takes_the_incoming_commands_and_the_tasks_of_the_other(
     system, known, old, tmp_path

@@ -12,7 +12,6 @@ from sqlalchemy import NullPool, create_engine
 from persistence.engine.database import Database
 from tests.sample import order_table
 from tests.support.checker import check
-from tests.support.command_line import output_of
 from tests.support.foreign import SentCommand
 from tests.support.retrying import make_due
 from tests.support.system import System
@@ -64,7 +63,7 @@ def test_what_a_release_left_behind_is_worked_off(
     has_asker = release.commit not in WITHOUT_ASKERS
     assert system.count("retries", "CAST(askers AS TEXT) LIKE '%nobody%'") == int(has_asker)
     for words, then_shown in known.get("shown", {}).items():
-        now_shown = json.loads(call(system, *words.split(), "--json"))
+        now_shown = json.loads(system.call_in_process(*words.split(), "--json"))
         # Some releases have recorded a migration, and one was just done.
         shown, recorded = (
             [row for row in rows if row.get("action") != "migrate"]
@@ -102,9 +101,9 @@ def test_what_a_release_left_behind_is_worked_off(
     versions = [event.headers["aggregate-version"] for event in subscriber.of_type("order.Placed")]
     assert versions == [3 for _ in placed]
     (letter,) = [x for x in letters(system) if x["command_id"] == known["failed"]]
-    call(system, "dead", "replay", str(letter["id"]))
+    system.call_in_process("dead", "replay", str(letter["id"]))
     wait_for(lambda: endings(system)[known["failed"]] == "applied", "the replayed command")
-    assert json.loads(call(system, "show", "entity", known["entity"]))["value"] == "bug"
+    assert json.loads(system.call_in_process("show", "entity", known["entity"]))["value"] == "bug"
     assert [process.code for process in processes] == [None, None]
 
 
@@ -225,10 +224,6 @@ def test_a_release_that_meets_newer_queues_is_given_its_own_without_loss(
     assert subscriber.heard[0].body["command_id"] == sent.command_id
 
 
-def call(system: System, *words: str) -> str:
-    return output_of(words, system._environment)
-
-
 def traffic(number: int) -> list[SentCommand]:
     entities = [str(uuid4()) for _ in range(10)]
     updates = [update(entities[n % 10], f"value {n}") for n in range(number)]
@@ -241,4 +236,4 @@ def endings(system: System) -> dict[str, str]:
 
 
 def letters(system: System) -> list[dict[str, object]]:
-    return [json.loads(line) for line in call(system, "dead", "list").splitlines()]
+    return [json.loads(line) for line in system.call_in_process("dead", "list").splitlines()]

@@ -49,13 +49,25 @@ def busy(host, account_id, statement=LOCK, requests=4, seconds=0.2):
 @pytest.mark.parametrize("reply", [False, True], ids=["event", "reply"])
 def test_commands_queue_behind_the_commits_of_a_neighbour_that_notifies(host, guest, reply):
     properties = {"reply_to": guest.replies().queue} if reply else {}
+    sender, sent = guest.sender(), []
+
+    def send(count):
+        commands = [edit("account", id % 50 + 1, amount=1) for id in range(count)]
+        sender.send_at_once(replace(each, properties=properties) for each in commands)
+        sent.extend(commands)
+
+    def has_queued_for_long():
+        """Keep the consumer committing, because a look may miss the end of a wait."""
+        if applied(guest) == len(sent):
+            send(1)
+        is_long = "wait_event = 'object' AND clock_timestamp() - query_start > '0.5 s'"
+        return waiting_sessions(guest, is_long)
+
     with slow_notifying_neighbour(host.url):
         consumer = guest.start("consume")
-        commands = [edit("account", id % 50 + 1, amount=1) for id in range(200)]
-        guest.sender().send_at_once(replace(each, properties=properties) for each in commands)
-        is_long = "wait_event = 'object' AND clock_timestamp() - query_start > '0.5 s'"
-        wait_for(lambda: waiting_sessions(guest, is_long), "a commit in the queue")
-        wait_for(lambda: applied(guest) == 200, "all commands", 60)
+        send(200)
+        wait_for(has_queued_for_long, "a commit in the queue", every=0.05)
+        wait_for(lambda: applied(guest) == len(sent), "all commands", 60)
     assert consumer.complaints() == 0, consumer.log()
 
 

@@ -152,6 +152,7 @@ def running_shop(
     settings = {"AGGREGATES": "shop.component", "PYTHONPATH": str(ROOT), "RETRY_DELAYS": "0"}
     with running_system(kitchen.amqp_url, database_url, folder, **settings) as system:
         yield Shop(system, kitchen.queue, files)
+    system.delete_queue(f"{system.name}.subscriptions")
 
 
 @pytest.fixture

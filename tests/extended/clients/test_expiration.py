@@ -13,7 +13,6 @@ from sqlalchemy import NullPool, create_engine
 from domain.messages import Command
 from tests.extended.clients.test_client import client_variables
 from tests.sample.thing import Create, UpdateValue, new_thing_id
-from tests.support.command_line import output_of
 from tests.support.foreign import Subscriber, create
 from tests.support.incoming import insert
 from tests.support.system import System
@@ -26,7 +25,7 @@ SHORT = timedelta(milliseconds=50)
 
 @pytest.fixture
 def client(system: System, monkeypatch: pytest.MonkeyPatch) -> Iterator[Client]:
-    output_of(["declare"], system._environment)
+    system.call_in_process("declare")
     for name, value in client_variables(system).items():
         monkeypatch.setenv(name, value)
     with Client() as client:

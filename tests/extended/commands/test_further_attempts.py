@@ -5,7 +5,6 @@ from uuid import uuid4
 
 import pytest
 
-from tests.support.command_line import output_of
 from tests.support.foreign import create, update
 from tests.support.system import System
 from tests.support.waiting import wait_for
@@ -51,6 +50,6 @@ def test_a_dead_letter_of_a_command_that_ended_well_is_not_replayed(
     assert "is applied; only a failed one" in error.value.stderr
     assert system.count("dead_letters") == 1
     purge = ["dead", "purge", "--older-than", "0", "--yes"]
-    assert output_of([*purge, "--kind", "crash"], system._environment) == "Purged 0 dead letters.\n"
-    assert output_of(purge, system._environment) == "Purged 1 dead letters.\n"
+    assert system.call_in_process(*purge, "--kind", "crash") == "Purged 0 dead letters.\n"
+    assert system.call_in_process(*purge) == "Purged 1 dead letters.\n"
     assert len(subscriber.heard) == 1

@@ -19,11 +19,7 @@ from persistence.engine.errors import (
 from persistence.engine.locks import LockSession
 from persistence.schema.migrating import migrate
 from tests.support.postgresql import connect
-from tests.unit.persistence.engine.test_database_checks import (
-    configure_pooler,
-    plain_connection,
-    refusal,
-)
+from tests.support.unsuitable import configure_pooler, plain_connection, refusal
 from tools.pgbouncer import pgbouncer
 
 

@@ -9,7 +9,7 @@ from unittest.mock import patch
 import pytest
 
 from persistence.engine.database import Database
-from tests.support.command_line import output_of, worker
+from tests.support.command_line import worker
 from tests.support.console import console
 from tests.support.foreign import create, update
 from tests.support.health import get, metric
@@ -176,7 +176,7 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
     insert_rows(system, [row_of(system, command), row_of(system, foreign, component="other")])
 
     def is_incoming(text: str) -> bool:
-        printed = output_of(["command", text, "--json"], system._environment)
+        printed = system.call_in_process("command", text, "--json")
         return json.loads(printed)["is_incoming"]
 
     assert is_incoming(command.command_id)
@@ -184,7 +184,7 @@ def test_a_command_is_shown_as_not_taken_yet(either_system: System, monkeypatch)
     assert not is_incoming(foreign.command_id)
 
     monkeypatch.setattr(printing, "is_human_output", lambda: True)
-    assert "not taken yet" in output_of(["command", command.command_id], system._environment)
+    assert "not taken yet" in system.call_in_process("command", command.command_id)
 
     html = {"accept": "text/html"}
     servers = {"amqp_url": system.amqp_url, "management_url": absent_management_url()}

@@ -12,7 +12,6 @@ import pytest
 from sqlalchemy import NullPool, create_engine, make_url, text
 
 from persistence.engine.database import Database
-from tests.support.command_line import output_of
 from tests.support.console import console
 from tests.support.doctor import ManagedBroker, with_code
 from tests.support.foreign import update
@@ -66,7 +65,7 @@ class MonitoredComponent:
         return list(json.loads(printed)["findings"])
 
     def handover(self) -> str:
-        return output_of(["handover"], self.system._environment)
+        return self.system.call_in_process("handover")
 
 
 @pytest.fixture
@@ -82,7 +81,7 @@ def make_monitored(
             system = stack.enter_context(
                 running_system(managed_broker.node.url, url, tmp_path, MANAGEMENT_URL=api)
             )
-            output_of(["declare"], system._environment)
+            system.call_in_process("declare")
             own = {
                 "component_name": system.name,
                 "command_queue": system.queue,

@@ -7,7 +7,6 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import NullPool, create_engine, text
 
-from tests.support.command_line import output_of
 from tests.support.foreign import SentCommand, create, update
 from tests.support.incoming import insert, insert_rows, row_of
 from tests.support.system import System
@@ -15,10 +14,6 @@ from tests.support.waiting import wait_for
 
 NAME = "Max Müller"
 TOMORROW = {"deliver-at": (datetime.now(UTC) + timedelta(days=1)).isoformat()}
-
-
-def forget_in(system: System, *words: str) -> str:
-    return output_of(["forget", *words], system._environment)
 
 
 def remaining_bodies(system: System) -> list[object]:
@@ -44,13 +39,13 @@ def test_the_rows_of_a_person_are_shown_and_then_deleted(either_system: System) 
     ]
     insert_rows(system, [*others, *own])
 
-    told = forget_in(system, NAME, "--dry-run")
+    told = system.call_in_process("forget", NAME, "--dry-run")
     assert "incoming_commands: 7 (commands that have not been taken yet are cancelled)" in told
     assert f"will be cancelled:\n  thing {thing}: 2\n" in told
     assert f"{NAME} (6)" in told
     assert system.count("incoming_commands") == 9
 
-    result = json.loads(forget_in(system, NAME, "--yes", "--json"))
+    result = json.loads(system.call_in_process("forget", NAME, "--yes", "--json"))
     assert (result["rows"], result["forgotten"]) == ({"incoming_commands": 7}, True)
     assert result["waiting"] == [{"aggregate_type": "thing", "aggregate_id": thing, "commands": 2}]
     assert remaining_bodies(system) == [row["body"] for row in others]
@@ -64,14 +59,14 @@ def test_names_and_what_the_component_adds_match_nobody(system: System, word: st
         row_of(system, create(), headers="null"),
     ]
     insert_rows(system, rows)
-    assert "Nothing to forget" in forget_in(system, word, "--dry-run")
+    assert "Nothing to forget" in system.call_in_process("forget", word, "--dry-run")
 
 
 def test_the_sender_of_all_rows_is_nobody(system: System) -> None:
     insert(system, [update(str(uuid4()), "", headers=TOMORROW)])
     system.start("consume")
     wait_for(lambda: system.count("retries"), "the waiting command")
-    assert "Nothing to forget" in forget_in(system, "database", "--dry-run")
+    assert "Nothing to forget" in system.call_in_process("forget", "database", "--dry-run")
 
 
 def test_odd_rows_do_not_stop_the_search(either_system: System) -> None:
@@ -86,9 +81,9 @@ def test_odd_rows_do_not_stop_the_search(either_system: System) -> None:
         odd = {"type": b"\xff", "body": NAME.encode("latin-1"), "headers": b"\xff\0"}
         insert_rows(system, [row_of(system, create(), **odd)])
         system.execute("UPDATE incoming_commands SET body = CAST(body AS TEXT)")
-    forget_in(system, thing, "--aggregate-type", "thing", "--dry-run")
-    output_of(["command", thing], system._environment)
-    forget_in(system, NAME, "--yes")
+    system.call_in_process("forget", thing, "--aggregate-type", "thing", "--dry-run")
+    system.call_in_process("command", thing)
+    system.call_in_process("forget", NAME, "--yes")
     assert remaining_bodies(system) == []
 
 
@@ -97,7 +92,7 @@ def test_one_aggregate_loses_its_rows_and_no_row_that_only_mentions_it(either_sy
     thing = str(uuid4())
     others = [update(str(uuid4()), thing), *(create() for _ in range(450))]
     insert(system, [create(thing), *others, update(thing.upper(), "a")])
-    told = forget_in(system, thing, "--aggregate-type", "thing", "--yes")
+    told = system.call_in_process("forget", thing, "--aggregate-type", "thing", "--yes")
     assert f"will be cancelled:\n  thing {thing}: 2\n" in told
     assert remaining_bodies(system) == [json.dumps(each.body) for each in others]
 

@@ -18,7 +18,7 @@ from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory
 from persistence.schema.migrating import migrate
 from persistence.schema.table_check import check_tables_and_columns_exist
-from tests.extended.migrations.marks import empty_sqlite_in_ci
+from tests.support.databases import on_empty_sqlite
 from tests.support.project import PYTHON, ROOT
 
 FOLDER = ROOT / "persistence" / "migrations"
@@ -98,7 +98,7 @@ def changed(damaged: Database, monkeypatch: pytest.MonkeyPatch) -> Database:
     return damaged
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_no_downgrade_of_the_components_own_migrations_is_advised(damaged):
     with pytest.raises(UnsuitableDatabase, match=r"lacks senders\.commands, .* from a backup\.$"):
         migrate(damaged)
@@ -120,14 +120,14 @@ def test_a_migration_that_was_changed_after_it_ran_is_named_with_the_way_back(al
     assert migrate(changed) is True
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_who_starts_is_told_the_same(changed):
     with pytest.raises(UnsuitableDatabase) as refusal:
         check_tables_and_columns_exist(changed)
     assert str(refusal.value) == CHANGED
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_no_second_migration_is_written_for_what_a_changed_one_makes(alembic, changed, tmp_path):
     alembic.set_main_option("path_separator", "newline")
     alembic.set_main_option("version_locations", f"{FOLDER}/versions\n{tmp_path}")
@@ -146,7 +146,7 @@ def test_alembic_leaves_an_unchanged_identity_alone(alembic, tmp_path):
     assert "incoming_commands" not in script.read_text()
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_what_alembic_writes_passes_the_linter(alembic, tmp_path):
     command.upgrade(alembic, "heads")
     alembic.set_main_option("path_separator", "newline")

@@ -13,7 +13,7 @@ from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
 from persistence.schema import migrating
 from persistence.schema.history import MigrationHistory, is_builtin_migration
 from persistence.schema.migrating import apply_migrations, check_migrations_applied
-from tests.extended.migrations.marks import empty_sqlite_in_ci
+from tests.support.databases import on_empty_sqlite
 from tests.support.postgresql import WORKER
 from tests.support.project import ROOT
 
@@ -90,7 +90,7 @@ def test_only_the_owner_may_write_to_the_version_table_of_a_project(project, pos
             assert database.read(query, {"worker": WORKER, "table": table}) == [(may_write,)]
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_project_may_be_behind_alone(project, database):
     apply_migrations(database)
     write(project, "0001_order", None)
@@ -98,7 +98,7 @@ def test_a_project_may_be_behind_alone(project, database):
         check_migrations_applied(database)
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_later_release_of_a_project_is_newer_alone(project, database):
     write(project, "0001_order", None)
     write(project, "0002_colour", "0001_order")
@@ -109,7 +109,7 @@ def test_a_later_release_of_a_project_is_newer_alone(project, database):
     assert taken(database) == ({NEWEST}, {"0002_colour"})
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_migration_of_a_project_that_fails_is_named(project, database):
     write(project, "0001_order", None, "op.execute('CREATE TABEL x')")
     with pytest.raises(

@@ -48,9 +48,9 @@ from persistence.schema.history import (
 )
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.tables import dead_letters
-from tests.extended.migrations.marks import empty_postgresql_in_ci, empty_sqlite_in_ci
 from tests.support import interpreter
 from tests.support.component import component, rows
+from tests.support.databases import on_empty_postgresql, on_empty_sqlite
 from tests.support.messages import CREATE, create, read
 from tests.support.postgresql import connect
 from tests.support.project import PACKAGES, PYTHON, ROOT, environment
@@ -89,7 +89,7 @@ def tables(database: Database) -> set[str]:
         return set(inspect(connection).get_table_names()) - {"alembic_version"}
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_the_url_may_be_in_a_file_as_people_write_it(alembic, empty, monkeypatch, tmp_path):
     url = empty.url.render_as_string(hide_password=False)
     (file := tmp_path / "secret").write_text(f"{url}\r\n", "utf-16")
@@ -156,7 +156,7 @@ def finalizers_complaints() -> Iterator[list[str]]:
         sys.unraisablehook = hook
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_difference_between_migrations_and_program_is_noticed(alembic):
     command.upgrade(alembic, "heads")
     forgotten = Table("forgotten", metadata, Column("id", Integer, primary_key=True))
@@ -167,7 +167,7 @@ def test_a_difference_between_migrations_and_program_is_noticed(alembic):
         metadata.remove(forgotten)
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_table_of_another_program_is_nobody_s_difference(alembic, empty):
     command.upgrade(alembic, "heads")
     with empty.engine.begin() as connection:
@@ -192,7 +192,7 @@ class Level(Enum):
     LOW = "low"
 
 
-@empty_postgresql_in_ci
+@on_empty_postgresql
 def test_a_type_of_our_own_is_written_as_what_it_is_in_the_database(alembic, tmp_path):
     command.upgrade(alembic, "heads")
     versions = ROOT / "persistence" / "migrations" / "versions"
@@ -253,7 +253,7 @@ accounts = Table(
 
 
 @pytest.mark.slow
-@empty_postgresql_in_ci
+@on_empty_postgresql
 def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
     empty_database_url, tmp_path
 ):
@@ -360,7 +360,7 @@ def test_migrating_makes_the_schema_that_the_program_needs_and_then_changes_noth
     assert tables(empty) == TABLES
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_migrating_goes_on_from_where_the_database_is(alembic, empty):
     command.upgrade(alembic, "0001")
     migrate(empty)
@@ -457,7 +457,7 @@ def test_an_upgrade_that_a_former_release_has_not_finished_is_left_to_it(databas
         )
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_so_is_one_at_a_migration_that_made_less_then(alembic, empty):
     command.upgrade(alembic, "0009")
     with empty.engine.begin() as connection:

@@ -11,7 +11,7 @@ from sqlalchemy import Boolean, Date, Integer, Text, text
 
 from persistence.columns import ExactDecimal, Timestamp
 from persistence.engine.database import Database
-from tests.extended.migrations.marks import empty_sqlite_in_ci
+from tests.support.databases import on_empty_sqlite
 from tests.support.shop import ORDER, Shop
 
 pytestmark = pytest.mark.slow
@@ -28,7 +28,7 @@ def migrations(shop: Shop) -> dict[str, str]:
     return {path.name: path.read_text() for path in folder.glob("*.py")}
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_a_required_column_joins_a_table_without_rows(begun, empty_database_url, tmp_path):
     shop = begun.copy(tmp_path, DATABASE_URL=empty_database_url)
     shop.run("migrate")
@@ -89,7 +89,7 @@ def test_old_rows_get_the_defaults_of_the_dto(begun, empty_database_url, tmp_pat
     assert [getattr(row, name) for name in kinds] == [value for _, value in FIELDS.values()]
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_who_renames_a_column_is_shown_how_its_values_are_kept(begun, empty_database_url, tmp_path):
     shop = begun.copy(tmp_path, DATABASE_URL=empty_database_url)
     shop.run("migrate")
@@ -143,7 +143,7 @@ def downgrade() -> None:
 """
 
 
-@empty_sqlite_in_ci
+@on_empty_sqlite
 def test_what_may_lose_rows_waits_for_a_look_under_dev(begun, empty_database_url, tmp_path):
     settings = {"DATABASE_URL": empty_database_url}
     shop = begun.copy(tmp_path, **settings)

@@ -20,8 +20,8 @@ from tests.support.health import get, metric
 from tests.support.proxied import HEARTBEAT, ProxiedSystem, lines
 from tests.support.proxy import Proxy
 from tests.support.system import System, running_system
+from tests.support.unsuitable import configure_pooler
 from tests.support.waiting import hold, wait_for
-from tests.unit.persistence.engine.test_database_checks import configure_pooler
 from tools.pgbouncer import pgbouncer
 
 
@@ -112,6 +112,7 @@ def test_a_stop_during_an_outage_ends_in_time_and_loses_nothing(
 def test_rows_locked_for_long_cost_time_only(proxied: ProxiedSystem) -> None:
     with proxied.system.locked("sample_things"):
         proxied.send(20)
+        wait_for(lambda: metric(proxied.ports[0], "oldest_waiting_command_seconds") > 0, "an age")
         proxied.consumer.wait_for_log("the database is away", 60)
         assert get(proxied.ports[0], "/readyz")[0] == 503
     proxied.wait_until_settled()
@@ -184,7 +185,6 @@ def test_a_database_that_only_reads_is_away_until_a_new_session_may_write(
     start_with_short_timeouts(proxied)
     with proxied.system.only_reading():
         proxied.send(20)
-        wait_for(lambda: metric(proxied.ports[0], "oldest_waiting_command_seconds") > 0, "an age")
         proxied.wait_until_not_ready("the database is not usable", "the database is not usable")
         hold(seconds, lambda: get(proxied.ports[0], "/readyz")[0] == 503)
         assert "read-only" in proxied.consumer.log()

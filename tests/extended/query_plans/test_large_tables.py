@@ -91,17 +91,19 @@ END_OTHER_SESSIONS = """
 """
 
 
-def execute(url, statement):
+def execute(url, *statements):
+    """Run each statement in a transaction of its own, and return the value of the last."""
     engine = create_engine(url, poolclass=NullPool, isolation_level="AUTOCOMMIT")
     with engine.connect() as connection:
-        result = connection.execute(text(statement))
+        for statement in statements:
+            result = connection.execute(text(statement))
         return result.scalar() if result.returns_rows else None
 
 
 def rows_read_on_postgresql(url, action):
     def total():
-        execute(url, END_OTHER_SESSIONS)  # A session reports its statistics when it ends.
-        return int(execute(url, SELECT_ROWS_READ))
+        # A session reports its statistics when it ends.
+        return int(execute(url, END_OTHER_SESSIONS, SELECT_ROWS_READ))
 
     before = total()
     action()

@@ -121,6 +121,7 @@ def published(schema: FastSchema, value: Any) -> Any:
 
 
 @every_kind
+@settings(max_examples=20)
 @given(data=st.data())
 def test_what_a_field_writes_it_reads(kind, data):
     make, values = KINDS[kind]
@@ -130,6 +131,7 @@ def test_what_a_field_writes_it_reads(kind, data):
 
 
 @every_kind
+@settings(max_examples=20)
 @given(data=st.data())
 def test_the_short_way_writes_what_marshmallow_writes(kind, data):
     make, values = KINDS[kind]

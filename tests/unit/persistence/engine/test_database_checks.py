@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from pathlib import Path
 
-import psycopg
 import pytest
 from sqlalchemy import Column, Integer, Table, text
 
@@ -14,12 +13,12 @@ from persistence.engine.errors import (
     DatabaseUnavailable,
     MigrationMissing,
     TransactionConflict,
-    UnsuitableDatabase,
 )
 from persistence.schema.migrating import check_migrations_applied, migrate
 from persistence.schema.table_check import check_tables_and_columns_exist
 from persistence.tables import inbox
 from tests.support.component import component, ping
+from tests.support.unsuitable import refusal
 from worker.consumer.consumer import Consumer
 from worker.relay.relay import Relay
 from worker.runtime.health import Health, require_schema
@@ -104,22 +103,6 @@ def test_tables_are_found_where_statements_find_them(postgresql):
     url = postgresql.url.update_query_dict(path).render_as_string(hide_password=False)
     with Database(url) as elsewhere:
         check_tables_and_columns_exist(elsewhere)
-
-
-def refusal(url: str, deadline: float = 15) -> str:
-    with Database(url, deadline) as database, pytest.raises(UnsuitableDatabase) as error:
-        check_database_is_supported(database)
-    return str(error.value)
-
-
-def plain_connection(url: str, **options) -> psycopg.Connection:
-    url = url.replace("+psycopg", "")
-    return psycopg.connect(url, autocommit=True, prepare_threshold=None, **options)
-
-
-def configure_pooler(url: str, setting: str) -> None:
-    with plain_connection(url, dbname="pgbouncer") as console:
-        console.execute(f"SET {setting}")
 
 
 def test_a_server_of_our_own_is_taken(postgresql):

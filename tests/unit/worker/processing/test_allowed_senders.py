@@ -14,7 +14,7 @@ from persistence.engine.errors import LockTimeout, StatementRefused
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.sample.thing_table import things
 from tests.support.component import component, rows
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.permissions import parse_allowed_senders
@@ -25,7 +25,7 @@ from worker.processing.decoding import DecodedMessage
 from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 CANCEL = "CancelCommand"
 RULES = parse_allowed_senders("thing.Create=shop; *=admin")
@@ -65,7 +65,7 @@ def test_a_command_of_who_may_send_it_is_applied(harness):
     }
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("user", ["stranger", None])
 def test_a_command_of_anybody_else_is_a_dead_letter_with_the_reason(harness, user):
     command = read(CREATE, create(), user_id=user, reply_to="r")
@@ -121,7 +121,7 @@ def test_a_header_does_not_say_who_sent_it(harness):
     assert harness.processor.apply([command]).counts == {"dead": 1}
 
 
-@both_in_ci
+@on_both
 def test_a_retry_is_allowed_as_its_command_was(harness):
     harness.bug = True
     harness.processor.apply([read(CREATE, create(), user_id="shop")])
@@ -204,7 +204,7 @@ def cancel(command: DecodedMessage, **more: Any) -> dict[str, str]:
     return {"command_id": str(uuid4()), "cancels": str(command.command_id), **more}
 
 
-@both_in_ci
+@on_both
 def test_who_may_not_send_a_command_may_not_cancel_it(database):
     rules = parse_allowed_senders("thing.Create=shop; thing.UpdateValue=office")
     some = Processor(component(database, allowed_senders=rules))
@@ -318,7 +318,7 @@ def test_a_replay_begins_no_snapshot_for_who_may_not_have_one(harness):
         replay_dead_letter(harness.component, harness.letters()[0]["id"], "ann")
 
 
-@both_in_ci
+@on_both
 def test_it_can_be_replayed_once_its_sender_may_send_it(harness):
     harness.processor.apply([read(CREATE, create(), user_id="new")])
     changed = component(harness.database, allowed_senders=parse_allowed_senders("thing.Create=new"))

@@ -8,7 +8,7 @@ from sqlalchemy import exists, func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from sqlalchemy.orm import column_property, registry
 
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.program_model import (
     CARTS_SUM,
     LEDGER_SUM,
@@ -65,7 +65,7 @@ from tests.support.programs import (
     kiosk,
 )
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 SUBQUERY = CARTS_SUM.scalar_subquery()
 ENTRY = insert(ledger, amount=1)
@@ -447,7 +447,7 @@ def test_rules_and_keys_hold_for_each_command(database, program, outcomes):
     check(database, program, outcomes)
 
 
-@both_in_ci
+@on_both
 def test_an_id_that_returns_inherits_no_rows(database):
     program = Program(
         [cart(remove()), cart()], [KEY_TO_CARTS], earlier=[cart(insert(ledger, id=1))]
@@ -508,7 +508,7 @@ def test_each_command_is_audited_by(database, program, amounts):
     check(database, program, stored={"trail.amount": amounts})
 
 
-@both_in_ci
+@on_both
 def test_a_new_foreign_row_keeps_the_number_that_a_trigger_gave_it(database):
     batch = [cart(id=3, listener=[ask(LEDGER_SUM), ENTRY])] * 3
     program = Program(batch, [CARTS_ARE_NUMBERED], "foreign")
@@ -520,7 +520,7 @@ def test_the_trigger_of_a_ledger_changes_the_aggregate_of_its_own_command(databa
     check(database, program, stored={"carts.total": [14, 0]})
 
 
-@both_in_ci
+@on_both
 def test_a_trigger_that_is_added_between_batches_is_noticed(database):
     program = Program(around(ENTRY), earlier=[kiosk(ENTRY)] * 2, migration=[LEDGER_DOUBLES])
     check(database, program, stored={"carts.total": [7, 0]})
@@ -551,7 +551,7 @@ def test_a_trigger_that_is_added_in_the_middle_of_a_batch_is_noticed(postgresql)
     check(postgresql, program, stored={"carts.total": [7, 0]})
 
 
-@both_in_ci
+@on_both
 def test_a_table_that_becomes_a_view_is_noticed(database):
     read = ask_sum("totals.amount")
     program = Program(
@@ -563,7 +563,7 @@ def test_a_table_that_becomes_a_view_is_noticed(database):
     check(database, program, [[0], [0], OK, [1], OK, [2], OK])
 
 
-@both_in_ci
+@on_both
 def test_sql_sees_earlier_commands_in_a_batch_that_needs_savepoints(database):
     undone = cart(ENTRY_BY_STATEMENT, reject())
     batch = [undone, cart(), kiosk(ask(CARTS_SUM)), undone, kiosk(execute(DOUBLE)), cart()]
@@ -575,7 +575,7 @@ def test_sql_sees_earlier_commands_however_many_types_of_commands_use_it(databas
     check(database, Program(batch), [OK, [1], OK, [2], OK, [3], OK, [4], OK, [5]])
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("caught", [(), (Exception,)], ids=["raised", "caught"])
 def test_a_refused_row_does_not_fail_a_later_command_that_reads_its_table(database, caught):
     def read(scope):
@@ -634,7 +634,7 @@ def test_a_policy_of_aggregates_sees_the_rows_of_earlier_commands(postgresql):
     check(postgresql, Program(batch, [policy], factory=[APPLY_POLICIES]), [OK, ["0"]])
 
 
-@both_in_ci
+@on_both
 def test_a_harmless_trigger_sees_the_update_of_a_new_aggregate(database):
     batch = [cart(), cart(id=3), cart(id=3)]
     program = Program(batch, [CARTS_ARE_AUDITED], harmless_triggers=("audits_carts",))

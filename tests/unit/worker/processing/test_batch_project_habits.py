@@ -14,7 +14,7 @@ from domain.follow_ups import FollowUp
 from persistence.unit_of_work import begin_next_segment
 from tests.sample.things import THING
 from tests.support.component import settings
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.program_model import (
     Receipt,
     ledger,
@@ -43,7 +43,7 @@ from tests.support.programs import (
 )
 from worker.composition import compose
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 RUNS_ALONE = kiosk(execute(text("UPDATE trail SET amount = 0")))
 
@@ -59,7 +59,7 @@ def test_an_object_can_be_read_after_its_batch(database):
     check(database, Program(batch, earlier=batch), [[1], OK, OK, OK, [1]] * 2)
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("mapping", ["plain", "lines"])
 def test_a_handler_can_insert_a_row_for_its_new_aggregate_and_read_another_table(database, mapping):
     first, second = (cart(insert(ledger, id=id), ask_sum("trail.amount"), id=id) for id in (3, 4))
@@ -162,7 +162,7 @@ def test_a_factory_can_leave_a_value_for_other_aggregates_in(database, place):
     )
 
 
-@both_in_ci
+@on_both
 def test_a_factory_can_add_a_hook_to_the_connection(database):
     def add_hook(scope):
         @event.listens_for(scope.unit.session.connection(), "after_execute")

@@ -5,7 +5,7 @@ from decimal import Decimal, getcontext, localcontext
 
 import pytest
 
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.program_model import (
     CARTS,
     CARTS_SUM,
@@ -53,7 +53,7 @@ from tests.support.programs import (
     kiosk,
 )
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 plain_and_orm = pytest.mark.parametrize("mapping", ["plain", "lines"])
 REPEATS_THE_BATCH = kiosk(execute(RAISE_AMOUNTS), reject())
@@ -101,7 +101,7 @@ def test_a_saved_aggregate_does_not_share_a_list_with_the_project(database, mapp
     check(database, Program(batch, mapping=mapping), stored={"carts.tags": [["tea"], []]})
 
 
-@both_in_ci
+@on_both
 def test_an_object_stores_the_list_of_an_event_as_it_was(database):
     batch = [cart(tag("a"), listener=[add_tags(id)]) for id in (3, 4, 5)]
     check(
@@ -145,7 +145,7 @@ def test_the_next_command_gets_child_rows_in_their_order(database):
     check(database, Program(batch, mapping="ordered lines"), stored={"cart_lines.name": ["tea"]})
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize(
     ("mapping", "id"),
     [("default", 3), ("server default", 3), ("onupdate", 1), ("generated", 1), ("expression", 1)],
@@ -241,7 +241,7 @@ def test_the_next_command_gets_no_attribute_without_a_column(database):
     check(database, Program([cart(assign(memo=1)), cart(show("memo"))]), [OK, ["None"]])
 
 
-@both_in_ci
+@on_both
 def test_the_next_command_gets_what_a_json_column_has_made_of_a_value(database):
     batch = [cart(assign(tags=("tea",))), cart(show("tags"))]
     check(database, Program(batch, mapping="foreign"), [OK, ["['tea']"]])
@@ -265,7 +265,7 @@ def test_the_first_command_does_not_get_what_was_loaded_for_later_ones(database,
     check(database, Program([first, cart()], mapping=mapping, earlier=[cart()]), [OK, [2], OK])
 
 
-@both_in_ci
+@on_both
 def test_an_early_insert_of_an_aggregate_has_no_unsaved_change(database):
     batch = [cart(id=3), kiosk(change_unsaved_cart(3), insert_by_statement(ledger, id=3))]
     check(database, Program(batch), stored={"carts.total": [0, 0, 1]})

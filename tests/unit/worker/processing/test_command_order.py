@@ -18,7 +18,7 @@ from tests.sample import thing, thing_schemas
 from tests.sample.things import THING
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows, settings
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
@@ -26,7 +26,7 @@ from worker.component import Aggregate, Component
 from worker.composition import compose
 from worker.operations.replaying import replay_dead_letter
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 THING_ID = uuid4()
 START = datetime(2100, 1, 1, tzinfo=UTC)
@@ -209,7 +209,7 @@ def test_commands_with_one_date_keep_their_order_if_it_passes_while_they_are_rea
     assert harness.values() == values
 
 
-@both_in_ci
+@on_both
 def test_a_command_does_not_overtake_one_whose_date_has_just_passed(harness):
     harness.deliver(set_to("dated", **{"x-delay": 60_000}), set_to("before"))
     harness.time += timedelta(minutes=2)
@@ -218,7 +218,7 @@ def test_a_command_does_not_overtake_one_whose_date_has_just_passed(harness):
     assert harness.values() == ["before", "dated", "after"]
 
 
-@both_in_ci
+@on_both
 def test_a_due_command_keeps_its_place_if_an_operator_has_it_applied_now(harness):
     harness.deliver(set_to("dated", **{"x-delay": 60_000}))
     harness.time += timedelta(minutes=2)
@@ -245,7 +245,7 @@ def test_a_new_command_does_not_overtake_a_replayed_one(harness):
     assert harness.values() == ["replayed", "new"]
 
 
-@both_in_ci
+@on_both
 def test_a_replayed_command_is_a_dated_row_at_the_end_of_its_wait_list(harness):
     with_failing_handler(harness, max_attempts=1)
     harness.deliver(set_to("replayed"))
@@ -261,7 +261,7 @@ def test_a_replayed_command_is_a_dated_row_at_the_end_of_its_wait_list(harness):
 # ORDERED_RETRIES=false and SINGLE_ACTIVE_CONSUMER=false
 
 
-@both_in_ci
+@on_both
 def test_an_unordered_attempt_is_a_dated_row_that_delays_others_only_once_it_is_due(harness):
     with_failing_handler(harness, ordered_retries=False)
     harness.deliver(set_to("retried"), set_to("before"))
@@ -273,7 +273,7 @@ def test_an_unordered_attempt_is_a_dated_row_that_delays_others_only_once_it_is_
     assert harness.values() == ["before", "retried", "after"]
 
 
-@both_in_ci
+@on_both
 def test_with_parallel_consumers_a_command_joins_a_blocked_list_but_no_ready_one(harness):
     with_failing_handler(harness, single_active_consumer=False)
     harness.deliver(set_to("retried"))

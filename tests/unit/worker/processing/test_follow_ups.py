@@ -16,12 +16,12 @@ from persistence.unit_of_work import UnitOfWork
 from tests.sample import scripted
 from tests.sample.scripted import Part, Remind, Sign, Write
 from tests.support.batch_harness import unwritable
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.notes import REMIND, WRITE, Notes, NotNow
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.waiting import cancel_waiting_command
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 HOUR = timedelta(hours=1)
 TRACE_PARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
@@ -40,7 +40,7 @@ def known_follow_ups(notes):
     return [command_id for command_id in notes.inbox() if is_derived_command_id(command_id)]
 
 
-@both_in_ci
+@on_both
 def test_a_follow_up_is_applied_once_and_its_outcome_names_its_cause(notes):
     cause = notes.cause(notes.remind())
     notes.deliver(cause, cause)
@@ -55,7 +55,7 @@ def test_a_follow_up_is_applied_once_and_its_outcome_names_its_cause(notes):
     assert notes.outbox()[-1]["headers"]["causation-id"] == str(follow_up_id)
 
 
-@both_in_ci
+@on_both
 def test_a_deadline_counts_from_its_cause_and_delays_no_other_command(notes):
     before = notes.database.now()
     notes.schedule(notes.remind(), after=HOUR)
@@ -69,14 +69,14 @@ def test_a_deadline_counts_from_its_cause_and_delays_no_other_command(notes):
     assert notes.state() == ("cause between reminded", 3)
 
 
-@both_in_ci
+@on_both
 def test_a_time_in_any_zone_is_stored_exactly(notes):
     at = datetime(2100, 1, 1, 0, 0, 0, 123456, tzinfo=timezone(timedelta(hours=5, minutes=45)))
     notes.schedule(notes.remind(), at=at)
     assert notes.waiting()[0]["due_at"] == at
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("when", [{"at": datetime.min.replace(tzinfo=UTC)}, {"after": -HOUR}])
 def test_a_time_in_the_past_is_due_at_once(notes, when):
     notes.schedule(notes.remind(), **when)
@@ -107,7 +107,7 @@ def test_a_command_that_raises_leaves_no_follow_up(notes, error, result, needs_s
     assert known_follow_ups(notes) == [row["command_id"]]
 
 
-@both_in_ci
+@on_both
 def test_a_cause_whose_change_the_database_refuses_leaves_none_when_its_batch_is_split(notes):
     def script(handler, command):
         return handler.append(command).then(Remind(note_id=command.note_id, text="r"), after=HOUR)
@@ -123,7 +123,7 @@ def test_a_cause_whose_change_the_database_refuses_leaves_none_when_its_batch_is
     assert len(known_follow_ups(notes)) == 4
 
 
-@both_in_ci
+@on_both
 def test_a_cause_that_is_refused_within_its_savepoint_leaves_no_follow_up(notes):
     def write_sql_then_reject(handler, _command):
         handler.unit.session.execute(scripted.journal.insert().values(text="own SQL"))
@@ -179,7 +179,7 @@ def test_a_cause_that_is_applied_again_after_a_restore_has_follow_ups_with_the_s
     assert apply_cause_to_empty_tables() == first_ids
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("has_ended", [False, True])
 def test_a_follow_up_whose_id_is_known_fails_only_its_cause(notes, has_ended):
     cause = notes.cause(notes.remind(), when={"after": HOUR})
@@ -204,7 +204,7 @@ def test_a_follow_up_whose_id_is_known_fails_only_its_cause(notes, has_ended):
 # Order
 
 
-@postgresql_in_ci
+@on_postgresql
 @pytest.mark.parametrize("when", [{}, {"after": HOUR}])
 def test_follow_ups_with_one_date_and_one_aggregate_keep_their_order(notes, when):
     texts = [str(number) for number in range(120)]
@@ -444,7 +444,7 @@ def statements_of(notes, *batch):
     return statements
 
 
-@both_in_ci
+@on_both
 def test_a_batch_without_follow_ups_has_no_statement_for_them(notes):
     notes.schedule(notes.remind(), after=HOUR)
     statements = statements_of(notes, notes.sent("one"), notes.sent("two"))
@@ -453,7 +453,7 @@ def test_a_batch_without_follow_ups_has_no_statement_for_them(notes):
     assert not any("SAVEPOINT" in statement for statement in statements)
 
 
-@both_in_ci
+@on_both
 def test_the_ids_of_follow_ups_are_checked_without_a_query(notes):
     causes = [notes.cause(notes.remind(), when={"after": HOUR}) for _ in range(20)]
     statements = statements_of(notes, *causes)

@@ -22,7 +22,7 @@ from sqlalchemy import (
 
 from persistence import ExactDecimal, Timestamp, ValueObject
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.own_sql import (
     Item,
     Note,
@@ -39,7 +39,7 @@ from tests.support.own_sql import (
     tills,
 )
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 KINDS = pytest.mark.parametrize("kind", ["till", "safe"])
 
@@ -61,7 +61,7 @@ def in_savepoint(*functions):
     return run
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize(("kind", "size"), [("till", MIN_ROWS_FOR_COPY + 1), ("safe", 5)])
 def test_rows_of_two_tables_take_one_statement_each_and_may_refer_to_new_aggregates(
     harness, kind, size
@@ -77,7 +77,7 @@ def test_rows_of_two_tables_take_one_statement_each_and_may_refer_to_new_aggrega
     assert harness.count_statements("INSERT INTO own_items") == 1
 
 
-@both_in_ci
+@on_both
 def test_types_and_defaults_apply_and_a_later_change_of_the_values_does_not(harness):
     def write(unit):
         content = {"tags": ["a"]}
@@ -123,7 +123,7 @@ def test_rows_are_undone_in_memory_also_after_a_read_has_written_earlier_ones(ha
     assert harness.runs == 4
 
 
-@both_in_ci
+@on_both
 def test_rows_that_a_read_has_written_are_undone_with_their_command(harness):
     harness.apply(Script(inserts(id=1)), Script(steps(inserts(id=2), count(receipts), refuse)))
     assert harness.column(receipts.c.id) == [1]
@@ -149,7 +149,7 @@ def test_a_read_of_other_tables_keeps_the_rows_together(harness):
     assert harness.count_statements("INSERT INTO own_receipts") == 1
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("next_step", [lambda unit: None, in_savepoint(count(items))])
 def test_a_refused_row_fails_its_own_command_and_not_the_one_that_has_written_it(
     harness, next_step
@@ -160,13 +160,13 @@ def test_a_refused_row_fails_its_own_command_and_not_the_one_that_has_written_it
     assert (statuses, harness.column(receipts.c.id)) == (["applied", "failed", "applied"], [1])
 
 
-@both_in_ci
+@on_both
 def test_a_command_that_catches_the_error_of_its_refused_row_fails(harness):
     script = Script(steps(inserts(id=1, amount=-1), in_savepoint(count(items))))
     assert harness.apply(script) == ["failed"]
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("table", [items, receipts])
 def test_a_row_cannot_refer_to_that_of_a_later_command(harness, table):
     column = "receipt_id" if table is items else "corrects_id"
@@ -190,7 +190,7 @@ def test_a_rollback_drops_the_rows_of_its_savepoint_and_keeps_a_new_aggregate(
     assert len(harness.tables()[f"own_{kind}s"]) == 1
 
 
-@postgresql_in_ci
+@on_postgresql
 def test_a_savepoint_of_the_connection_keeps_a_new_aggregate_too(harness):
     def roll_back(unit):
         savepoint = unit.session.connection().begin_nested()
@@ -201,7 +201,7 @@ def test_a_savepoint_of_the_connection_keeps_a_new_aggregate_too(harness):
     assert (harness.column(receipts.c.id), harness.column(tills.c.id)) == ([], [1])
 
 
-@postgresql_in_ci
+@on_postgresql
 @KINDS
 def test_rows_and_objects_may_refer_to_each_other(harness, kind):
     def write(unit):
@@ -220,7 +220,7 @@ def create_table(harness, *columns):
     return table
 
 
-@both_in_ci
+@on_both
 def test_a_default_that_reads_the_table_sees_each_earlier_row(harness):
     last = select(func.max(column("number"))).select_from(text("further")).scalar_subquery()
     table = create_table(harness, Column("number", Integer, default=func.coalesce(last, 0) + 1))
@@ -228,7 +228,7 @@ def test_a_default_that_reads_the_table_sees_each_earlier_row(harness):
     assert harness.column(table.c.number) == [1, 2, 3]
 
 
-@both_in_ci
+@on_both
 def test_rows_keep_their_order_for_a_key_that_only_the_database_knows(harness):
     lines = Table(items.name, MetaData(), Column("id", Integer), Column("receipt_id", Integer))
     harness.apply(Script(inserts(id=1)))
@@ -240,7 +240,7 @@ def test_rows_keep_their_order_for_a_key_that_only_the_database_knows(harness):
     assert harness.apply(Script(steps(*functions))) == ["applied"]
 
 
-@both_in_ci
+@on_both
 def test_a_column_type_that_exits_fails_only_the_command_of_its_row(harness):
     class Exiting(TypeDecorator):
         impl = Integer

@@ -9,14 +9,14 @@ import pytest
 from domain.ids import derive_command_id
 from persistence.tables import retries
 from tests.sample.things import THING
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.notes import REMIND, WRITE, Notes
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.replaying import replay_dead_letter
 from worker.operations.waiting import cancel_waiting_command
 from worker.runtime.exceptions import NotReplayable
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 HOUR = timedelta(hours=1)
 FORGED_HEADERS = {"retry-cause": str(uuid4()), "retry-internal": 1, "retry-attempt": 1}
@@ -88,7 +88,7 @@ def test_a_sender_cannot_take_the_id_of_a_follow_up_first(notes, way, type):
     assert notes.inbox()[follow_up_id]["status"] == "applied"
 
 
-@both_in_ci
+@on_both
 def test_nor_in_the_batch_of_the_cause_or_by_the_message_id_of_a_malformed_message(notes):
     cause = notes.cause(notes.remind())
     follow_up_id = derive_command_id(cause.command_id, REMIND, 0)
@@ -129,7 +129,7 @@ def test_a_sender_cannot_cancel_an_internal_command(notes, way):
     assert notes.run_later() == {"applied": 1}
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("way", ["dated", "suspected poison"])
 def test_nor_by_a_cancellation_that_has_waited_as_a_row(notes, way):
     follow_up_id = notes.schedule(notes.remind(), after=HOUR)
@@ -213,7 +213,7 @@ def test_an_internal_command_of_an_unknown_type_is_retried_and_then_publishes_no
     assert notes.outbox() == []
 
 
-@both_in_ci
+@on_both
 def test_an_internal_command_that_crashes_its_processes_publishes_nothing(notes):
     notes.schedule(notes.remind())
     notes.database.write(retries.update().values(starts=3))
@@ -222,7 +222,7 @@ def test_an_internal_command_that_crashes_its_processes_publishes_nothing(notes)
     assert notes.outbox() == []
 
 
-@both_in_ci
+@on_both
 def test_a_rejected_internal_command_can_be_replayed_whoever_may_send_commands(notes):
     follow_up_id = notes.schedule(notes.remind("reject"))
     notes.run()

@@ -15,7 +15,7 @@ from tests.sample.things import THING
 from tests.support.batch_harness import BatchHarness
 from tests.support.component import settings
 from tests.support.customers import Customers, command, store
-from tests.support.databases_in_ci import postgresql_in_ci
+from tests.support.databases import on_postgresql
 from tests.support.messages import CREATE, create, read
 from tests.support.notes import WRITE, Notes
 from worker import Subscription, compose
@@ -109,7 +109,7 @@ ODD_TABLE = sa.Table(
 ODD_NOTE = replace(scripted.NOTE, handler=OddNoteHandler, mapping=Mapping(OddNoteDTO, ODD_TABLE))
 
 
-@postgresql_in_ci
+@on_postgresql
 @each_class
 def test_a_column_type_fails_only_the_command_that_it_cannot_write(database, name):
     notes = Notes(database, ODD_NOTE, max_attempts=1)

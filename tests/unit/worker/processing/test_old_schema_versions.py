@@ -11,7 +11,7 @@ from persistence.tables import dead_letters, outbox, retries
 from tests.sample.thing_table import things
 from tests.sample.versions import LATER, UpdateValue1
 from tests.support.component import component, rows, settings
-from tests.support.databases_in_ci import sqlite_in_ci
+from tests.support.databases import sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from tests.support.retrying import make_due, read_due
 from worker.composition import compose
@@ -20,7 +20,7 @@ from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 THING_ID = uuid4()
 

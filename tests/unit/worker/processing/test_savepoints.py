@@ -8,7 +8,7 @@ from sqlalchemy.dialects import postgresql
 from sqlalchemy.orm import Session, registry, with_loader_criteria
 
 from persistence.engine.statements import describe, names_table
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.own_sql import (
     Bug,
     DrawerDTO,
@@ -31,7 +31,7 @@ from tests.support.own_sql import (
 )
 from worker.processing import repetition
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 
 @pytest.fixture
@@ -141,7 +141,7 @@ def test_a_consumer_keeps_savepoints_while_commands_need_them(harness, monkeypat
     assert harness.column(receipts.c.id) == []
 
 
-@both_in_ci
+@on_both
 def test_with_kept_savepoints_an_aggregate_is_still_updated_once(harness):
     harness.apply(Script())
     harness.apply(Script(writes(1)), Script(after=steps(writes(2), refuse)), Script(writes(3)))
@@ -149,7 +149,7 @@ def test_with_kept_savepoints_an_aggregate_is_still_updated_once(harness):
     assert harness.count_statements("UPDATE own_tills") == 1
 
 
-@both_in_ci
+@on_both
 def test_a_command_sees_the_objects_of_earlier_ones_but_not_its_own(harness):
     harness.apply(
         Script(adds(1), id=1),
@@ -301,7 +301,7 @@ def test_an_object_may_have_a_discriminator_that_is_no_attribute(harness):
     assert harness.apply(Script(lambda unit: unit.session.add(Slip(id=1)))) == ["applied"]
 
 
-@postgresql_in_ci
+@on_postgresql
 @pytest.mark.parametrize(("inner", "name"), [("SAVEPOINT a", "a"), ("/**/ SAVEPOINT b", "b")])
 def test_a_rollback_passes_over_a_released_savepoint(harness, inner, name):
     def run(sql):
@@ -338,7 +338,7 @@ def fail_to_flush(unit):
         unit.session.flush()
 
 
-@both_in_ci
+@on_both
 def test_a_command_that_goes_on_after_a_failed_flush_fails_alone(harness):
     assert harness.apply(Script(writes(1)), Script(fail_to_flush)) == ["applied", "failed"]
     assert (harness.column(receipts.c.id), harness.column(tills.c.version)) == ([1], [1])
@@ -379,7 +379,7 @@ def writes_in_own_savepoint(unit):
         raise Bug
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize(
     "write",
     [writes_by_kept_connection, writes_in_own_savepoint, steps(fail_to_flush, inserts, adds(53))],
@@ -389,7 +389,7 @@ def test_a_write_after_a_failed_flush_fails_its_command(harness, write):
     assert harness.column(receipts.c.id) == [1]
 
 
-@both_in_ci
+@on_both
 def test_a_hook_may_run_sql_while_the_session_begins(harness):
     def hook(session, transaction, connection):
         connection.execute(text("SELECT 1"))

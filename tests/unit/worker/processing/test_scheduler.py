@@ -10,13 +10,13 @@ from persistence.waiting import due_commands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from tests.support.batch_loops import LoopParts
 from tests.support.component import component, rows
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.retrying import make_due
 from worker.amqp.intake import Delivery
 from worker.processing import scheduler
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 BATCH_SIZE = 20
 PLACED_PER_STEP = 50
@@ -63,7 +63,7 @@ def numbered(prefix, count):
     return [f"{prefix}{number}" for number in range(count)]
 
 
-@postgresql_in_ci
+@on_postgresql
 def test_a_short_list_does_not_wait_for_a_long_one_that_was_due_earlier(consumer):
     first, second, third = consumer.things
     consumer.send(first, numbered("a", LONG_LIST), **IN_AN_HOUR)
@@ -81,7 +81,7 @@ def test_a_short_list_does_not_wait_for_a_long_one_that_was_due_earlier(consumer
         assert [value for value in applied if value[0] == prefix] == numbered(prefix, count)
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("per_aggregate", [2, 100])
 def test_the_first_of_many_deadlines_for_one_moment_are_applied_before_most_are_rewritten(
     consumer, per_aggregate
@@ -119,7 +119,7 @@ def test_a_new_command_passes_a_long_list_that_another_new_command_joins(consume
     assert applied == [*numbered("a", LONG_LIST), "a last"]
 
 
-@both_in_ci
+@on_both
 def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
     thing = consumer.things[0]
     consumer.send(thing, numbered("a", 76), **IN_AN_HOUR)
@@ -141,7 +141,7 @@ def test_dated_rows_behind_a_blocked_list_are_due_no_longer(consumer):
     assert consumer.applied_values() == []
 
 
-@both_in_ci
+@on_both
 def test_each_sweep_for_stalled_lists_goes_on_where_the_last_one_ended(consumer):
     count = due_commands.WAIT_LISTS_PER_STALL_CHECK + 5
     stalled = {

@@ -11,7 +11,7 @@ from sqlalchemy import func, select, text
 from sqlalchemy.dialects.postgresql import insert as upsert
 from structlog.testing import capture_logs
 
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.own_sql import OwnSqlHarness, Script, tills
 from tests.support.program_model import CARTS_SUM, CLERK, LEDGER_SUM, Receipt, ledger, receipts
 from tests.support.program_steps import (
@@ -40,7 +40,7 @@ from worker.definition.component import read_definition
 from worker.processing import repetition
 from worker.runtime.exceptions import SettingsError
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 QUERY = ask(CARTS_SUM)
 VERSION_TRIGGER = """
@@ -198,7 +198,7 @@ def test_a_segment_ends_before_saved_child_rows_are_used_again(database):
     assert (seen.segments, seen.repetition_count, seen.alone) == ([0, 0, 1, 1], 0, [])
 
 
-@both_in_ci
+@on_both
 def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
     earlier = [cart(assign(seat=1))]
     batch = [cart(remove()), cart(assign(seat=1), id=3), kiosk()]
@@ -206,7 +206,7 @@ def test_a_removal_frees_its_unique_value_without_a_refused_batch(database):
     assert sum(each.startswith("INSERT INTO carts") for each in seen.statements) == 1
 
 
-@both_in_ci
+@on_both
 def test_the_log_says_once_why_a_type_runs_alone(database):
     seen = observe(database, thrice(schema=[CARTS_ARE_AUDITED], earlier=[cart()] * 2))
     (line,) = seen.alone
@@ -235,7 +235,7 @@ def test_a_command_that_runs_alone_adds_a_load_and_a_write_to_its_own_statements
     assert len(more.statements) - len(few.statements) == 3
 
 
-@both_in_ci
+@on_both
 def test_a_batch_confirms_only_the_tables_that_it_has_used(database):
     program = Program([kiosk()] * 2, earlier=[cart(), kiosk()], migration=[CARTS_ARE_AUDITED])
     assert observe(database, program).repetition_count == 0

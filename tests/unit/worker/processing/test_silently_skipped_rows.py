@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from uuid import uuid4
 
 import pytest
-from sqlalchemy import text
 
 from persistence.engine.bulk import MIN_ROWS_FOR_COPY
 from persistence.engine.database import Database
@@ -24,8 +23,6 @@ def harness(database: Database) -> Iterator[OrdersHarness]:
     harness = OrdersHarness(database)
     yield harness
     harness.close()
-    if database.is_postgresql:  # With the trigger left, the next test would need a new database.
-        database.write(text("DROP FUNCTION does CASCADE"))
 
 
 @pytest.mark.parametrize("count", [3, MIN_ROWS_FOR_COPY + 1])

@@ -7,10 +7,10 @@ import pytest
 from persistence.aggregates.columns_map import is_mapped_to_plain_columns_only
 from tests.sample import scripted
 from tests.support.component import rows
-from tests.support.databases_in_ci import both_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, sqlite_by_default
 from tests.support.notes import WRITE, Notes
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 
 @pytest.fixture(params=[scripted.NOTE, scripted.ORM_NOTE], ids=["flat", "orm"])
@@ -22,7 +22,7 @@ def notes(database, request):
     return notes
 
 
-@both_in_ci
+@on_both
 def test_the_command_is_applied_with_the_outcome_accepted_and_the_same_version(notes):
     command = notes.sent("nothing", reply_to="answers", headers={"expected-version": 1})
     assert notes.apply(command) == {"applied": 1}

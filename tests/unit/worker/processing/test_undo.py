@@ -16,14 +16,14 @@ from persistence.tables import dead_letters, retries
 from tests.sample.thing_table import things
 from tests.sample.with_projection import sales
 from tests.support.component import rows
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.orders import OrdersHarness, add, close, drop, place
 from worker.amqp.wire import ReceivedMessage
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 
 class Bug(Exception):
@@ -77,7 +77,7 @@ def value(thing_id: UUID, text: str) -> ReceivedMessage:
 # An order and its lines
 
 
-@both_in_ci
+@on_both
 def test_an_order_is_stored_with_its_lines(harness):
     order_id = uuid4()
     batch = place(order_id), add(order_id, "tea", 2), add(order_id, "milk", 1)
@@ -97,7 +97,7 @@ def test_a_removed_line_is_deleted(harness):
     assert harness.order(order_id) == (4, {"milk": 1})
 
 
-@both_in_ci
+@on_both
 def test_a_removed_order_is_deleted_with_its_lines(harness):
     order_id = harness.place("tea", "milk")
     assert harness.apply(close(order_id)) == {"applied": 1}
@@ -110,7 +110,7 @@ def test_the_event_of_its_removal_has_the_last_version(harness):
     assert harness.versions(order_id) == [3]
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("failing", ["bug", "not today"])
 def test_a_line_is_removed_although_neighbours_fail(harness, failing):
     order_id, other_id = harness.place("tea", "milk"), harness.place("salt")
@@ -216,7 +216,7 @@ def test_with_ordered_retries_a_failed_command_is_undone_and_later_ones_wait(dat
 # What the database refuses
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("beside", ["tea", "bug"])
 def test_what_the_database_refuses_costs_the_command_alone(harness, beside):
     """Beside a bug, the batch has savepoints when the database refuses."""
@@ -240,7 +240,7 @@ def test_what_the_database_refuses_with_savepoints_needs_no_smaller_batch(harnes
     assert harness.savepoints == 2 + 3  # light ones until the refusal, then one for each command
 
 
-@postgresql_in_ci
+@on_postgresql
 @pytest.mark.parametrize("beside", ["tea", "bug"])
 def test_a_reference_that_is_taken_costs_the_command_alone(harness, beside):
     first, second, other_id = uuid4(), uuid4(), harness.place()
@@ -251,7 +251,7 @@ def test_a_reference_that_is_taken_costs_the_command_alone(harness, beside):
     assert (harness.order(first), harness.order(second)) == ((2, {"tea": 1}), None)
 
 
-@both_in_ci
+@on_both
 def test_what_a_handler_s_own_sql_breaks_costs_the_command_alone(harness, thing_id):
     def collide(command: Command, session: Session) -> None:
         if getattr(command, "value", None) == "2":
@@ -264,7 +264,7 @@ def test_what_a_handler_s_own_sql_breaks_costs_the_command_alone(harness, thing_
     assert (harness.sold(), harness.versions(thing_id)) == ([], [1, 2, 3])
 
 
-@both_in_ci
+@on_both
 def test_the_dead_letter_tells_what_the_database_said(harness, thing_id):
     def collide(command: Command, session: Session) -> None:
         sell(session, "first", thing_id)
@@ -280,7 +280,7 @@ def test_the_dead_letter_tells_what_the_database_said(harness, thing_id):
     assert "nique" in letter["reason"].replace("UNIQUE", "unique")
 
 
-@both_in_ci
+@on_both
 def test_who_goes_on_after_an_error_of_his_own_sql_costs_nobody_else(harness, thing_id):
     def collide(command: Command, session: Session) -> None:
         if getattr(command, "value", None) == "2":
@@ -294,7 +294,7 @@ def test_who_goes_on_after_an_error_of_his_own_sql_costs_nobody_else(harness, th
     assert endings.total() == 3
 
 
-@both_in_ci
+@on_both
 def test_a_handler_may_undo_a_part_itself(harness, thing_id):
     def collide(command: Command, session: Session) -> None:
         sell(session, "first", thing_id)
@@ -317,7 +317,7 @@ def test_a_handler_cannot_end_the_transaction(harness, thing_id, call):
     assert endings == {"applied": 2, "retrying": 1}
 
 
-@both_in_ci
+@on_both
 def test_another_database_of_a_handler_s_is_no_outage_of_ours(harness, thing_id, tmp_path):
     elsewhere = create_engine(f"sqlite:///{tmp_path}/no/such/folder")
 
@@ -459,7 +459,7 @@ def test_a_new_order_that_fails_needs_no_savepoint(harness):
     assert (harness.order(order_id), harness.savepoints) == (None, 0)
 
 
-@both_in_ci
+@on_both
 def test_a_plain_batch_takes_few_statements(harness, thing_id):
     harness.apply(value(thing_id, "1"), message(CREATE, create()), value(thing_id, "2"))
     catalogue = "WITH RECURSIVE names" if harness.database.is_postgresql else "WITH objects"

@@ -8,9 +8,9 @@ from structlog.testing import capture_logs
 
 from tests.sample.with_value_objects import CUSTOMER
 from tests.support.customers import Customers, command, store, stored_json
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 OLD_ADDRESS = {"street": "A", "zip": "11000", "country": {"code": "CZ", "name": "Czechia"}}
 
@@ -32,7 +32,7 @@ def written(street):
     return {"street": street, "country": None, "postcode": ""}
 
 
-@both_in_ci
+@on_both
 @pytest.mark.parametrize("changes", [[{"name": "B"}], [{"street": "A"}, {"name": "B"}]])
 def test_an_unchanged_value_stays_as_it_was_stored(customers, changes):
     (customer,) = customers.create()
@@ -44,7 +44,7 @@ def test_an_unchanged_value_stays_as_it_was_stored(customers, changes):
     assert stored_json(customers.database, "customers.address", customer) == OLD_ADDRESS
 
 
-@both_in_ci
+@on_both
 def test_a_changed_value_loses_its_own_unknown_parts_with_a_warning(customers):
     (customer,) = customers.create()
     store(customers.database, "customers.address", customer, OLD_ADDRESS)
@@ -88,7 +88,7 @@ def test_a_new_aggregate_inherits_no_parts_from_a_removed_one(customers):
     assert stored_json(customers.database, "customers.address", customer) == written("Main Street")
 
 
-@postgresql_in_ci
+@on_postgresql
 @pytest.mark.parametrize("with_savepoints", [False, True])
 def test_the_orm_keeps_unknown_parts_in_all_tables(customers, with_savepoints):
     (firm,) = customers.create("firm")
@@ -107,7 +107,7 @@ def test_the_orm_keeps_unknown_parts_in_all_tables(customers, with_savepoints):
     assert stored_json(customers.database, "firms.seat", firm) == OLD_ADDRESS
 
 
-@both_in_ci
+@on_both
 def test_a_number_that_a_wider_class_has_stored_stays(customers):
     kept, replaced, other = ids = customers.create(count=3)
     database, table = customers.database, CUSTOMER.mapping.table

@@ -8,9 +8,9 @@ from structlog.testing import capture_logs
 
 from persistence.aggregates.load_errors import AggregateLoadError
 from tests.support.customers import Customers, command, store
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 
-__all__ = ["sqlite_in_ci"]
+__all__ = ["sqlite_by_default"]
 
 UNLOADABLE = [
     ("customers.address", {"zip": "11000"}, "missing 1 required positional argument: 'street'"),
@@ -31,7 +31,7 @@ def customers(database):
     return Customers(database)
 
 
-@postgresql_in_ci
+@on_postgresql
 @pytest.mark.parametrize(("place", "value", "cause"), UNLOADABLE)
 def test_only_the_commands_of_an_unloadable_aggregate_fail(customers, place, value, cause):
     is_customer = place.startswith("customers.")
@@ -46,7 +46,7 @@ def test_only_the_commands_of_an_unloadable_aggregate_fail(customers, place, val
     assert cause in reason
 
 
-@both_in_ci
+@on_both
 def test_a_value_that_the_driver_cannot_read_fails_only_its_aggregate(customers):
     ids = customers.create(count=5)
     is_postgresql = customers.database.is_postgresql

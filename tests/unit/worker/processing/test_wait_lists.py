@@ -15,7 +15,7 @@ from persistence.engine.errors import LockTimeout
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.due_commands import DueCommands
 from tests.support.component import rows
-from tests.support.databases_in_ci import both_in_ci, postgresql_in_ci, sqlite_in_ci
+from tests.support.databases import on_both, on_postgresql, sqlite_by_default
 from tests.support.messages import CREATE, create, message, read
 from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
@@ -26,7 +26,7 @@ from worker.processing.decisions import wait_after_database_error
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists
 
-__all__ = ["empty", "sqlite_in_ci"]
+__all__ = ["empty", "sqlite_by_default"]
 
 
 @pytest.fixture(autouse=True)
@@ -46,7 +46,7 @@ def pass_by(harness: WaitListHarness, seconds: float) -> None:
             connection.execute(this.values(due_at=row["due_at"] - timedelta(seconds=seconds)))
 
 
-@both_in_ci
+@on_both
 def test_a_new_command_waits_for_the_rest_of_a_line_whose_first_is_due(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     harness.line(thing, 3)
@@ -57,7 +57,7 @@ def test_a_new_command_waits_for_the_rest_of_a_line_whose_first_is_due(empty):
     assert harness.applied(thing) == harness.sent[thing]
 
 
-@both_in_ci
+@on_both
 def test_a_busy_aggregate_s_line_empties_while_new_commands_go_on_arriving(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     harness.line(thing, 30)
@@ -103,7 +103,7 @@ def test_without_ordered_retries_a_failed_attempt_holds_nobody_back(empty):
     assert harness.applied(thing) == harness.sent[thing][::-1]
 
 
-@both_in_ci
+@on_both
 def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty):
     """Each death is counted for all that were started, and only one is at fault."""
     harness, killer = WaitListHarness(empty(), 1, max_attempts=3), UUID(int=9)
@@ -182,7 +182,7 @@ def test_a_command_can_be_cancelled_in_the_batch_in_which_it_comes(empty):
     assert harness.waiting() == []
 
 
-@both_in_ci
+@on_both
 def test_a_waiting_command_is_cancelled_once(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     waits = harness.send(thing, **{"x-delay": 10**6})
@@ -210,7 +210,7 @@ def test_a_date_that_nobody_can_read_makes_the_command_invalid(empty):
     assert harness.applied(THINGS[0]) == harness.waiting() == []
 
 
-@both_in_ci
+@on_both
 def test_a_date_joins_the_line_at_its_time(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     harness.locked = {thing}
@@ -231,7 +231,7 @@ def test_a_date_joins_the_line_at_its_time(empty):
     assert harness.applied(thing) == [first, second, dated, third]
 
 
-@both_in_ci
+@on_both
 def test_a_new_command_comes_behind_what_was_due_before_it(empty):
     """Thousands may be due at once, and a consumer takes only some with each batch."""
     harness, thing = WaitListHarness(empty(), 1, batch_size=2), THINGS[0]
@@ -263,7 +263,7 @@ def test_a_wish_to_cancel_that_meets_a_lock_waits_like_any_command(empty):
     assert [(row["reason"], row["line"]) for row in harness.waiting()] == [("lock", None)]
 
 
-@both_in_ci
+@on_both
 def test_a_line_goes_on_whose_first_command_others_have_ended(empty):
     """Who ended it did not see the next one, which was not committed yet."""
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
@@ -277,7 +277,7 @@ def test_a_line_goes_on_whose_first_command_others_have_ended(empty):
     assert harness.applied(thing) == harness.sent[thing][1:]
 
 
-@postgresql_in_ci
+@on_postgresql
 def test_a_line_that_others_have_locked_is_not_begun(empty):
     """Else a few busy consumers would count so many starts that all go through the queue."""
     harness, thing = WaitListHarness(empty(), 1, consumers=5), THINGS[0]
@@ -313,7 +313,7 @@ def test_a_mutant_is_caught(empty, mutant, finds):
         finds(empty)
 
 
-@both_in_ci
+@on_both
 def test_the_first_batch_of_a_consumer_joins_the_end_of_a_line_whatever_its_clock_says(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     harness.line(thing, 1)
@@ -361,7 +361,7 @@ def test_commands_of_one_date_keep_their_order_when_the_first_has_to_wait(empty,
     assert harness.applied(thing) == harness.sent[thing]
 
 
-@both_in_ci
+@on_both
 def test_commands_of_one_date_keep_their_order_wherever_their_rows_lie(empty):
     harness, thing = WaitListHarness(empty(), 1, batch_size=1), THINGS[0]
     on_one_date(harness, thing, 3)
@@ -372,7 +372,7 @@ def test_commands_of_one_date_keep_their_order_wherever_their_rows_lie(empty):
     assert harness.applied(thing) == harness.sent[thing]
 
 
-@both_in_ci
+@on_both
 def test_a_command_with_a_date_that_ends_its_processes_holds_its_line(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     on_one_date(harness, thing, 1)
