@@ -129,13 +129,7 @@ def test_a_sender_cannot_fake_an_event(sample):
     assert [stored["headers"] for _, stored in letters] == [{}] * 4
 
 
-@pytest.mark.parametrize(
-    "stop_signal",
-    [
-        pytest.param(signal.SIGKILL, id="kill"),
-        pytest.param(signal.SIGTERM, id="drain", marks=pytest.mark.long),
-    ],
-)
+@pytest.mark.parametrize("stop_signal", [signal.SIGKILL, signal.SIGTERM], ids=["kill", "drain"])
 def test_events_keep_their_order_when_the_standby_takes_over(sample, stop_signal):
     system = sample.system
     sample.declare_and_bind_queue()

@@ -107,7 +107,6 @@ def test_no_migration_builds_an_index_in_a_way_that_stops_commands(system, old):
     assert [statement for statement in builds if "CONCURRENTLY" not in statement] == []
 
 
-@pytest.mark.long
 def test_the_migration_fills_only_the_latest_rows_of_a_large_inbox(system, old):
     system.call("migrate", root=old)
     system.start("consume", root=old)

@@ -119,10 +119,10 @@ def test_forged_reply_addresses_cost_only_replies(system: System) -> None:
     relay = system.start("relay")
     relay.wait_for_log("relaying")
     sender = system.sender()
-    sender.send([create(reply_to=FORGED) for _ in range(10)])
+    sender.send([create(reply_to=FORGED) for _ in range(25)])
     sender.send([create() for _ in range(20)])
     system.start("consume").wait_for_log("consuming")
-    wait_for(lambda: subscriber.distinct() == 30, "the events")
+    wait_for(lambda: subscriber.distinct() == 45, "the events")
     wait_for(lambda: system.count("outbox") == 0, "an empty outbox")
     assert "the broker is away" not in relay.log()
 

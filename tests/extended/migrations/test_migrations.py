@@ -253,7 +253,6 @@ accounts = Table(
 
 
 @pytest.mark.slow
-@on_empty_postgresql
 def test_a_table_of_an_author_s_own_is_migrated_by_what_the_sentence_says(
     empty_database_url, tmp_path
 ):

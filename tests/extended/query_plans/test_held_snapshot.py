@@ -60,7 +60,7 @@ def book_and_wait(system, sender, booking_ids):
     )
 
 
-@pytest.mark.parametrize("tasks_per_step", [400, pytest.param(2000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("tasks_per_step", [800, pytest.param(2000, marks=pytest.mark.long)])
 def test_the_rows_read_for_each_task_do_not_grow(system, backup, tasks_per_step):
     # Looks also pass the lease ends of finished tasks, once their time has come. That cost does
     # not grow, but on a slow machine it would begin between the first steps and the last.

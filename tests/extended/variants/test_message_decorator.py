@@ -57,7 +57,7 @@ def pyright():
     return [node_modules() / ".bin" / "pyright", "--pythonpath", PYTHON]
 
 
-@pytest.mark.parametrize("checker", [mypy, pytest.param(pyright, marks=pytest.mark.long)])
+@pytest.mark.parametrize("checker", [mypy, pyright])
 def test_a_type_checker_reports_exactly_the_marked_lines(checker, tmp_path):
     (tmp_path / "program.py").write_text(PROGRAM)
     result = subprocess.run(
