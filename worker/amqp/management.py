@@ -63,7 +63,10 @@ class ManagementClient:
     def _url_opener(self) -> OpenerDirector:
         """An HTTP client that trusts the broker's CA, and the system's CAs for a reverse proxy."""
         tls_options = pika_parameters_from_url(self._node.url).ssl_options
-        context = tls_options.context if tls_options else create_default_context()
-        context.load_default_certs()
+        if tls_options:
+            context = tls_options.context
+            context.load_default_certs()
+        else:
+            context = create_default_context()
         # Ignore the environment's proxy settings, so that no proxy gets the password.
         return build_opener(ProxyHandler({}), HTTPSHandler(context=context))
