@@ -86,6 +86,14 @@ def note(step: str, job_id: int, context: CommandContext) -> None:
     log.info("step of %d", job_id, extra={"step": step})
 
 
+def is_first_time(what: str, job_id: int) -> bool:
+    """Return True only once for each job, in whichever process."""
+    marker = Path(os.environ["NOTES"], f"{what}-{job_id}")
+    is_first = not marker.exists()
+    marker.touch()
+    return is_first
+
+
 def misbehave(step: str, command: Start | Continue | Work, context: CommandContext) -> None:
     troubled_step, _, trouble = command.trouble.partition(":")
     if troubled_step != step or Path(os.environ.get("NOTES", ""), "repaired").exists():
@@ -96,15 +104,12 @@ def misbehave(step: str, command: Start | Continue | Work, context: CommandConte
         raise DatabaseUnavailable("as `self.queries` does")
     if trouble == "reject":
         raise Refused(command.customer)
-    if trouble == "defer" and time.time() < command.timestamp.timestamp() + 0.5:
+    if trouble == "defer" and is_first_time("deferred", command.job_id):
         raise RetryLater(after=timedelta(seconds=0.1))
     if trouble == "block":
         time.sleep(4)
-    if trouble == "kill":
-        marker = Path(os.environ["NOTES"], f"killed-{command.job_id}")
-        if not marker.exists():
-            marker.touch()
-            os._exit(9)
+    if trouble == "kill" and is_first_time("killed", command.job_id):
+        os._exit(9)
 
 
 class JobHandler(CommandHandler[Job]):
