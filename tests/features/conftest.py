@@ -7,14 +7,21 @@ import pytest
 
 from tests.sample.things import THING
 from tests.support.fixtures import make_system
+from tests.support.statement_cache import shared_statements
 from tests.support.system import System
-from tests.support.warm_caches import warm_caches
 from tests.support.wire import Wire, WireWithServers
 from worker import Aggregate
 from worker.testing.fixtures import backend, world
 from worker.testing.steps import it_is_refused, the_outcome_is
 
-__all__ = ["backend", "it_is_refused", "make_system", "the_outcome_is", "warm_caches", "world"]
+__all__ = [
+    "backend",
+    "it_is_refused",
+    "make_system",
+    "shared_statements",
+    "the_outcome_is",
+    "world",
+]
 
 _NEEDS_TEST_CLOCK = "This test needs the clock of `wire`, which real processes do not follow."
 

@@ -6,8 +6,11 @@ tests that takes 21 CPU seconds, sharing cuts the time in `SQLCompiler` from 1.0
 
 from typing import Any
 
+import pytest
 from sqlalchemy import Engine
 from sqlalchemy.util import LRUCache
+
+from persistence.engine.database import Database
 
 
 class _SharedCache(LRUCache[Any, Any]):
@@ -30,3 +33,16 @@ _COMPILED = _SharedCache(1000)
 
 def share_compiled(engine: Engine) -> None:
     engine.update_execution_options(compiled_cache=_COMPILED)
+
+
+@pytest.fixture(autouse=True)
+def shared_statements(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Share it also with each `Database` that a command, a console or `world` opens by itself."""
+    initialise = Database.__init__
+
+    def initialise_and_share(database: Database, *arguments: Any, **options: Any) -> None:
+        initialise(database, *arguments, **options)
+        if not database.schema:  # A compiled statement has the name of its schema.
+            share_compiled(database.engine)
+
+    monkeypatch.setattr(Database, "__init__", initialise_and_share)

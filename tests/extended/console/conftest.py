@@ -5,10 +5,10 @@ from typing import Any
 import pytest
 from jinja2 import Undefined
 
-from tests.support.warm_caches import warm_caches
+from tests.support.statement_cache import shared_statements
 from worker.console.templating import JINJA_ENVIRONMENT
 
-__all__ = ["warm_caches"]
+__all__ = ["shared_statements"]
 
 
 @pytest.fixture(autouse=True)

@@ -1,5 +1,5 @@
 """Fixtures for all tests of this folder."""
 
-from tests.support.warm_caches import warm_caches
+from tests.support.statement_cache import shared_statements
 
-__all__ = ["warm_caches"]
+__all__ = ["shared_statements"]
