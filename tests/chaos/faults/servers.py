@@ -100,18 +100,24 @@ def _all_consume(scene: Scene) -> bool:
     return all(get(scene.ports[role], "/readyz")[0] == 200 for role in CONSUMERS)
 
 
+def _known_ids(scene: Scene) -> set[str]:
+    return {str(UUID(str(row[0]))) for row in scene.system.query("SELECT command_id FROM inbox")}
+
+
 def delete_the_queue(scene: Scene) -> None:
     """Who sent what was in it hears nothing, and sends it again."""
+    # Otherwise the repeats would hide that an earlier fault has lost a command.
+    earlier = {command.command_id for command in list(scene.sender.sent)}
+    wait_for(lambda: earlier <= _known_ids(scene), "the commands of earlier faults", 300, every=1)
     wait_for(lambda: _all_consume(scene), "consumers that have the queue", 60)
     noticed = scene.listen("the broker is away")
     with scene.frozen(*CONSUMERS):  # so that there is something in it
         wait_for(lambda: scene.system.waiting() > 20, "commands in the queue")
-        rows = scene.system.query("SELECT command_id FROM inbox")
+        known = _known_ids(scene)
         scene.system.delete_queue()
     noticed()
     wait_for(scene.system.queue_exists, "the queue to be declared again", 60)
     scene.broker.save_queue_names()  # The next fault may kill the broker.
-    known = {str(UUID(str(row[0]))) for row in rows}
     scene.sender.send_again([x for x in list(scene.sender.sent) if x.command_id not in known])
 
 
