@@ -15,7 +15,6 @@ from tests.extended.cli.test_tasks_and_schedules import (
     PROVIDER_DOWN,
     REFUSED,
     hotel,  # noqa: F401 - a fixture
-    on_sqlite,
     succeed,
 )
 from tests.sample import with_tasks
@@ -100,7 +99,7 @@ def without_management_api(monkeypatch):
         yield
 
 
-@on_sqlite
+@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
 def test_the_commands_print_the_keys_of_the_page(
     hotel,  # noqa: F811 - the imported fixture
     amqp_url,
