@@ -13,7 +13,8 @@ CORE = -m "not long" $(addprefix --ignore=,$(EXTENDED))
 # What another version of Python can change: annotations, coroutines and the checks of certificates.
 BY_PYTHON = tests/features tests/unit/domain tests/unit/schemas tests/unit/test_derived.py \
 	tests/unit/worker/definition tests/unit/worker/tasks tests/unit/worker/amqp/test_authorities.py \
-	tests/extended/operations/test_json_lines.py tests/extended/console/test_routes.py
+	tests/extended/operations/test_json_lines.py tests/extended/console/test_routes.py \
+	tests/extended/explore/test_explore.py
 # Where an older library differs most: migrations, schemas, settings, the ORM and both drivers.
 MIGRATIONS = tests/extended/migrations
 BY_LIBRARY = tests/unit/persistence/config tests/unit/persistence/schema/test_comparing.py \
