@@ -192,8 +192,9 @@ def _replay_in_batches(
         _warn_if_tasks_cannot_run(actions, task_counts)
     if len(letter_ids) > 1:
         require_confirmation(f"Replay {format_count_with_noun(len(letter_ids), 'dead letter')}?")
-    with show_replay_or_snapshot_progress(has_tasks=bool(task_counts)) as report_progress:
-        _, replay = actions.replay(selection, letter_ids, report_progress, rate)
+    with show_replay_or_snapshot_progress(has_tasks=bool(task_counts)) as progress:
+        _, replay = actions.replay(selection, letter_ids, progress.report, rate)
+        progress.on_interrupt(replay.cancel)
         operation = replay.finish()
     if operation.state == states.CANCELLED:
         actions.record("dead replay stop", operation=operation.id)

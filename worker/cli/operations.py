@@ -1,11 +1,11 @@
 """The commands that request a snapshot, and that follow and cancel replays and snapshots."""
 
 import signal
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict
 from time import monotonic, sleep
-from typing import Any, NoReturn
+from typing import Any
 
 import click
 
@@ -13,7 +13,6 @@ from persistence.operations import replays, states
 from worker.cli import printing
 from worker.cli.resources import open_operator_actions
 from worker.operations.actions import RELAY_POLL_INTERVAL_SECONDS
-from worker.operations.replaying import ReplayProgressCallback
 from worker.runtime.exceptions import StopRequested
 from worker.runtime.units import format_count_with_noun
 
@@ -76,20 +75,18 @@ def _describe_operation_counts(operation: replays.Operation) -> str:
 
 
 @contextmanager
-def show_replay_or_snapshot_progress(
-    *, has_tasks: bool = False
-) -> Iterator[ReplayProgressCallback]:
-    """Yield a callback that shows the progress of a replay or snapshot, and handle Ctrl-C."""
+def show_replay_or_snapshot_progress(*, has_tasks: bool = False) -> Iterator["ProgressPrinter"]:
+    """Yield what shows the progress of a replay or snapshot, and handles Ctrl-C."""
     with printing.progress_bar(printing.console) as update_bar:
-        reporter = _ProgressPrinter(update_bar, has_tasks=has_tasks)
+        reporter = ProgressPrinter(update_bar, has_tasks=has_tasks)
         previous_handler = signal.signal(signal.SIGINT, reporter.interrupt)
         try:
-            yield reporter.report
+            yield reporter
         finally:
             signal.signal(signal.SIGINT, previous_handler)
 
 
-class _ProgressPrinter:
+class ProgressPrinter:
     """Shows a replay's or snapshot's progress: a bar on a terminal, else one line per batch."""
 
     def __init__(self, update_bar: printing.ProgressBarUpdateCallback, *, has_tasks: bool) -> None:
@@ -97,14 +94,23 @@ class _ProgressPrinter:
         self._update_bar = update_bar
         self._has_bar = printing.console.is_terminal
         self._is_interrupted = False
+        self._cancel: Callable[[], None] = lambda: None
         self._last_sent_count: int | None = None
         self._was_stalled = False
 
-    def interrupt(self, *_signal_arguments: object) -> NoReturn:
-        """Handle SIGINT by raising `KeyboardInterrupt`, and remember that it arrived."""
-        # Python discards an exception that is raised in a finalizer, so `report` checks this flag.
+    def on_interrupt(self, cancel: Callable[[], None]) -> None:
+        """Have a function called at Ctrl-C, or at once if that has been pressed."""
+        self._cancel = cancel
+        if self._is_interrupted:
+            cancel()
+
+    def interrupt(self, *_signal_arguments: object) -> None:
+        """Let the next `report` stop the operation. Only a second Ctrl-C interrupts at once."""
+        # Inside SQLAlchemy, the exception can get lost, or turn into an error of the database.
+        if self._is_interrupted:
+            raise KeyboardInterrupt
         self._is_interrupted = True
-        raise KeyboardInterrupt
+        self._cancel()
 
     def report(self, operation: replays.Operation, idle_seconds: float) -> None:
         """Show a replay's or snapshot's counts, and warn once if it stops making progress.
@@ -147,7 +153,7 @@ def send_snapshot(queue: str, aggregates: tuple[str, ...]) -> None:
     with open_operator_actions() as actions:
         operation_id = actions.snapshot(queue, aggregates)
         operations = replays.OperationStore(*actions.scope)
-        with suppress(StopRequested):
+        with suppress(KeyboardInterrupt, StopRequested):
             _wait_for_snapshot(operations, operation_id)
         operations.stop(operation_id)  # has an effect only if the user interrupted the wait
         operation = operations.find(operation_id)
@@ -164,12 +170,12 @@ def _wait_for_snapshot(operations: replays.OperationStore, operation_id: int) ->
     """Poll the database until a snapshot has been sent or stopped, and show its progress."""
     sent_count = 0
     last_progress_at = monotonic()
-    with show_replay_or_snapshot_progress() as report_progress:
+    with show_replay_or_snapshot_progress() as progress:
         operation = operations.find(operation_id)
         while operation.state == states.RUNNING:
             if operation.sent > sent_count:
                 sent_count = operation.sent
                 last_progress_at = monotonic()
-            report_progress(operation, monotonic() - last_progress_at)
+            progress.report(operation, monotonic() - last_progress_at)
             sleep(RELAY_POLL_INTERVAL_SECONDS)
             operation = operations.find(operation_id)

@@ -120,6 +120,7 @@ class Replay:
         self._max_per_second = rate
         self._known_causes: set[str] = set()  # of the sent dead letters, and of new failures
         self._operation_id = 0
+        self._is_cancelled = False
         self.left: dict[int, str] = {}
         self.dropped: dict[int, str] = {}
         self.dates: dict[int, datetime] = {}
@@ -188,6 +189,10 @@ class Replay:
         self._record_end(state, reason or self._describe_letters_without_result())
         return self._operations.find(self._operation_id)
 
+    def cancel(self) -> None:
+        """Keep `finish` from sending further dead letters. A signal handler may call this."""
+        self._is_cancelled = True
+
     def _describe_letters_without_result(self) -> str | None:
         remarks = []
         if self.dropped:
@@ -226,10 +231,11 @@ class Replay:
             self._letter_ids, self._aggregate_keys_by_letter_id, self._batch_sizes()
         ):
             if self._max_per_second:
-                send_at = started_at + letter_count / self._max_per_second
-                sleep(max(0, send_at - monotonic()))
+                self._wait_until(started_at + letter_count / self._max_per_second)
             letter_count += len(batch)
             for ids_of_transaction in self._letters.batches(batch):
+                if self._is_cancelled:
+                    raise StopRequested
                 commands = resender.send(ids_of_transaction)
                 self._known_causes.update(command.fingerprint for command in commands)
             self._operations.update(self._operation_id, skipped=len(self.left))
@@ -237,6 +243,10 @@ class Replay:
             if recurring_cause:
                 return recurring_cause
         return None
+
+    def _wait_until(self, moment: float) -> None:
+        while not self._is_cancelled and (seconds := moment - monotonic()) > 0:
+            sleep(min(seconds, MAX_REPLAY_RESULT_POLL_SECONDS))
 
     def _batch_sizes(self) -> Iterator[int]:
         """Yield growing batch sizes for a replay forever, capped by its rate limit per second."""

@@ -5,7 +5,6 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from io import StringIO
 from pathlib import Path
@@ -491,12 +490,16 @@ def test_a_sparkline_shows_what_is_not_nothing():
     assert sparkline([0, 0]) == "  "
 
 
-def test_a_ctrl_c_whose_exception_is_lost_ends_the_operation_all_the_same():
+def test_ctrl_c_stops_an_operation_at_its_next_report_and_a_second_one_at_once():
     before = signal.getsignal(signal.SIGINT)
     operation: Any = None
-    with show_replay_or_snapshot_progress() as watch:
-        with suppress(KeyboardInterrupt):  # as Python does while it tidies up
-            signal.raise_signal(signal.SIGINT)
+    with show_replay_or_snapshot_progress() as progress:
+        signal.raise_signal(signal.SIGINT)
+        cancelled = []
+        progress.on_interrupt(lambda: cancelled.append("at once"))
+        assert cancelled == ["at once"]
         with pytest.raises(StopRequested):
-            watch(operation, 0)
+            progress.report(operation, 0)
+        with pytest.raises(KeyboardInterrupt):
+            signal.raise_signal(signal.SIGINT)
     assert signal.getsignal(signal.SIGINT) == before

@@ -242,10 +242,18 @@ def test_a_rate_is_kept(scenario, monkeypatch):
     scenario.broken.clear()
     slept: list[float] = []
     monkeypatch.setattr(replaying, "sleep", slept.append)
-    monkeypatch.setattr(replaying, "monotonic", lambda: 100.0)
+    monkeypatch.setattr(replaying, "monotonic", lambda: sum(slept))
     scenario.replay(ids, rate=2)
     assert scenario.sizes() == [1, 2, 2, 2]
-    assert [pause for pause in slept if pause > 0.3] == [0.5, 1.5, 2.5]
+    assert sum(slept) == pytest.approx(2.5, abs=0.05)
+
+
+def test_a_replay_that_is_cancelled_while_it_keeps_its_rate_sends_no_more(scenario, monkeypatch):
+    ids = scenario.failed(2)
+    scenario.broken.clear()
+    monkeypatch.setattr(replaying, "sleep", lambda _seconds: scenario.replaying.cancel())
+    ended = scenario.replay(ids, rate=0.01)
+    assert (ended.state, ended.sent) == ("cancelled", 1)
 
 
 def test_a_process_that_was_killed_leaves_an_operation_that_says_so(scenario, monkeypatch):

@@ -236,7 +236,6 @@ def effect(database: Database) -> dict[str, Any]:
     "name",
     [pytest.param(n, marks=pytest.mark.server) if n in NEED_A_BROKER else n for n in CASES],
 )
-@pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")  # of Ctrl-C
 def test_both_doors_do_the_same_and_write_the_same_row(name, databases, tmp_path, request):
     case, (first, second) = CASES[name], databases
     body = tmp_path / "body.json"
@@ -266,6 +265,13 @@ def test_both_doors_do_the_same_and_write_the_same_row(name, databases, tmp_path
         assert system.waiting() == 2
     else:
         assert effect(first) | {"audit": []} != before
+
+
+def test_ctrl_c_cancels_a_snapshot(sqlite, monkeypatch):
+    monkeypatch.setattr("worker.cli.operations.sleep", lambda _: signal.raise_signal(signal.SIGINT))
+    broker = {"amqp_url": "amqp://127.0.0.1:1", "command_queue": "none"}
+    by_command_line(CASES["send a snapshot"], sqlite, broker)
+    assert [row["state"] for row in rows(sqlite, operations)] == ["cancelled"]
 
 
 def test_each_audited_action_of_the_console_has_a_case():
