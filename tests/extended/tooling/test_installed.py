@@ -74,6 +74,7 @@ def test_an_update_changes_the_code(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "package", ["wheel", pytest.param("git", marks=RARELY), pytest.param("sdist", marks=RARELY)]
 )
+@pytest.mark.timeout(900)  # It installs two packages, and starts dozens of programs.
 def test_a_project_is_built_on_the_installed_component(
     package: str, amqp_url: str, sqlite_database: str, postgresql_database: str, tmp_path: Path
 ) -> None:
