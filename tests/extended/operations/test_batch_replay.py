@@ -243,9 +243,15 @@ def test_a_rate_is_kept(scenario, monkeypatch):
     slept: list[float] = []
     monkeypatch.setattr(replaying, "sleep", slept.append)
     monkeypatch.setattr(replaying, "monotonic", lambda: sum(slept))
-    scenario.replay(ids, rate=2)
+    sent_at: dict[int, float] = {}
+
+    def watch(operation, idle_seconds):
+        sent_at.setdefault(operation.sent, sum(slept))
+        scenario.consume(operation, idle_seconds)
+
+    replaying.Replay(scenario.component, ids, watch, rate=2).run("ann", {})
     assert scenario.sizes() == [1, 2, 2, 2]
-    assert sum(slept) == pytest.approx(2.5, abs=0.05)
+    assert sent_at == pytest.approx({1: 0, 3: 0.5, 5: 1.5, 7: 2.5})
 
 
 def test_a_replay_that_is_cancelled_while_it_keeps_its_rate_sends_no_more(scenario, monkeypatch):
