@@ -106,6 +106,13 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
 
 
 @pytest.fixture(autouse=True)
+def final_cleanup() -> Iterator[ExitStack]:
+    """Callbacks that run after the fixtures that a test has requested, in whatever order."""
+    with ExitStack() as callbacks:
+        yield callbacks
+
+
+@pytest.fixture(autouse=True)
 def restore_log_configuration(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Undo a test's configuration of structlog, and keep loggers from caching it."""
     before, configure = structlog.get_config(), structlog.configure
@@ -214,14 +221,20 @@ def idle_postgresql_databases() -> list[MigratedDatabase]:
 def migrated_postgresql_url(
     postgresql_copies: Callable[[], MigratedDatabase],
     idle_postgresql_databases: list[MigratedDatabase],
-) -> Iterator[str]:
+    final_cleanup: ExitStack,
+) -> str:
     idle = idle_postgresql_databases
     migrated = idle.pop() if idle else postgresql_copies()
-    yield migrated.url
-    if migrated.clean():
-        idle.append(migrated)
-    else:
-        migrated.close()
+
+    def give_back() -> None:
+        if migrated.clean():
+            idle.append(migrated)
+        else:
+            migrated.close()
+
+    # A process of the test that still ran could write into the next test's database.
+    final_cleanup.callback(give_back)
+    return migrated.url
 
 
 @pytest.fixture

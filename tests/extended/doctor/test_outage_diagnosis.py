@@ -70,9 +70,8 @@ class MonitoredComponent:
 
 @pytest.fixture
 def make_monitored(
-    managed_broker: ManagedBroker, tmp_path: Path, monkeypatch, migrated_postgresql_url
+    managed_broker: ManagedBroker, tmp_path: Path, monkeypatch
 ) -> Iterator[Callable[..., MonitoredComponent]]:
-    """It requests the database, so that this is emptied only after the processes have ended."""
     monkeypatch.setattr("worker.console.sampling.SAMPLE_INTERVAL_SECONDS", 0.5)
     with ExitStack() as stack:
 
