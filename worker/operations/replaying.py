@@ -182,10 +182,14 @@ class Replay:
             state = states.CANCELLED
             reason = states.REASON_CANCELLED_BY_OPERATOR
         except PersistenceError as error:
-            # The first error is more useful. If this fails too, the row's age shows the state.
-            with suppress(PersistenceError):
-                self._record_end(states.BROKEN_OFF, str(error))
-            raise
+            if not self._is_cancelled:
+                # The first error is more useful. If this fails too, the row's age shows the state.
+                with suppress(PersistenceError):
+                    self._record_end(states.BROKEN_OFF, str(error))
+                raise
+            # The operator has given up on the transaction that failed, which may have hung.
+            state = states.CANCELLED
+            reason = states.REASON_CANCELLED_BY_OPERATOR
         self._record_end(state, reason or self._describe_letters_without_result())
         return self._operations.find(self._operation_id)
 

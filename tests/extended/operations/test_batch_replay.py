@@ -16,6 +16,7 @@ from persistence.engine.errors import (
     ConcurrentWrite,
     DatabaseUnavailable,
     PersistenceError,
+    TransactionConflict,
 )
 from persistence.operations import replays
 from persistence.operations.replays import Operation, update_replay_counts
@@ -260,6 +261,17 @@ def test_a_replay_that_is_cancelled_while_it_keeps_its_rate_sends_no_more(scenar
     monkeypatch.setattr(replaying, "sleep", lambda _seconds: scenario.replaying.cancel())
     ended = scenario.replay(ids, rate=0.01)
     assert (ended.state, ended.sent) == ("cancelled", 1)
+
+
+def test_a_replay_that_is_cancelled_while_a_transaction_waits_in_vain_ends_as_cancelled(scenario):
+    ids = scenario.failed(2)
+
+    def time_out() -> None:
+        scenario.replaying.cancel()
+        raise TransactionConflict("the lock timeout has passed")
+
+    scenario.before_each = time_out
+    assert scenario.replay(ids).state == "cancelled"
 
 
 def test_a_process_that_was_killed_leaves_an_operation_that_says_so(scenario, monkeypatch):
