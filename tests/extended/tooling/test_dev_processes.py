@@ -14,6 +14,7 @@ from tests.support.copy import copy_repository
 from tests.support.system import Process, System, running_system
 from tests.support.waiting import wait_for
 from tools.packages import install_rabbitmq
+from worker.tooling.dev.ports import find_free_port
 
 TIMEOUT_SECONDS = 120  # seconds: each step starts processes
 HANDLER = "domain/entity.py"
@@ -45,7 +46,8 @@ def clone(tmp_path: Path) -> Path:
 
 
 def start(system: System, clone: Path, **settings: str) -> Process:
-    process = system.start("dev", root=clone, **settings)
+    # Another test's `dev` could take the console's usual port while this one checks the code.
+    process = system.start("dev", root=clone, CONSOLE_PORT=str(find_free_port()), **settings)
     process.wait_for_log("relaying", TIMEOUT_SECONDS)
     return process
 
