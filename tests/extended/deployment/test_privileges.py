@@ -79,14 +79,21 @@ def alembic(owner, monkeypatch) -> Config:
     return Config(toml_file=ROOT / "pyproject.toml")
 
 
+def add_past_entry(database: Database, **parameters: str) -> None:
+    """Add an audit entry, and wait for its time: a process only estimates the server's clock."""
+    add_audit_entry(database, "tests", "ann", "dead purge", parameters)
+    execute(database, "SELECT pg_sleep_until(max(at)) FROM audit")
+
+
 def assert_forgets_and_purges(worker: Database) -> None:
-    add_audit_entry(worker, "tests", "ann", "dead purge", {"text": "max"})
+    add_past_entry(worker, text="max")
     incoming = IncomingSearch(worker, "tests", 1000, lambda row: None)
     PersonalDataEraser(worker, "tests", worker, incoming, PersonSearch("max")).erase()
     _, entry = AuditLogReader(worker, "tests").newest(10)
     assert entry.parameters == {"text": "[forgotten]"}
     with RelaySession(worker, "tests") as session:
-        assert session.purge(AUDIT_PURGE_RULE, 0) == 2
+        # Until tomorrow, so that only the owner's retention and the server's clock decide.
+        assert session.purge(AUDIT_PURGE_RULE, -1) == 2
 
 
 def test_every_security_definer_function_has_a_safe_search_path_and_is_not_public(postgresql):
@@ -184,7 +191,7 @@ def test_a_relay_with_a_user_of_its_own_still_deletes_old_entries(owner, create_
     relay = create_user("GRANT SELECT, DELETE ON outbox TO {user}")
     migrate(owner)
     store_audit_retention_days(owner, 0)
-    add_audit_entry(owner, "tests", "ann", "dead purge", {})
+    add_past_entry(owner)
     execute(relay, DELETE_OLD_ENTRIES)
     assert AuditLogReader(owner, "tests").newest(10) == []
 
