@@ -166,7 +166,8 @@ class Replay:
             The final state and counts.
 
         Raises:
-            PersistenceError: The database failed. The state is then `broken off`.
+            PersistenceError: The database failed before any `cancel`. The state is then
+                `broken off`.
         """
         state: str = states.DONE
         reason = None
@@ -189,7 +190,7 @@ class Replay:
                 raise
             # The operator has given up on the transaction that failed, which may have hung.
             state = states.CANCELLED
-            reason = states.REASON_CANCELLED_BY_OPERATOR
+            reason = f"{states.REASON_CANCELLED_BY_OPERATOR} Its last transaction failed: {error}"
         self._record_end(state, reason or self._describe_letters_without_result())
         return self._operations.find(self._operation_id)
 

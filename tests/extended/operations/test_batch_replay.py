@@ -271,7 +271,9 @@ def test_a_replay_that_is_cancelled_while_a_transaction_waits_in_vain_ends_as_ca
         raise TransactionConflict("the lock timeout has passed")
 
     scenario.before_each = time_out
-    assert scenario.replay(ids).state == "cancelled"
+    ended = scenario.replay(ids)
+    assert ended.state == "cancelled"
+    assert "the lock timeout has passed" in ended.reason
 
 
 def test_a_process_that_was_killed_leaves_an_operation_that_says_so(scenario, monkeypatch):
