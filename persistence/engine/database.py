@@ -283,10 +283,16 @@ class Database(AbstractContextManager["Database"]):
     def _sync_clock(self, connection: Any) -> None:
         """Measure the offset between the database's clock and the monotonic clock."""
         started_at = monotonic()
+        host_time = time()
         # SQLite runs in this process, so its clock is the system's.
         server_time = connection.query_scalar(_SERVER_TIME_QUERY) if self.is_postgresql else time()
         self._clock_synced_at = monotonic()
-        self._clock_offset_seconds = server_time - (started_at + self._clock_synced_at) / 2
+        round_trip = self._clock_synced_at - started_at
+        # The server has read its clock at any moment of the round trip, which can be long on a busy
+        # machine. If the host's clock agrees with that, it is a better guess than the middle.
+        clocks_agree = host_time <= server_time <= host_time + round_trip
+        time_at_start = host_time if clocks_agree else server_time - round_trip / 2
+        self._clock_offset_seconds = time_at_start - started_at
 
     def open_session(self) -> sessions.PostgresConnection | sessions.SQLiteConnection:
         """Open and configure a driver connection outside the pool. The caller closes it."""

@@ -1,6 +1,7 @@
 """The database's time: asked now and then, and no matter of the local clock."""
 
 from datetime import UTC, datetime, timedelta
+from time import sleep
 from typing import Any
 
 import pytest
@@ -9,6 +10,7 @@ from sqlalchemy import text
 from persistence.engine import database as clock
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
+from persistence.engine.sessions import PostgresConnection
 from tests.support.component import ping
 from tests.support.postgresql import CLEANER, connect
 
@@ -33,6 +35,23 @@ def test_the_time_is_the_server_s(postgresql):
         told = connection.scalar(text("SELECT clock_timestamp()"))
     assert abs(postgresql.now() - told) < timedelta(seconds=10)
     assert postgresql.now().tzinfo is UTC
+
+
+@pytest.mark.parametrize(("before", "after"), [(0.3, 0), (0, 0.3)], ids=["question", "answer"])
+def test_a_late_question_or_answer_does_not_shift_the_time(postgresql, monkeypatch, before, after):
+    ask = PostgresConnection.query_scalar
+
+    def ask_slowly(*arguments):
+        sleep(before)
+        answer = ask(*arguments)
+        sleep(after)
+        return answer
+
+    server_time = text("SELECT clock_timestamp()")
+    with postgresql.engine.connect() as connection:
+        monkeypatch.setattr(PostgresConnection, "query_scalar", ask_slowly)
+        postgresql.fetch_server_time(connection)
+        assert connection.scalar(server_time) < postgresql.now() < connection.scalar(server_time)
 
 
 def test_a_local_clock_that_is_wrong_is_never_believed(postgresql, later, monkeypatch):
