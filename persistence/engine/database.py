@@ -282,8 +282,9 @@ class Database(AbstractContextManager["Database"]):
 
     def _sync_clock(self, connection: Any) -> None:
         """Measure the offset between the database's clock and the monotonic clock."""
-        started_at = monotonic()
+        # In this order, a pause between the two cannot put our time ahead of the server's.
         host_time = time()
+        started_at = monotonic()
         # SQLite runs in this process, so its clock is the system's.
         server_time = connection.query_scalar(_SERVER_TIME_QUERY) if self.is_postgresql else time()
         self._clock_synced_at = monotonic()

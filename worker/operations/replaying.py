@@ -167,7 +167,7 @@ class Replay:
 
         Raises:
             PersistenceError: The database failed before any `cancel`. The state is then
-                `broken off`.
+                `broken off`. Or it failed when the final state was to be stored.
         """
         state: str = states.DONE
         reason = None

@@ -1,4 +1,4 @@
-"""The database's time: asked now and then, and no matter of the local clock."""
+"""The database's time: asked now and then, so that a wrong local clock does not matter."""
 
 from datetime import UTC, datetime, timedelta
 from time import sleep
@@ -54,7 +54,16 @@ def test_a_late_question_or_answer_does_not_shift_the_time(postgresql, monkeypat
         assert connection.scalar(server_time) < postgresql.now() < connection.scalar(server_time)
 
 
-def test_a_local_clock_that_is_wrong_is_never_believed(postgresql, later, monkeypatch):
+def test_a_pause_between_two_clocks_does_not_put_the_time_ahead(database, monkeypatch):
+    tell = clock.time
+    pauses = [0.3]
+    with database.engine.connect() as connection:
+        monkeypatch.setattr(clock, "time", lambda: sleep(pauses.pop() if pauses else 0) or tell())
+        ahead = database.fetch_server_time(connection) - datetime.now(UTC)
+    assert ahead < timedelta(milliseconds=1)
+
+
+def test_a_local_clock_that_is_far_off_is_never_believed(postgresql, later, monkeypatch):
     monkeypatch.setattr("persistence.engine.database.time", lambda: 0.0)
     assert abs(postgresql.now() - datetime.now(UTC)) < timedelta(seconds=10)
     later(61)
