@@ -3,10 +3,13 @@
 from collections.abc import Iterable
 from copy import deepcopy
 from dataclasses import fields, is_dataclass
-from datetime import date, datetime, time, timedelta
+from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from functools import cache
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from operator import is_
+from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
@@ -28,6 +31,8 @@ IMMUTABLE_TYPES = (
     Enum,
 )
 _EXACT_IMMUTABLE_TYPES = frozenset((*IMMUTABLE_TYPES, datetime))  # faster than `isinstance`
+# These cannot change either, but `deepcopy` does not know that.
+_COPIED_IN_VAIN = (PurePath, IPv4Address, IPv4Network, IPv6Address, IPv6Network, timezone)
 _set_attribute = object.__setattr__  # also of a frozen dataclass
 
 
@@ -44,7 +49,7 @@ def copy_value_object(value: Any) -> Any:
 
 
 def unshared(value: Any) -> Any:
-    """Copy the mutable parts of a value. Constants such as a currency keep their identity."""
+    """Copy the mutable parts of a value. A part in which nothing can change keeps its identity."""
     try:
         return _copy_mutable_parts(value)
     except (_NotPlain, AttributeError, RecursionError):
@@ -61,7 +66,7 @@ def _copy_except_constants(value: Any) -> Any:
 
 
 def _collect_constants(value: Any, constants: dict[int, Any], seen: set[int]) -> None:
-    """Add the objects in a value that a copy could not stand for, by their ids."""
+    """Add the objects in a value that need no copy, or that a copy could not stand for, by id."""
     if id(value) in seen or isinstance(value, (*IMMUTABLE_TYPES, InstanceState)):
         return
     seen.add(id(value))
@@ -70,7 +75,8 @@ def _collect_constants(value: Any, constants: dict[int, Any], seen: set[int]) ->
         _collect_constants(part, constants, seen)
     try:
         if parts is None:
-            is_constant = bool(deepcopy(value) != value)
+            copy = value if isinstance(value, _COPIED_IN_VAIN) else deepcopy(value)
+            is_constant = copy is value or bool(copy != value)
         else:
             _try_shallow_copy(value, parts)
             is_constant = _is_frozen(value) and all(
@@ -121,8 +127,11 @@ def _copy_mutable_parts(value: Any) -> Any:
     kind: Any = type(value)
     if kind in _EXACT_IMMUTABLE_TYPES:
         return value
-    if kind is list or kind is tuple or kind is set or kind is frozenset:
+    if kind is list or kind is set:
         return kind(map(_copy_mutable_parts, value))
+    if kind is tuple or kind is frozenset:
+        items = list(map(_copy_mutable_parts, value))
+        return value if all(map(is_, items, value)) else kind(items)
     if kind is dict:
         return {key: _copy_mutable_parts(item) for key, item in value.items()}
     names = _fields_of_plain_dataclass(kind)
@@ -130,15 +139,24 @@ def _copy_mutable_parts(value: Any) -> Any:
         if isinstance(value, IMMUTABLE_TYPES):
             return value
         raise _NotPlain
+    return _copy_dataclass(value, names)
+
+
+def _copy_dataclass(value: Any, names: tuple[str, ...]) -> Any:
+    kind: Any = type(value)
     if not _has_equality(kind):
         raise _NotPlain
+    is_constant = kind.__dataclass_params__.frozen
     attributes = getattr(value, "__dict__", None)
     if attributes and _EXACT_IMMUTABLE_TYPES.issuperset(map(type, attributes.values())):
-        return value if kind.__dataclass_params__.frozen else _copy_flat(value)
+        return value if is_constant else _copy_flat(value)
     copy = object.__new__(kind)
     for name in names:
-        _set_attribute(copy, name, _copy_mutable_parts(getattr(value, name)))
-    return copy
+        part = getattr(value, name)
+        copied_part = _copy_mutable_parts(part)
+        is_constant = is_constant and copied_part is part
+        _set_attribute(copy, name, copied_part)
+    return value if is_constant else copy
 
 
 def _copy_flat(value: Any) -> Any:

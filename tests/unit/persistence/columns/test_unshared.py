@@ -2,7 +2,11 @@
 
 from collections import UserString
 from dataclasses import dataclass
+from datetime import UTC
+from enum import Enum
 from fractions import Fraction
+from ipaddress import ip_address
+from pathlib import Path
 from threading import Lock
 
 import pytest
@@ -83,6 +87,58 @@ def test_an_object_without_an_equal_copy_stays_and_its_neighbours_are_copied(con
     copy = unshared(parcel)
     assert copy == parcel
     assert copy.tags is not parcel.tags
+
+
+class Country(Enum):
+    DE = "DE"
+
+
+@dataclass(frozen=True)
+class Address:
+    part: object
+
+
+@dataclass(frozen=True, slots=True)
+class SlimAddress:
+    part: object
+
+
+@dataclass(unsafe_hash=True)
+class Counter:
+    number: int = 0
+
+
+@pytest.mark.parametrize("neighbour", [None, object()], ids=["plain", "beside an odd object"])
+@pytest.mark.parametrize("cls", [Address, SlimAddress])
+@pytest.mark.parametrize(
+    "part",
+    [
+        "text",
+        Country.DE,
+        ("a", (1,)),
+        frozenset({Country.DE}),
+        Address(("a",)),
+        Fraction(1, 2),
+        Path("a"),
+        ip_address("192.0.2.1"),
+        UTC,
+        int,
+    ],
+    ids=repr,
+)
+def test_a_value_in_which_nothing_can_change_keeps_its_identity(cls, part, neighbour):
+    keep = cls(part)
+    parcel = Parcel(keep, [neighbour])
+    copy = unshared(parcel)
+    assert copy.content is keep
+    assert copy.tags is not parcel.tags
+
+
+@pytest.mark.parametrize("neighbour", [None, object()], ids=["plain", "beside an odd object"])
+def test_a_mutable_part_of_a_hashable_value_is_copied(neighbour):
+    value = Address((Counter(), neighbour))
+    unshared(value).part[0].number += 1
+    assert value.part[0].number == 0
 
 
 def test_a_constant_in_a_mapped_object_stays():
