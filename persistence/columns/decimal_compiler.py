@@ -4,8 +4,9 @@ The compiler follows the unit of each expression. It converts a parameter that m
 refuses all else that would mix units. SQLAlchemy caches what it compiles, so this is done once.
 """
 
+import re
 from collections.abc import Callable, Iterable, Iterator
-from decimal import Decimal
+from decimal import MAX_PREC, ROUND_HALF_UP, Context, Decimal
 from typing import Any
 
 import sqlalchemy as sa
@@ -27,23 +28,34 @@ _SAME_IN_ANY_UNIT = ("count", "sign", "typeof")
 _UNIT_OPERATORS = (operators.add, operators.sub, operators.mod, operators.concat_op, operators.and_)
 _SCALING_OPERATORS = (operators.mul, operators.truediv)
 _NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
+_ZERO_PATTERN = re.compile(r"0+(\.0*)?")
+_AS_POSTGRESQL_ROUNDS = Context(MAX_PREC, ROUND_HALF_UP)
 _DIALECT = SQLiteDialect()
 
 
 class _ScaledParameter(sa.TypeDecorator[Any]):
-    """A number beside an `ExactDecimal`. It need not fit the column, as a limit for an average."""
+    """A number beside an `ExactDecimal`. It need not fit the column, as a limit for an average.
+
+    Args:
+        places: The places of the `ExactDecimal`.
+        rounded_to: The places of a cast around the number, if that has a limit.
+    """
 
     impl = sa.Integer
     cache_ok = True
 
-    def __init__(self, places: int) -> None:
+    def __init__(self, places: int, rounded_to: int | None = None) -> None:
         super().__init__()
         self.places = places
+        self.rounded_to = rounded_to
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> Any:
         if not isinstance(value, Decimal | int | float):
             return value
-        numerator, denominator = Decimal(str(value)).as_integer_ratio()
+        number = Decimal(str(value))
+        if self.rounded_to is not None:
+            number = _AS_POSTGRESQL_ROUNDS.quantize(number, Decimal(f"1E{-self.rounded_to}"))
+        numerator, denominator = number.as_integer_ratio()
         units, rest = divmod(numerator * 10**self.places, denominator)
         return units + rest / denominator if rest else units
 
@@ -53,6 +65,7 @@ def _in_one_unit(visit: Callable[..., str]) -> Callable[..., str]:
 
     def visit_checked(compiler: SQLiteCompiler, element: Any, **options: Any) -> str:
         scaled = options.pop("scaled", {}) | _parameters_to_scale(element)
+        options = _allow_casts(_parts_whose_unit_vanishes(element), options)
         return visit(compiler, element, scaled=scaled, **options)
 
     return visit_checked
@@ -70,9 +83,25 @@ class DecimalCompiler(SQLiteCompiler):
 
     visit_binary = _in_one_unit(SQLiteCompiler.visit_binary)
     visit_case = _in_one_unit(SQLiteCompiler.visit_case)
-    visit_cast = _in_one_unit(SQLiteCompiler.visit_cast)
+    _visit_checked_cast = _in_one_unit(SQLiteCompiler.visit_cast)
     visit_expression_clauselist = _in_one_unit(SQLiteCompiler.visit_expression_clauselist)
     visit_function = _in_one_unit(SQLiteCompiler.visit_function)
+    visit_over = _in_one_unit(SQLiteCompiler.visit_over)
+
+    def order_by_clause(self, select: Any, **options: Any) -> Any:
+        """Compile the keys of a sort, which gives the same order in any unit."""
+        options = _allow_casts(select._order_by_clauses, options)
+        return super().order_by_clause(select, **options)  # type: ignore[no-untyped-call]  # SQLAlchemy's has no annotations
+
+    def visit_cast(self, cast: Any, **options: Any) -> Any:
+        """Compile a cast. That of a parameter gets the unit of the decimal beside it."""
+        if places := options.get("scaled", {}).get(cast):
+            del options["scaled"]
+            scaled_type = _ScaledParameter(places, _scale_of(cast))
+            return self.process(sa.type_coerce(cast.clause, scaled_type), **options)
+        if _casts_cents_exactly(cast) and cast not in options.get("allowed_casts", ()):
+            raise _refusal(cast)
+        return self._visit_checked_cast(cast, **options)
 
     def visit_bindparam(self, bindparam: Any, *args: Any, **options: Any) -> Any:
         """Compile a parameter, in the unit of the decimal beside it."""
@@ -91,24 +120,82 @@ def _parameters_to_scale(element: Any) -> dict[Any, int]:
         case sa.BinaryExpression(operator=operators.floordiv):
             if _places(element.left) != _places(element.right):
                 raise _refusal(element)
-        case sa.Cast():
+        case sa.Cast() if not operands:
             if _places(element.clause) not in (0, _declared_places(element)):
                 raise _refusal(element)
             operands = [element, element.clause]
         case sa.BinaryExpression() if operators.is_comparison(element.operator):
             operands = [] if isinstance(element.left, sa.Tuple) else [element.left, element.right]
-    places = max(map(_places, operands), default=0)
+    places = _common_places(operands)
     if not places:
         return {}
     parameters = {}
     for source in sources_of(operands):
-        if _places(source) == places or operands_of(source):
+        if _places(source) == places or operands_of(source) or _is_literal_zero(source):
             continue
-        if isinstance(source, sa.BindParameter) and not _places(source):
+        if _is_parameter(source):
             parameters[source] = places
         elif _places(source) or _is_plain_number(source):
             raise _refusal(element)
     return parameters
+
+
+def _is_parameter(element: Any) -> bool:
+    """Tell whether this is a parameter, or the cast of one to a number."""
+    if isinstance(element, sa.Cast):
+        is_number = isinstance(element.type, (*_NUMBER_TYPES, ExactDecimal))
+        return is_number and isinstance(element.clause, sa.BindParameter)
+    return isinstance(element, sa.BindParameter)
+
+
+def _is_literal_zero(element: Any) -> bool:
+    if isinstance(element, sa.Cast):
+        return _is_literal_zero(element.clause)
+    if isinstance(element, sa.TextClause):
+        return bool(_ZERO_PATTERN.fullmatch(element.text))
+    is_literal = isinstance(element, sa.ColumnClause) and element.is_literal
+    return is_literal and bool(_ZERO_PATTERN.fullmatch(element.name))
+
+
+def _casts_cents_exactly(element: Any) -> bool:
+    """Tell whether this casts cents to a plain number that has enough places for them."""
+    if not isinstance(element, sa.Cast) or not isinstance(element.type, _NUMBER_TYPES):
+        return False
+    places = _places(element.clause)
+    scale = _scale_of(element)
+    return bool(places) and not _declared_places(element) and (scale is None or scale >= places)
+
+
+def _scale_of(cast: Any) -> int | None:
+    """Return the places to which PostgreSQL rounds in a cast to a number, or None for a float."""
+    if isinstance(cast.type, sa.Integer):
+        return 0
+    if isinstance(cast.type, sa.Float) or cast.type.precision is None:
+        return None
+    return cast.type.scale or 0
+
+
+def _parts_whose_unit_vanishes(element: Any) -> list[Any]:
+    """Return the sides of a comparison or a ratio, or the keys of a window."""
+    if isinstance(element, sa.Over):
+        keys: Any = element.order_by, element.partition_by
+        return [key for each in keys if each is not None for key in each]
+    if isinstance(element, sa.BinaryExpression) and operators.is_comparison(element.operator):
+        return [element.left, element.right]
+    is_ratio = _is_scaling(element) and isinstance(element.type, sa.Float) and not _places(element)
+    return list(element.get_children()) if is_ratio else []
+
+
+def _allow_casts(elements: Iterable[Any], options: dict[str, Any]) -> dict[str, Any]:
+    """Extend the compiler's options by the casts from which these values get their unit."""
+    allowed = set(options.get("allowed_casts", ()))
+    # A key of a sort may be a reference to a label.
+    for source in sources_of(getattr(each, "element", each) for each in elements):
+        if _casts_cents_exactly(source):
+            allowed.add(source)
+        elif _is_scaling(source):
+            allowed |= _allow_casts(source.get_children(), {})["allowed_casts"]
+    return options | {"allowed_casts": allowed}
 
 
 def _check_results(statement: sa.SelectBase | sa.UpdateBase) -> None:
@@ -139,6 +226,8 @@ def operands_of(element: Any) -> list[Any]:  # noqa: PLR0911 - one for each kind
             return [*(result for _, result in element.whens), element.else_]
         case sa.BinaryExpression() | ExpressionClauseList() if element.operator in _UNIT_OPERATORS:
             return list(element.get_children())
+        case sa.Cast() if _casts_cents_exactly(element):
+            return [element.clause]
         case sa.Exists():
             return []
         case sa.Label() | sa.Over() | sa.ScalarSelect() | sa.UnaryExpression() | Grouping():
@@ -165,7 +254,14 @@ def _places(element: Any) -> int:
     parts = operands_of(element)
     if isinstance(element, sa.ColumnClause):  # That of a subquery stands for an expression.
         parts = [base for base in element.base_columns if not isinstance(base, sa.ColumnClause)]
-    return max(map(_places, parts), key=abs, default=0) or _declared_places(element)
+    return _common_places(parts) or _declared_places(element)
+
+
+def _common_places(operands: list[Any]) -> int:
+    """Return the unit of some operands. Parameters and zeros follow the others."""
+    fixed = [each for each in operands if not (_is_parameter(each) or _is_literal_zero(each))]
+    places = max(map(_places, fixed), key=abs, default=0)
+    return places or max((_places(each) for each in operands if _is_parameter(each)), default=0)
 
 
 def _declared_places(element: Any) -> int:
