@@ -13,11 +13,20 @@ from typing import Any, Self
 from structlog import ReturnLogger
 from structlog.contextvars import merge_contextvars
 from structlog.dev import ConsoleRenderer
-from structlog.processors import EventRenamer, JSONRenderer, KeyValueRenderer, LogfmtRenderer
+from structlog.processors import (
+    CallsiteParameter,
+    CallsiteParameterAdder,
+    EventRenamer,
+    JSONRenderer,
+    KeyValueRenderer,
+    LogfmtRenderer,
+)
 from structlog.stdlib import filter_by_level, render_to_log_kwargs
 from structlog.typing import EventDict, Processor
 
 from persistence.config.masking import mask_secrets
+
+_add_caller = CallsiteParameterAdder([CallsiteParameter.PATHNAME, CallsiteParameter.LINENO])
 
 
 class WorkerFields(dict[str, Any]):
@@ -74,7 +83,7 @@ class ProjectProcessors:
                 event = dict(result)
             # A broken processor must not fail a command. `DropEvent` is no `Exception`, and passes.
             except Exception as error:
-                return _describe_failure(processor, error)
+                return _describe_failure(standard_logger, processor, error)
         self._restore_event_key(event)
         return event
 
@@ -99,10 +108,14 @@ def _is_known_renderer(processor: Processor) -> bool:
     return isinstance(processor, classes) or processor is render_to_log_kwargs
 
 
-def _describe_failure(processor: Processor, error: Exception) -> EventDict:
+def _describe_failure(logger: logging.Logger, processor: Processor, error: Exception) -> EventDict:
     """Return a line without the fields and the error's text, which may still be unmasked."""
+    caller = _add_caller(logger, "", {})
     return {
         "event": "a log processor has failed, so this line is withheld",
+        "logger": logger.name,
+        "file": caller["pathname"],
+        "line": caller["lineno"],
         "processor": getattr(processor, "__qualname__", type(processor).__qualname__),
         "error": type(error).__name__,
     }

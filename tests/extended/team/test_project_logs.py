@@ -1,6 +1,7 @@
 """What a project logs by `logging` appears once, with its fields and its command."""
 
 import json
+from pathlib import Path
 
 import pytest
 
@@ -182,6 +183,9 @@ def test_processors_of_structlog_mask_the_lines_of_handlers_and_fail_no_command(
     assert [line["extra"] for line in lines] == ["masked"] * 5
     (withheld,) = log_lines(consumer, "a log processor has failed, so this line is withheld")
     assert withheld["command_id"] == sent.command_id
+    assert withheld["logger"] == "tests.sample.with_reports"
+    source = Path(withheld["file"]).read_text().splitlines()
+    assert "log.info(" in source[withheld["line"] - 1]
 
 
 START_DJANGO = """
