@@ -13,4 +13,5 @@ jobs:
           pip check
           ruff format --check
           ruff check
+          mypy
           pytest
