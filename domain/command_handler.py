@@ -1,7 +1,7 @@
 """The base class of command handlers, their decorator, and how they create public events."""
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, is_dataclass
 from datetime import datetime, timedelta
 from typing import (
     TYPE_CHECKING,
@@ -364,14 +364,24 @@ class CommandHandler(Generic[A]):
         for domain_event in change.domain_events:
             factory = self._event_factories.get(type(domain_event))
             if factory is None:
-                raise TypeError(
-                    f"{type(self).__qualname__}.events has no class that extends"
-                    f" {type(domain_event).__qualname__}. Define the event in its aggregate as a"
-                    " dataclass that no other event extends, or list its public event in `events`."
-                )
+                raise _unknown_event_error(type(self), type(domain_event))
             events.append(factory.create(domain_event, change.aggregate.id, command.command_id))
         change.store(change.aggregate, events.copy())
         return events
+
+
+def _unknown_event_error(handler: type[Any], event: type[Any]) -> TypeError:
+    is_nested = "." in event.__qualname__
+    if is_nested and not is_dataclass(event):
+        return TypeError(
+            f"{event.__qualname__} is no event, because it has no decorator. Put `@message` before"
+            " it, and define it in its aggregate."
+        )
+    return TypeError(
+        f"{handler.__qualname__}.events has no class that extends {event.__qualname__}. Define the"
+        " event in its aggregate as a class under `@message` that no other event extends, or list"
+        " its public event in `events`."
+    )
 
 
 class _PublicEventFactory:

@@ -3,6 +3,8 @@
 from collections.abc import Callable
 from typing import Any
 
+from domain.introspection.annotations import get_annotations
+
 
 class FallbackAttribute:
     """Computes a value like a property, unless the instance, a subclass or a mixin has its own."""
@@ -20,7 +22,7 @@ class FallbackAttribute:
             return getattr(super(self._owner, cls if instance is None else instance), self._name)
         if instance is not None:
             return self._compute(instance)
-        if cls is self._owner:
-            return self
-        # A dataclass would otherwise take it for the default of a field.
-        raise AttributeError(f"Only an instance of {cls.__qualname__} has `{self._name}`.")
+        if any(self._name in get_annotations(base) for base in cls.__mro__):
+            # A dataclass would otherwise take it for the default of a field.
+            raise AttributeError(f"Only an instance of {cls.__qualname__} has `{self._name}`.")
+        return self

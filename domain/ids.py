@@ -5,6 +5,8 @@ from hashlib import sha256
 from typing import TypeAlias
 from uuid import UUID
 
+from domain.type_names import with_article
+
 AggregateId: TypeAlias = UUID | int | str
 """The id of an aggregate. The type of the DTO's field `id` decides which of the three it is.
 
@@ -36,15 +38,10 @@ _DERIVED_ID_MARKER_MASK = _VERSION_AND_VARIANT_MASK | 0xFFFFFFFF
 _DERIVED_ID_MARKER = _VERSION_8_AND_VARIANT | 0xDDDC0F01
 
 
-def describe_id_type(id_type: AggregateIdType) -> str:
-    """Name a type of id with its article, for error messages: `a UUID`, `an int` or `a str`."""
-    return "an int" if id_type is int else f"a {id_type.__name__}"
-
-
 def why_id_is_invalid(value: object, id_type: AggregateIdType) -> str | None:
     """Return the rule for ids of this type that a value breaks, as a sentence; None if none."""
     if not _has_id_type(value, id_type):
-        return f"The id must be {describe_id_type(id_type)}, not {type(value).__name__}."
+        return f"The id must be {with_article(id_type)}, not {type(value).__name__}."
     if isinstance(value, int) and not MIN_INTEGER_ID <= value <= MAX_INTEGER_ID:
         return f"An integer id must be between {MIN_INTEGER_ID} and {MAX_INTEGER_ID}."
     if isinstance(value, str):

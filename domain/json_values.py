@@ -4,6 +4,8 @@ from collections.abc import Callable
 from math import isfinite
 from typing import TYPE_CHECKING, Any, NewType, TypeAlias
 
+from domain.type_names import with_article
+
 # Python copies, compares and encodes a value by recursion, which must end well within its limit.
 MAX_JSON_DEPTH = 64
 
@@ -46,7 +48,7 @@ def to_json_scalar(value: object) -> JsonValue:
         if not isfinite(value):
             raise ValueError("Has a number that is NaN, or too large for a float")
         return float(value)
-    raise NoJsonType(f"Has a {type(value).__name__}, which is no value of JSON")
+    raise NoJsonType(f"Has {with_article(type(value))}, which is no value of JSON")
 
 
 def copy_json_value(

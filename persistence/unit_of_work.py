@@ -141,9 +141,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             TypeError: `table` is neither, or a value is an SQL expression.
             ValueError: The table has no column for a value.
         """
-        session = self.session
-        row = session.delayed.rows.add(table, values)
-        session.use.rows.append(row)
+        self.session.insert_later(table, values)
 
     @property
     def follow_ups(self) -> list[FollowUp]:

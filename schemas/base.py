@@ -25,8 +25,8 @@ class CommandSchema(MessageSchema):
     """The JSON form of one version of a command.
 
     Declare only the fields that need a special form: the others are derived from the command's
-    class. The schema of an older version declares all its fields. Register the schema in the
-    `schemas` of the aggregate.
+    class. The schema of an older version declares all its fields, and so does one with a hook of
+    marshmallow, such as `pre_load`. Register the schema in the `schemas` of the aggregate.
 
     **An upcaster** is the static method `upcast` of an older version's schema. It takes the JSON
     content of its version as a dictionary, and returns that of the next version. So when you add a
@@ -84,6 +84,9 @@ class EventSchema(MessageSchema):
     class. The schema of an older version declares all its fields. Register the schema in the
     `schemas` of the aggregate. An event with several schemas is published once in each version.
     So each version costs one more message for every event, and an older one should end soon.
+
+    **A schema with a hook of marshmallow, such as `post_dump`, derives nothing.** Declare all its
+    fields, also the aggregate's id.
 
     Attributes:
         message: The domain event, such as `Account.Renamed`, or its public event.

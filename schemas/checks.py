@@ -70,6 +70,23 @@ def _check_fields_match_class(schema: FastSchema, message: type[Any]) -> None:
             )
 
 
+def find_unpublished_fields(schema_class: type[EventSchema]) -> list[tuple[type, list[str]]]:
+    """Return each schema with hooks in an event, with the fields of its class that it lacks."""
+    root = schema_class()
+    described: list[tuple[FastSchema, type[Any]]] = [(root, root.message)]
+    for field in walk_schema_fields(root):
+        if isinstance(field, wire_fields.Nested):
+            described.append((field.schema, field.schema.part))
+    found: list[tuple[type, list[str]]] = []
+    for schema, cls in described:
+        declared = {field.attribute or name for name, field in schema.fields.items()}
+        derivable = [each.name for each in dataclasses.fields(cls) if each.init or schema is root]
+        lacking = [name for name in derivable if name not in declared]
+        if lacking and any(schema._hooks.values()):
+            found.append((type(schema), lacking))
+    return found
+
+
 def _replacement_for_non_json_field(field: fields.Field[Any]) -> str | None:
     if isinstance(field, fields.Decimal) and not field.as_string:
         return "schemas.fields.Decimal, which is text"

@@ -11,6 +11,7 @@ from uuid import UUID
 
 import orjson
 
+from domain.type_names import with_article
 from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields.foreign_values import AMBIGUOUS
 from schemas.fields.json_numbers import parse_json_float, parse_json_float_keeping_digits
@@ -117,7 +118,7 @@ def _malformed_body_error(body: bytes, problem: str) -> Undecodable:
 def _serialize_uuid(value: object) -> str:
     if isinstance(value, UUID):
         return str(value)
-    raise TypeError(f"a {type(value).__name__} is not JSON")
+    raise TypeError(f"{with_article(type(value))} is not JSON")
 
 
 def _refuse_nan_and_infinity(name: str) -> NoReturn:

@@ -10,7 +10,7 @@ from inspect import Parameter
 from typing import Any
 from uuid import UUID
 
-from domain.ids import AggregateIdType, describe_id_type
+from domain.ids import AggregateIdType
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
     field_type_or_any,
@@ -29,6 +29,7 @@ from domain.introspection.public_events import (
 )
 from domain.introspection.reflection import methods_decorated_with_handles
 from domain.messages import Command, Event
+from domain.type_names import with_article
 
 # Without an inner `class Event`, a value object inside an aggregate counts as an event, too.
 _NOT_AN_EVENT_HINT = "If this class is not an event, derive the events from an inner `class Event`."
@@ -112,7 +113,7 @@ def check_event_id_type(event: type[Event], id_type: AggregateIdType) -> None:
         if not is_compatible_with_type(field_type_or_any(cls, id_fields[0]), id_type):
             raise DefinitionError(
                 f"{describe_field_type(cls, id_fields[0])}, but the published event carries the id"
-                f" of its aggregate, {describe_id_type(id_type)}, under that name. Change the type,"
+                f" of its aggregate, {with_article(id_type)}, under that name. Change the type,"
                 " or rename the field."
             )
 

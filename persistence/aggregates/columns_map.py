@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from datetime import datetime
 from decimal import Decimal
 from functools import cache
 from typing import Any
@@ -19,7 +20,7 @@ from persistence.aggregates.identity_map import (
     aggregate_id_column,
 )
 from persistence.aggregates.row_changes import RowChange, attribute_names
-from persistence.aggregates.stored_forms import stored_forms
+from persistence.aggregates.stored_forms import fields_in_zone_of_session, stored_forms
 from persistence.aggregates.text_fields import as_declared, convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
@@ -61,6 +62,7 @@ class _Fields:
         compared = columns if is_foreign else self.texts
         self.compared = compared.keys() - {"id", "version"}
         self.stored_forms = stored_forms(dto_class, dialect_name)
+        self.zoned = fields_in_zone_of_session(dto_class, dialect_name)
         self.opaque = columns.keys() - {"id", "version", *self.stored_forms}
         self.mutable = self.opaque.union(value_object_fields(mapper))
 
@@ -116,6 +118,9 @@ class ColumnsMap(IdentityMap[D]):
                 return True
         if not entry.is_saved:
             return False
+        for name in self._fields.zoned:
+            if _is_naive(new.get(name)):
+                return True
         is_written_early = not entry.is_changed
         has_no_event = new["version"] == old.get("version", 0)
         return is_written_early or has_no_event or self._has_data_of_other_release(entry.key)
@@ -317,6 +322,10 @@ class ColumnsMap(IdentityMap[D]):
             if values[self._column_keys[name]] == number:
                 del values[self._column_keys[name]]  # The column's type would refuse to write it.
         return values
+
+
+def _is_naive(value: object) -> bool:
+    return isinstance(value, datetime) and value.utcoffset() is None
 
 
 def _is_identical(old: Any, new: Any) -> bool:

@@ -169,8 +169,11 @@ class DelayedWrites:
         self.write_rows()
         self._is_command_written |= self.is_writing
         with ExitStack() as stack:
-            for identity_map in () if self._is_writing_aggregates else self._identity_maps:
-                stack.enter_context(identity_map.flushing())
+            for identity_map in self._identity_maps:
+                if self._is_writing_aggregates:
+                    stack.enter_context(identity_map.updating())
+                else:
+                    stack.enter_context(identity_map.flushing())
             yield
 
     @contextmanager

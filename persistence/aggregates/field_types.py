@@ -21,6 +21,7 @@ from domain.introspection.annotations import (
     parse_annotation,
     qualified_class_name,
 )
+from domain.type_names import with_article
 from persistence.aggregates.mapping_checks import mapped_columns, walk_mappers
 from persistence.columns import Choice, Duration, ExactDecimal, FiniteFloat, LiteralText, Timestamp
 from persistence.engine.row_encoding import POSTGRESQL_DIALECT
@@ -102,7 +103,7 @@ def find_unfit_values(dto: Any, aggregate_id: AggregateId) -> Iterator[WrongType
     for name, column in mapped_columns(sa.inspect(type(dto))):
         loaded = type(getattr(dto, name))
         if not _accepts(declared_type(type(dto), name), loaded):
-            reason = f"{_describe_field(type(dto), name)}, but gets a {loaded.__qualname__}."
+            reason = f"{_describe_field(type(dto), name)}, but gets {with_article(loaded)}."
             yield WrongType(column.table.description, aggregate_id, name, reason)
 
 

@@ -26,6 +26,7 @@ from persistence.aggregates.load_errors import (
 )
 from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.row_changes import RowChange
+from persistence.aggregates.stray_attributes import StrayAttribute, find_stray_attributes
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
@@ -254,6 +255,21 @@ class IdentityMap(ABC, Generic[D]):
     def flushing(self) -> AbstractContextManager[None]:
         """Enclose a flush of the session in the middle of a command."""
         return nullcontext()
+
+    def updating(self) -> AbstractContextManager[None]:
+        """Enclose a flush in the write of the aggregates, whichever kind has caused it."""
+        return nullcontext()
+
+    def stray_attributes(self) -> list[StrayAttribute]:
+        """Return the attributes without a field in what the current command has saved."""
+        found: list[StrayAttribute] = []
+        for entry in self.touched:
+            if entry.is_saved and entry.dto is not None:
+                found += self._find_stray_attributes(entry.dto)
+        return found
+
+    def _find_stray_attributes(self, dto: D) -> list[StrayAttribute]:
+        return find_stray_attributes(dto)
 
     @property
     def is_undoable(self) -> bool:

@@ -36,6 +36,7 @@ from persistence.aggregates.row_changes import (
     changes_of_object,
     changes_of_relationships,
 )
+from persistence.aggregates.stray_attributes import StrayAttribute, find_stray_attributes
 from persistence.aggregates.text_fields import convert_texts, text_fields
 from persistence.aggregates.unknown_parts import (
     OriginalJsonByField,
@@ -130,6 +131,28 @@ class ObjectsMap(IdentityMap[D]):
         for state in states:
             self._stored_values.remember(state)
 
+    @contextmanager
+    def updating(self) -> Iterator[None]:
+        """Let the flush write the stored aggregates whole, so that no later one updates them."""
+        updated = [each for each in self._tracked.values() if self._is_updated_by_flush(each)]
+        for entry in updated:
+            self._require_saved_changes(entry.dto)
+            for state in orm_states_of_dto_and_children(entry.dto):
+                self._stored_values.flag_changes(state)
+        with self._preserving_unknown_json_keys(updated):
+            yield
+        self._mark_written(updated)
+
+    def _is_updated_by_flush(self, entry: TrackedAggregate[D]) -> bool:
+        if not entry.is_changed or entry.dto is None or entry.dto is not entry.stored:
+            return False
+        gets_new_row = self._is_foreign and entry.is_recreated
+        return instance_state(entry.dto).persistent and not gets_new_row
+
+    def _find_stray_attributes(self, dto: D) -> list[StrayAttribute]:
+        states = orm_states_of_dto_and_children(dto)
+        return [stray for state in states for stray in find_stray_attributes(state.obj())]
+
     def _lock_and_load_aggregates(
         self, ids: Iterable[AggregateId], *, wait: bool
     ) -> dict[AggregateId, D]:
@@ -160,15 +183,12 @@ class ObjectsMap(IdentityMap[D]):
                 self._add(entry.latest_dto)
             elif entry.dto is None:
                 self._delete(entry.stored)
-            else:
+            elif entry.dto is not entry.stored:
                 # It is a copy, or was created with the id of an aggregate that this batch removed.
-                if entry.dto is not entry.stored:
-                    entry.dto = self._session.merge(entry.dto)
-                self._keep_saved_changes(entry.dto)
-                for state in orm_states_of_dto_and_children(entry.dto):
-                    self._stored_values.flag_changes(state)
-        with self._preserving_unknown_json_keys(changed):
-            self._session.flush()
+                entry.stored = entry.dto = self._session.merge(entry.dto)
+            elif instance_state(entry.dto).detached:  # The project has expunged it.
+                self._session.add(entry.dto)
+        self._session.flush()  # `updating` prepares the updates.
         created_and_removed = [
             entry.removed for entry in changed if entry.stored is entry.dto is None
         ]
@@ -181,12 +201,9 @@ class ObjectsMap(IdentityMap[D]):
         super()._set_version(dto, version)
         self._saved_versions[instance_state(dto)] = version
 
-    def _keep_saved_changes(self, dto: D) -> None:
-        """Attach an aggregate that a project has expunged, and refuse one that it has expired."""
-        state = instance_state(dto)
-        if state.detached:
-            self._session.add(dto)
-        if dto.version < self._saved_versions.get(state, 0):
+    def _require_saved_changes(self, dto: Any) -> None:
+        """Refuse an aggregate that a project has expired."""
+        if dto.version < self._saved_versions.get(instance_state(dto), 0):
             raise StatementRefused(
                 f"The session has discarded the saved changes of a {self.aggregate_type}. Call"
                 " `session.flush()` before `expire_all`, `expire` or `refresh`."

@@ -1,13 +1,15 @@
 """The SQLAlchemy session of a segment, which notes what each command does with it."""
 
 import re
-from collections.abc import Callable, Collection, Iterable
+import sqlite3
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import wraps
-from typing import Any
+from typing import Any, NamedTuple
 
-from sqlalchemy import Connection, event
+from sqlalchemy import Connection, event, inspect
 from sqlalchemy.engine.interfaces import ExecuteStyle
+from sqlalchemy.exc import StatementError
 from sqlalchemy.orm import InstanceState, Session, SessionTransaction
 from sqlalchemy.orm.attributes import instance_state
 
@@ -16,6 +18,7 @@ from persistence.aggregates.identity_map import IdentityMap
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
+from persistence.engine.refused_values import mark_refusing_column
 from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
 
@@ -28,6 +31,16 @@ _SAVEPOINT_PATTERN = re.compile(
     r'\s+"?(?P<name>\w+)',
     re.IGNORECASE,
 )
+_WRITE_STATUSES = ("INSERT", "UPDATE", "DELETE", "MERGE")
+
+
+class _Write(NamedTuple):
+    """A write whose number of rows is known."""
+
+    rowcount: int
+
+
+_ONE_ROW = _Write(1)
 
 
 @dataclass(slots=True)
@@ -38,6 +51,8 @@ class SessionUse:
         statements: Its statements, as far as they are understood.
         rows: Its rows of `UnitOfWork.insert`, written or not.
         added: The new ORM objects that it has added.
+        writes: Its writes of any kind, except those that a savepoint of its own has undone.
+        write_counts: How many of them came before each of its savepoints, by name.
         has_unknown_sql: It has run text or an unknown function.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
@@ -46,6 +61,8 @@ class SessionUse:
     statements: set[Statement] = field(default_factory=set)
     rows: list[NewRow] = field(default_factory=list)
     added: list[InstanceState[Any]] = field(default_factory=list)
+    writes: list[_Write | sqlite3.Cursor] = field(default_factory=list)
+    write_counts: dict[str, int] = field(default_factory=dict)
     has_unknown_sql: bool = False
     has_failed: bool = False
     uses_objects: bool = False
@@ -108,6 +125,26 @@ class UnitOfWorkSession(Session):
         # No identity map knows what happens to a DTO that a query has returned.
         return self.use.uses_objects and bool(self.dirty or self.new or self.deleted)
 
+    def has_command_written(self) -> bool:
+        """Tell whether the running command has changed a row, or is about to.
+
+        That misses a write inside a query, as by a function.
+        """
+        return any(write.rowcount > 0 for write in self.use.writes) or self._has_changed_objects()
+
+    def _has_changed_objects(self) -> bool:
+        if not self.delayed.has_had_objects:
+            return False
+        if any(state.pending for state in self.use.added):
+            return True
+        changed = [*self.deleted, *filter(self.is_modified, self.dirty)]
+        return any(type(each) not in self.aggregate_classes for each in changed)
+
+    def insert_later(self, table: Any, values: Mapping[str, Any]) -> None:
+        """Add a row of `UnitOfWork.insert`."""
+        self.use.rows.append(self.delayed.rows.add(table, values))
+        self.use.writes.append(_ONE_ROW)
+
     def begin_command(self, *, writes_rows_singly: bool = False) -> None:
         """Begin to track the next command's use of the session."""
         self._has_run_write = False
@@ -162,8 +199,16 @@ class UnitOfWorkSession(Session):
 
     def flush(self, *arguments: Any, **options: Any) -> None:
         self.use.uses_objects = True
-        with self.delayed.flushing():
-            super().flush(*arguments, **options)
+        if self._has_changed_objects():
+            self.use.writes.append(_ONE_ROW)
+        try:
+            with self.delayed.flushing():
+                super().flush(*arguments, **options)
+        except StatementError as error:
+            mappers: list[Any] = [inspect(each) for each in self.aggregate_classes]
+            tables = {table for mapper in mappers for table in mapper.tables}
+            mark_refusing_column(error, tables, self.shared_transaction.database.engine.dialect)
+            raise
 
     def expunge(self, instance: object) -> None:
         # The ORM calls this when an aggregate removes a child that it has just added.
@@ -215,6 +260,7 @@ class UnitOfWorkSession(Session):
         savepoint = _SAVEPOINT_PATTERN.match(sql)
         if savepoint and savepoint["rollback"]:
             execute()
+            del self.use.writes[self.use.write_counts.get(savepoint["name"].lower(), 0) :]
             self.delayed.note_rollback(savepoint["name"].lower())
             return
         if self.delayed.is_writing:
@@ -226,6 +272,7 @@ class UnitOfWorkSession(Session):
         if savepoint and savepoint["release"]:
             self.delayed.note_release(savepoint["name"].lower())
         elif savepoint:
+            self.use.write_counts[savepoint["name"].lower()] = len(self.use.writes)
             self.delayed.note_savepoint(savepoint["name"].lower())
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)
@@ -248,6 +295,14 @@ class UnitOfWorkSession(Session):
         except BaseException:  # The handler may catch it, and the proof must know.
             self.use.has_failed = True
             raise
+        if (statement is None or statement.target) and not self._flushing:
+            self._note_write(context.cursor)
+
+    def _note_write(self, cursor: Any) -> None:
+        if isinstance(cursor, sqlite3.Cursor):  # With RETURNING, it counts the rows only later.
+            self.use.writes.append(cursor)
+        elif (cursor.statusmessage or "").startswith(_WRITE_STATUSES):
+            self.use.writes.append(_Write(cursor.rowcount))
 
 
 def _check_flushed_row_count(context: Any) -> None:

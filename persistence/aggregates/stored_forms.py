@@ -46,6 +46,12 @@ def stored_forms(dto_class: type[Any], dialect_name: str) -> dict[str, list[Conv
     return forms
 
 
+def fields_in_zone_of_session(dto_class: Any, dialect_name: str) -> list[str]:
+    """Return the fields in which the database gives a naive time the zone of its session."""
+    forms = stored_forms(dto_class, dialect_name)
+    return [name for name, conversions in forms.items() if _in_utc in conversions]
+
+
 def _conversions(declared: Any, dialect: sa.Dialect) -> list[Conversion] | None:
     """Return what happens to a value after its check, or None if only a load can tell."""
     column_type = declared._variant_mapping.get(dialect.name, declared)

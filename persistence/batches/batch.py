@@ -89,6 +89,7 @@ class Batch:
         """Write the last segment, and all that was recorded about the commands."""
         if self._has_used_earlier_segment:  # The project has caught the error.
             self._refuse_earlier_segment()
+        self.segment.refuse_changes_of_earlier_objects()
         self.is_written = True
         small_write = self.segment.take_small_write()
         self.segment.write()

@@ -1,7 +1,6 @@
 """A consumer's copy of what the database's catalogue says about the tables that it has used."""
 
 import json
-import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
@@ -9,15 +8,15 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.batches import catalogue_queries
+from persistence.batches import catalogue_queries, real_types
 from persistence.batches.layouts import AggregateTable, layout_of
+from persistence.batches.real_types import Difference
 from persistence.engine import errors
 from persistence.engine.database import Transaction
 from persistence.engine.statements import Name, name_of
-from persistence.engine.value_checks import DIALECTS
 
-_SIZE_PATTERN = re.compile(r"\d+|smallint|integer")
 _MAX_NAMES = 5000  # A project may make up names, such as those of temporary tables.
+_MAX_DECLARATIONS = 10  # of one table
 
 
 class Kind(StrEnum):
@@ -37,7 +36,7 @@ class Kind(StrEnum):
     REFERRED = "referred"  # … are the target of such a key of `other`.
     CHECKED = "checked"  # … have a CHECK or a project's type, or choose the partition.
     POSITIVE = "positive"  # … have a CHECK with only the lower bound 0.
-    LIMITED = "limited"  # … have the type `label`, which has a size.
+    TYPED = "typed"  # … have the type `label`, or a domain over it.
     REQUIRED = "required"  # … are NOT NULL.
     FILLED = "filled"  # … may have a default.
     GENERATED = "generated"
@@ -61,6 +60,7 @@ class TableFacts:
     Attributes:
         name: The table's full name, which is the same however a statement calls it.
         label: What the statement calls it.
+        dialect_name: The kind of its database.
         aggregates: How aggregates are stored in it.
         code: Its triggers, rules, policies and functions.
         version_triggers: Its triggers that run only if an update does not raise the version.
@@ -70,10 +70,14 @@ class TableFacts:
         unique: The columns in which rows of different aggregates can collide.
         keys: Those, the columns that are referred to, and a child's key to its parent.
         checked: The columns whose values the database may refuse for a reason of the project.
+        types: The real type of each column, unless that is a type of the project.
+        has_other_forms: Whether a real type may give back any value of an aggregate in another
+            form than the declared type would.
     """
 
     name: Name
     label: str
+    dialect_name: str
     aggregates: list[AggregateTable]
     is_ordinary: bool = True
     code: list[Fact] = field(default_factory=list)
@@ -87,12 +91,35 @@ class TableFacts:
     required: set[str] = field(default_factory=set)
     filled: set[str] = field(default_factory=set)
     generated: set[str] = field(default_factory=set)
+    types: dict[str, str] = field(default_factory=dict)
+    has_other_forms: bool = False
+    _of_other_kind: dict[sa.Table, list[str]] = field(default_factory=dict)
 
     @property
     def only_stores(self) -> bool:
         """Whether a write runs no code that counts, and has no constraint but NOT NULL."""
         has_code = self.code or self.version_triggers
-        return not (has_code or self.keys or self.checked)
+        return not (has_code or self.keys or self.checked or self.has_other_forms)
+
+    def differing(self, declared: sa.Table, *differences: Difference) -> list[str]:
+        """Return the columns whose real types differ from a declaration in one of these ways."""
+        declared_types = {column.name.lower(): column.type for column in declared.columns}
+        return [
+            name
+            for name, real in self.types.items()
+            if name in declared_types
+            and real_types.compare(declared_types[name], real, self.dialect_name) in differences
+        ]
+
+    def of_other_kind(self, declared: sa.Table) -> list[str]:
+        """Return the columns whose values the database converts to another kind of type."""
+        if declared not in self._of_other_kind:
+            if (
+                len(self._of_other_kind) > _MAX_DECLARATIONS
+            ):  # A project may declare it for each command.
+                self._of_other_kind.clear()
+            self._of_other_kind[declared] = self.differing(declared, Difference.KIND)
+        return self._of_other_kind[declared]
 
 
 class CatalogueUnreadable(Exception):
@@ -135,7 +162,7 @@ class Catalogue:
             self._read(transaction)
         for name in names:
             if name not in self._tables:
-                self._tables[name] = self._summarize(name)
+                self._tables[name] = self._summarize(name, transaction.database.engine.name)
         return [self._tables[name] for name in names]
 
     def confirm(self, transaction: Transaction) -> None:
@@ -198,12 +225,17 @@ class Catalogue:
             self._is_readable = False
             raise errors.CatalogueChanged(f"The catalogue cannot be read: {error}") from None
 
-    def _summarize(self, name: Name) -> TableFacts:
+    def _summarize(self, name: Name, dialect_name: str) -> TableFacts:
         full_name = _full_name(name, self._facts[name])
-        table = TableFacts(full_name, name[1], self._aggregate_tables.get(full_name, []))
+        aggregates = self._aggregate_tables.get(full_name, [])
+        table = TableFacts(full_name, name[1], dialect_name, aggregates)
         for fact in self._facts[name]:
             if not (table.aggregates and self._is_known_from_mapping(table, fact)):
                 self._add(table, fact)
+        for part in table.aggregates:
+            table.checked |= set(table.differing(part.table, Difference.LIMIT)) - part.version
+            if table.differing(part.table, Difference.FORM, Difference.KIND):
+                table.has_other_forms = True
         for part in table.aggregates if table.generated else ():
             # A generated column may be computed from any other.
             all_columns = {column.name.lower() for column in part.table.columns}
@@ -225,8 +257,6 @@ class Catalogue:
                 return own.owner.issubset(fact.columns)
             case Kind.POSITIVE:
                 return own.version == set(fact.columns)
-            case Kind.LIMITED:
-                return own.version == set(fact.columns) or _has_declared_size(own.table, fact)
             case Kind.REFERS:
                 return any(_is_key_to_parent(own, fact.columns, other) for other in others)
             case Kind.REFERRED:
@@ -251,8 +281,10 @@ class Catalogue:
                 table.referrers.append(fact)
             case Kind.UNIQUE | Kind.EXCLUDED:
                 table.unique.update(fact.columns)
-            case Kind.CHECKED | Kind.POSITIVE | Kind.LIMITED:
+            case Kind.CHECKED | Kind.POSITIVE:
                 table.checked.update(fact.columns)
+            case Kind.TYPED:
+                table.types.update(dict.fromkeys(fact.columns, fact.label))
             case Kind.REQUIRED:
                 table.required.update(fact.columns)
             case Kind.FILLED:
@@ -267,17 +299,6 @@ def _full_name(name: Name, facts: set[Fact]) -> Name:
 
 def _is_key_to_parent(child: AggregateTable, key: Iterable[str], parent: AggregateTable) -> bool:
     return child.dto_class is parent.dto_class and not child.version and child.owner == set(key)
-
-
-def _has_declared_size(table: sa.Table, fact: Fact) -> bool:
-    for column in table.columns:
-        if column.name.lower() in fact.columns:
-            try:
-                declared = column.type.compile(DIALECTS["postgresql"])
-            except sa.exc.CompileError:
-                return False
-            return _SIZE_PATTERN.findall(declared.lower()) == _SIZE_PATTERN.findall(fact.label)
-    return True
 
 
 def _parse(answer: str, names: list[Name]) -> dict[Name, set[Fact]]:

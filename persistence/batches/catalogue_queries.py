@@ -101,10 +101,15 @@ WITH RECURSIVE names AS (
         UNION ALL SELECT 'checked', '', 0, partattrs::int2[], NULL, NULL
         FROM pg_partitioned_table WHERE relkind = 'p' AND partrelid = t.oid
 
-        UNION ALL SELECT 'limited', format_type(atttypid, atttypmod), 0, ARRAY[attnum], NULL, NULL
-        FROM pg_attribute
-        WHERE attrelid = t.oid AND NOT attisdropped
-            AND (atttypmod >= 0 OR atttypid IN ('int2'::regtype, 'int4'::regtype))
+        UNION ALL SELECT 'typed', type_name, 0, array_agg(attnum ORDER BY attnum), NULL, NULL
+        FROM pg_attribute, LATERAL (
+            SELECT CASE WHEN atttypid < 16384 THEN format_type(atttypid, atttypmod) ELSE (
+                SELECT format_type(typbasetype, typtypmod) FROM pg_type
+                WHERE oid = atttypid AND typtype = 'd' AND typbasetype < 16384
+            ) END
+        ) AS types (type_name)
+        WHERE NOT relispartition AND attrelid = t.oid AND attnum > 0 AND NOT attisdropped
+        GROUP BY type_name HAVING type_name IS NOT NULL
 
         UNION ALL SELECT kind, '', 0, array_agg(attnum ORDER BY attnum), NULL, NULL
         FROM pg_attribute, LATERAL (VALUES
@@ -196,6 +201,9 @@ WITH objects AS MATERIALIZED (
 
     UNION SELECT position, 'referred', '', 0, target_columns, source, source_columns
     FROM tables JOIN foreign_keys ON target = table_name
+
+    UNION SELECT position, 'typed', c.type, 0, json_group_array(c.name), NULL, '[]'
+    FROM tables, pragma_table_xinfo(table_name) AS c GROUP BY position, c.type
 
     UNION SELECT position, kind.value, '', 0, json_group_array(c.name), NULL, '[]'
     FROM tables, pragma_table_xinfo(table_name) AS c, json_each(json_array(

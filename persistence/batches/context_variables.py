@@ -1,5 +1,6 @@
 """Notices and undoes the changes that a project's code makes to context variables."""
 
+import sys
 from collections.abc import Callable
 from contextvars import Context, ContextVar, copy_context
 from decimal import getcontext
@@ -9,6 +10,8 @@ T = TypeVar("T")
 
 _UNSET = object()
 _DECIMAL_SETTINGS = ("prec", "rounding", "traps", "Emin", "Emax", "capitals", "clamp")
+# A consumer's first batches import parts of these, which change no variable of a project.
+_HARMLESS_PACKAGES = sys.stdlib_module_names | {"psycopg", "sqlalchemy"}
 
 
 class Snapshot:
@@ -17,23 +20,38 @@ class Snapshot:
     def __init__(self) -> None:
         self._decimals = getcontext().copy()  # first, since its first use sets a variable
         self._variables = copy_context()
-        self._is_restored = True
+        self._module_count = len(sys.modules)
+        self._copy: Context | None = None  # without the variables that Python cannot unset
 
     def restore(self) -> None:
-        """Undo the changes since then, as far as Python can."""
+        """Undo the changes since then, as far as Python can.
+
+        After an import, all changes stay. The module may have made some, and does not run again.
+        """
+        if self._has_imported():
+            self._adopt_copy()
+            return
         _assign(self._variables)
-        self._is_restored = not changed_since(self._variables)
+        self._copy = self._variables.copy() if changed_since(self._variables) else None
         for name in _DECIMAL_SETTINGS:
             setattr(getcontext(), name, getattr(self._decimals, name))
 
     def run(self, function: Callable[[], T]) -> T:
         """Call a function with the values of the snapshot, and keep its changes."""
-        if self._is_restored:  # A copy would invalidate the tokens that a project has kept.
+        if self._copy is None:  # A copy would invalidate the tokens that a project has kept.
             return function()
-        context = self._variables.copy()
-        result = context.run(function)
-        _assign(context)
+        result = self._copy.run(function)
+        self._adopt_copy()
         return result
+
+    def _has_imported(self) -> bool:
+        new_modules = list(sys.modules)[self._module_count :]
+        return any(name.partition(".")[0] not in _HARMLESS_PACKAGES for name in new_modules)
+
+    def _adopt_copy(self) -> None:
+        if self._copy is not None:
+            _assign(self._copy)
+        self._copy = None
 
 
 def changed_since(before: Context) -> list[ContextVar[Any]]:

@@ -56,6 +56,9 @@ HOOK = Doubt(
 EXPRESSION = Doubt(
     "{} runs SQL, or reads rows of others", "use plain columns and values, and child rows"
 )
+OTHER_TYPE = Doubt(
+    "it adds a row with {}, whose type is not the declared one", "declare its real type"
+)
 SHARED_TABLE = Doubt("several mappings use the table {}", "give each a table of its own")
 
 # Keys
@@ -63,6 +66,10 @@ SHARED_TABLE = Doubt("several mappings use the table {}", "give each a table of 
 CHANGED_KEY = Doubt(
     "it changes or frees a value in {} that is unique or referred to",
     "keep such values in an index aggregate, or add the parent's id to the key of a child row",
+)
+REUSED_KEY = Doubt(
+    "it may reuse a serial key of {}, beside a command that removes a row or chooses such a key",
+    "let the database fill the key",
 )
 REFERRED_REMOVAL = Doubt(
     "it removes a row of {}, to which {} refers", "mark the row as removed, and keep it"

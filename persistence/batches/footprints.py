@@ -133,7 +133,9 @@ class Footprints:
 
 
 def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
-    """Tell whether the database may refuse or fill a row, so that it must see this state of it."""
+    """Tell whether the database may refuse or alter a row, so it must see this state of it."""
+    if table.has_other_forms:
+        return True
     if table.checked and change.concerns(table.checked):
         return True
     if change.operation is Operation.INSERT and table.has_harmless_trigger:

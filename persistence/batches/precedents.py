@@ -32,7 +32,7 @@ class Precedents:
             self._statements |= command.use.statements
             self._hooks = hooks.registrations(command.session)
         for table, row in command.new_rows:
-            if not table.referrers:
+            if not (table.referrers or table.of_other_kind(row.table)):
                 self._tables_of_rows.add(row.table)
         for table, change in command.changes:
             dto_class = table.aggregates[0].dto_class

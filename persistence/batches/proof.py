@@ -18,9 +18,7 @@ from sqlalchemy.orm import Mapper
 from domain.ids import AggregateId
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.aggregates.row_changes import (
-    change_of_row,
-)
+from persistence.aggregates.row_changes import RowChange, change_of_row
 from persistence.batches import context_variables, doubts, hooks
 from persistence.batches.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
 from persistence.batches.doubts import Doubt
@@ -54,6 +52,8 @@ class Proof:
         self._references = References()
         self._rows_of_precedents: list[NewRow] = []  # whose references are not noted yet
         self._tables_of_objects: set[Name] = set()
+        self._tables_with_removals: set[Name] = set()
+        self._tables_with_chosen_keys: set[Name] = set()  # where the database would fill them
         self._used_names: dict[Name, str] = {}  # what SQL calls each table
         self._proven_classes: set[type] = set()
 
@@ -148,6 +148,11 @@ class Proof:
             for trigger in table.version_triggers:
                 if not change.concerns(trigger.columns):
                     yield doubts.VERSION_TRIGGER.about(trigger.label)
+        # The database converts no new row, which it would do differently for many rows.
+        for table, change in command.changes + command.new_rows:
+            for column in table.of_other_kind(change.table):
+                if change.operation is Operation.INSERT and change.value(column) is not None:
+                    yield doubts.OTHER_TYPE.about(f"{table.label}.{column}")
         # No mapping has an SQL expression or a project's hook, and the session has no hook.
         for identity_map, _ in command.aggregates:
             if identity_map.dto_class not in self._proven_classes:
@@ -179,8 +184,14 @@ class Proof:
             if change.operation is Operation.DELETE:
                 for key in table.referrers:
                     yield doubts.REFERRED_REMOVAL.about(table.label, key.other[1])
-                if table.unique - table.filled:  # A serial key is not taken again.
+                if table.unique - table.filled:
                     yield doubts.CHANGED_KEY.about(table.label)
+                if table.name in self._tables_with_chosen_keys:
+                    yield doubts.REUSED_KEY.about(table.label)
+            # A serial key is taken again only if a handler chooses it. The ORM would then turn the
+            # removal and the insert into one update.
+            if table.name in self._tables_with_removals and _chooses_key(table, change):
+                yield doubts.REUSED_KEY.about(table.label)
         # It creates no row that an earlier row of the segment refers to.
         for table, change in command.changes + command.new_rows:
             if change.operation is Operation.INSERT and self._references.may_lead_to(table, change):
@@ -220,11 +231,22 @@ class Proof:
         for table, change in command.changes + command.new_rows:
             if table.references:
                 self._references.add(table, change)
+        for table, change in command.changes:
+            if change.operation is Operation.DELETE:
+                self._tables_with_removals.add(table.name)
+            elif _chooses_key(table, change):
+                self._tables_with_chosen_keys.add(table.name)
         for state in command.use.added:
             tables: Any = state.mapper.tables
             self._tables_of_objects.update(
                 self._footprints.facts_of(table).name for table in tables
             )
+
+
+def _chooses_key(table: TableFacts, change: RowChange) -> bool:
+    if change.operation is not Operation.INSERT:
+        return False
+    return any(change.value(column) is not None for column in table.unique & table.filled)
 
 
 def _check_database_code(table: TableFacts, operations: int) -> Iterator[Doubt]:

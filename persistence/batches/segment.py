@@ -7,7 +7,8 @@ from contextvars import Context, copy_context
 from enum import Enum, auto
 from typing import Any
 
-from sqlalchemy.orm import SessionTransaction
+from sqlalchemy.orm import InstanceState, SessionTransaction
+from sqlalchemy.orm.exc import DetachedInstanceError
 
 from domain.aggregate_root import D
 from domain.context import CommandContext
@@ -23,6 +24,7 @@ from persistence.aggregates.mutable_values import unshare_values
 from persistence.aggregates.objects_map import ObjectsMap, dto_class_and_child_classes
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.removed_versions import RemovedVersions
+from persistence.aggregates.stray_attributes import StrayAttribute
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches import hooks
@@ -33,6 +35,10 @@ from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_error_if_from_our_database, translate_write_errors
+
+_KEPT_OBJECT_MESSAGE = (
+    "An ORM object was kept beyond its segment. Cache it by the unit of work, or in `session.info`."
+)
 
 
 class Savepoints(Enum):
@@ -75,6 +81,9 @@ class Segment:
         # The first segment meets all classes. Later ones write in the same order.
         self._write_order: dict[type[Any], int] = previous._write_order if previous else {}
         self._orm_classes: set[type[Any]] = previous._orm_classes if previous else set()
+        self._earlier_objects: list[InstanceState[Any]] = (
+            previous._earlier_objects if previous else []
+        )
         self._map_by_class: dict[type[Any], IdentityMap[Any]] = {}
         self._identity_maps: list[IdentityMap[Any]] = []
         self._session: UnitOfWorkSession | None = None
@@ -178,6 +187,17 @@ class Segment:
     def discard_command(self) -> None:
         self._is_discarded = True
 
+    def stray_attributes(self) -> list[StrayAttribute]:
+        """Return the attributes without a field in what the running command has saved."""
+        found: list[StrayAttribute] = []
+        for identity_map in self._active_maps:
+            found += identity_map.stray_attributes()
+        return found
+
+    def has_command_written(self) -> bool:
+        """Tell whether the running command has changed rows other than by a repository."""
+        return self._session is not None and self._session.has_command_written()
+
     def _examine_command(self) -> None:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
         if self._proof is None:
@@ -211,6 +231,7 @@ class Segment:
 
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
+        self._refuse_load_for_earlier_object(error)
         if _rejection_from_database_error(error) and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if not self._is_undoable_in_memory():
@@ -271,6 +292,7 @@ class Segment:
 
     def _follow_rollback(self, error: Exception) -> None:
         """Undo a command in memory too, and raise if the database was the cause."""
+        self._refuse_load_for_earlier_object(error)
         refusal = _rejection_from_database_error(error)
         if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
             reason = f"A statement has raised {type(error).__name__}."
@@ -284,7 +306,17 @@ class Segment:
         if refusal:
             raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
 
+    def _refuse_load_for_earlier_object(self, error: Exception) -> None:
+        if self._earlier_objects and isinstance(error, DetachedInstanceError):
+            raise errors.SegmentRefused(_KEPT_OBJECT_MESSAGE) from None
+
     # Its end
+
+    def refuse_changes_of_earlier_objects(self) -> None:
+        """Raise if an ORM object of an earlier segment has a change, which no session writes."""
+        for state in self._earlier_objects:
+            if state.modified:
+                raise errors.SegmentRefused(_KEPT_OBJECT_MESSAGE)
 
     @property
     def lost_parts(self) -> list[DroppedJsonKeys]:
@@ -339,6 +371,8 @@ class Segment:
 
     def hand_over(self, refuse_use: Callable[[], None]) -> "Segment":
         """Close this written segment, and return the next one of its transaction."""
+        if self._session:
+            self._earlier_objects += self._session.identity_map.all_states()
         self.close()
         if self._session:
             self._session.retire(refuse_use)

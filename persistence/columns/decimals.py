@@ -8,6 +8,8 @@ from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 from sqlalchemy.ext.compiler import compiles
 from sqlalchemy.sql import operators
 
+from domain.type_names import with_article
+
 MAX_DECIMAL_DIGITS = 18  # Every number of this many digits fits into 64 bits.
 
 
@@ -87,7 +89,7 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
     average in Python. Multiplying or dividing the column in SQL raises a `TypeError`.
 
     On SQLite, the component's connections also raise a `TypeError` for an expression that would
-    take the cents for the value, such as `round`, a `cast` to another type, or a selected `avg`.
+    take the cents for the value, such as `round`, or a selected `avg` or `cast` to another type.
     To select `abs`, `nullif` or `lag`, name the type: `func.abs(column, type_=column.type)`.
     SQL text is not checked, nor is a value that SQL copies between columns of different types.
 
@@ -159,5 +161,5 @@ class ExactDecimal(sa.TypeDecorator[Decimal]):
         if value is None or isinstance(value, Decimal):
             return value
         if not isinstance(value, int):
-            raise TypeError(f"a {type(value).__name__} was stored as {self!r}")
+            raise TypeError(f"{with_article(type(value))} was stored as {self!r}")
         return Decimal(f"{value}E-{self.places}")  # Arithmetic would round by the caller's context.

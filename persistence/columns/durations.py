@@ -9,6 +9,7 @@ from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 from sqlalchemy.sql import operators
 
 from domain.durations import MICROSECOND, check_duration
+from domain.type_names import with_article
 
 # The name records the unit. SQLite treats the column as an integer because it contains `INT`.
 _NAME_ON_SQLITE = "MICROSECONDS_INT"
@@ -85,7 +86,7 @@ class Duration(sa.TypeDecorator[timedelta]):
         if value is None or isinstance(value, timedelta):
             return value
         if dialect.name != "sqlite" or not isinstance(value, int):
-            raise TypeError(f"a {type(value).__name__} was stored as a Duration")
+            raise TypeError(f"{with_article(type(value))} was stored as a Duration")
         return value * MICROSECOND
 
 

@@ -12,6 +12,7 @@ from dataclasses import dataclass, fields
 from typing import Any
 
 from domain.json_values import copy_json_value
+from domain.type_names import with_article
 
 encode_compact_json = json.JSONEncoder(
     ensure_ascii=False, separators=(",", ":"), allow_nan=False
@@ -27,13 +28,13 @@ class StoredTypeMismatch(ValueError):
 def require_exact_type(value: Any, expected: type) -> None:
     """Raise `TypeError` unless the value has this very type: a subclass would lose data."""
     if type(value) is not expected:
-        raise TypeError(f"a {type(value).__name__} stands where a {expected.__name__} should")
+        raise TypeError(f"{with_article(type(value))} stands where {with_article(expected)} should")
 
 
 def require_stored_json_type(stored: Any, json_type: type, declared: type) -> None:
     """Raise `StoredTypeMismatch` unless the stored JSON value has the type `json_type`."""
     if type(stored) is not json_type:
-        found = "null" if stored is None else f"a {type(stored).__name__}"
+        found = "null" if stored is None else with_article(type(stored))
         raise StoredTypeMismatch(f"{found} is stored, but the class declares {declared.__name__}")
 
 

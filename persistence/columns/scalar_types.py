@@ -11,6 +11,7 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from domain.durations import format_iso_duration, parse_iso_duration
+from domain.type_names import with_article
 from persistence.columns.decimals import DecimalLimits, ExactDecimal
 from persistence.columns.durations import Duration
 from persistence.columns.json_forms import (
@@ -104,7 +105,7 @@ class _FloatJsonConverter(JsonConverter):
 
     def write(self, value: Any) -> float:
         if type(value) not in (float, int):
-            raise TypeError(f"a {type(value).__name__} stands where a float should")
+            raise TypeError(f"{with_article(type(value))} stands where a float should")
         number = float(value)
         if not math.isfinite(number) or number != value:
             raise ValueError("a number is not finite, or a float cannot hold it exactly")

@@ -20,6 +20,7 @@ from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.identifiers import enable_quoting_of_reserved_words
 from persistence.engine.own_schema import OwnSchema, foreign_metadata
+from persistence.engine.refused_values import mark_refusing_column
 
 # Makes SQLAlchemy report the row count of an INSERT too, which `require_row_count` needs.
 _PRESERVE_ROWCOUNT_OPTIONS = {"preserve_rowcount": True}
@@ -451,7 +452,13 @@ class Transaction(AbstractContextManager["Transaction"]):
         self.connection.execution_options(interceptor=None)
 
     def execute(self, statement: sa.Executable, values: Any = None) -> Any:
-        return self.connection.execute(statement, values)
+        try:
+            return self.connection.execute(statement, values)
+        except sa.exc.StatementError as error:
+            table = getattr(statement, "table", None)
+            if isinstance(table, sa.Table):
+                mark_refusing_column(error, [table], self.database.engine.dialect)
+            raise
 
     def read(self, query: sa.Executable, values: Mapping[str, Any]) -> Sequence[Any]:
         """Execute a SQL query and return all its rows. A failure raises `PersistenceError`."""

@@ -381,6 +381,10 @@ def _to_persistence_error(error: Exception) -> PersistenceError:
     cause = underlying_error(error)
     code = _database_error_code(cause)
     first_line = str(cause).strip().partition("\n")[0]
+    if column := vars(error).get("refusing_column"):
+        return StatementRefused(
+            f"Column {column} cannot take a value: {type(cause).__name__}: {first_line}."
+        )
     place = ", ".join(_schema_objects_named_in_error(cause))
 
     message = type(cause).__name__

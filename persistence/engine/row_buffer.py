@@ -13,6 +13,7 @@ import sqlalchemy as sa
 from sqlalchemy.orm import Mapper
 from sqlalchemy.sql import visitors
 
+from domain.type_names import with_article
 from persistence.columns import Duration, ExactDecimal, Timestamp, ValueObject
 from persistence.columns.copies import IMMUTABLE_TYPES
 from persistence.engine import row_encoding
@@ -203,7 +204,9 @@ def _table_and_column_keys(target: sa.Table | type) -> tuple[sa.Table, dict[str,
         return target, {column.key: column.key for column in target.columns}
     mapper: Any = sa.inspect(target, raiseerr=False)
     if not isinstance(mapper, Mapper):
-        raise TypeError(f"`insert` takes a Table or a mapped class, not a {type(target).__name__}.")
+        raise TypeError(
+            f"`insert` takes a Table or a mapped class, not {with_article(type(target))}."
+        )
     table = mapper.local_table
     orm_features = (mapper.inherits, mapper.polymorphic_on, mapper.version_id_col)
     if not isinstance(table, sa.Table) or any(each is not None for each in orm_features):

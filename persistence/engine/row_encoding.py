@@ -20,6 +20,7 @@ from psycopg.types.json import Json, Jsonb
 from sqlalchemy.types import NullType, TypeDecorator, TypeEngine
 
 from domain.plain_errors import plain_error
+from domain.type_names import with_article
 from persistence.columns import Duration, FiniteFloat
 from persistence.columns.durations import to_interval_text
 from persistence.engine.errors import StatementRefused
@@ -119,7 +120,7 @@ def _encode_for_json(value: object) -> str:
     if isinstance(value, Json | Jsonb):
         encoded = (value.dumps or json.dumps)(value.obj)  # as psycopg does it
         return encoded if isinstance(encoded, str) else encoded.decode()
-    raise TypeError(f"a column cannot store a {type(value).__name__}")
+    raise TypeError(f"a column cannot store {with_article(type(value))}")
 
 
 def rows_to_copy_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list[tuple[Any, ...]]:

@@ -95,7 +95,7 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     column_type = column.type.dialect_impl(dialect)
     is_postgresql = dialect.name == "postgresql"
     if isinstance(column_type, Timestamp):
-        return partial(_check_timestamp, column)
+        return partial(_check_timestamp, column, "the host")
     if isinstance(column_type, FiniteFloat):
         return to_finite_float
     if isinstance(column_type, Duration):
@@ -119,8 +119,8 @@ def _check_function_for(  # noqa: PLR0911 - one return for each column type
     if isinstance(column_type, sa.Date):
         return _check_date
     if isinstance(column_type, sa.DateTime):
-        keeps_zone = is_postgresql and column_type.timezone
-        return partial(_check_timestamp, column) if keeps_zone else _check_naive_datetime
+        check_zoned = partial(_check_timestamp, column, "the database's session")
+        return check_zoned if is_postgresql and column_type.timezone else _check_naive_datetime
     return None
 
 
@@ -200,20 +200,22 @@ def _check_date(value: object) -> date:
     return value
 
 
-def _check_timestamp(column: sa.Column[Any], value: object) -> datetime:
+def _check_timestamp(column: sa.Column[Any], place: str, value: object) -> datetime:
     if not isinstance(value, datetime):
         raise _wrong_type_error("datetime", value)
     if value.utcoffset() is None:
-        _warn_of_naive_datetime(column)
+        _warn_of_naive_datetime(column, place)
     return value
 
 
 @cache
-def _warn_of_naive_datetime(column: sa.Column[Any]) -> None:
+def _warn_of_naive_datetime(column: sa.Column[Any], place: str) -> None:
     _log.warning(
-        "%s holds a datetime without a time zone, which is stored as if it were local time. Give it"
-        " a time zone: use datetime.now(UTC) instead of datetime.utcnow() or datetime.now().",
+        "%s holds a datetime without a time zone, which is stored as if it were local time of %s."
+        " Give it a time zone: use datetime.now(UTC) instead of datetime.utcnow() or"
+        " datetime.now().",
         column.info[_COLUMN_INFO_KEY_FOR_DTO_FIELD],
+        place,
     )
 
 

@@ -38,7 +38,7 @@ class PartSchema(FastSchema):
 
     Declare only the fields that need a special form: the others are derived from the dataclass. Use
     the schema in a `Nested` field. A field of the dataclass with `init=False` is published only if
-    the schema declares it.
+    the schema declares it. A schema with a hook of marshmallow derives nothing.
 
     Attributes:
         part: The dataclass.

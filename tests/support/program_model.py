@@ -117,6 +117,29 @@ def _with_lines(table, *, is_ordered):
     return Mapping(dto, table, properties, parts=(Mapping(line, lines),))
 
 
+def _with_parcels(table):
+    """Map child rows with a serial key, a JSON column, and a column that shows each update."""
+    parcels = Table(
+        f"{table.name}_parcels",
+        MetaData(),
+        Column("id", Integer, primary_key=True),
+        Column("owner_id", ForeignKey(table.c.id)),
+        Column("tags", JSON),
+        Column("edited", Integer, onupdate=1),
+    )
+    fields = [("id", int), ("tags", list[str]), ("edited", int | None, field(init=False))]
+    parcel = make_dataclass("Parcel", fields, eq=False)
+    link = relationship(parcel, cascade="all, delete-orphan", order_by=parcels.c.id)
+    dto = _dto(("parcels", list[parcel], field(default_factory=list)))
+    return Mapping(dto, table, {"parcels": link}, parts=(Mapping(parcel, parcels),))
+
+
+def _with_plain_types():
+    columns = Column("code", sa.String(8)), Column("due", sa.DateTime(timezone=True))
+    dto = _dto(("code", str | None, None), ("due", datetime | None, None))
+    return Mapping(dto, _table("carts", MetaData(), *columns))
+
+
 def _dto_with_filled():
     # The constructor must not assign it, or the ORM would insert NULL into a generated column.
     return _dto(("filled", int | None, field(init=False)))
@@ -164,6 +187,7 @@ LEDGER_SUM = select(func.coalesce(func.sum(ledger.c.amount), 0))
 _CLERK_COLUMN = Column("clerk", Integer, default=_current_clerk, onupdate=_current_clerk)
 
 KIOSK = Mapping(_dto(), _own_table("kiosks"))
+KIOSKS = {"parcels": _with_parcels(_own_table("kiosks"))}  # beside these carts, instead of KIOSK
 CARTS = {
     "plain": Mapping(_dto(), _own_table("carts")),
     "foreign": Mapping(_dto(), _table("carts", MetaData())),
@@ -172,6 +196,8 @@ CARTS = {
     "foreign lines": _with_lines(_table("carts", MetaData()), is_ordered=False),
     "ordered lines": _with_lines(_own_table("carts"), is_ordered=True),
     "hook": _with_lines(_own_table("carts"), is_ordered=False),
+    "parcels": _with_parcels(_own_table("carts")),
+    "plain types": _with_plain_types(),
     "composite": _with_composite(),
     "tally": _with_tally(),
     "default": _with_filled_column(default=7),

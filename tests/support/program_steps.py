@@ -10,6 +10,7 @@ from tests.support.own_sql import Bug, Refused
 from tests.support.program_model import CLERK, Invoice, Receipt, carts, ledger, receipts, trail
 
 BERLIN_NIGHT = datetime(2027, 3, 1, 0, 30, tzinfo=timezone(timedelta(hours=1)))
+NAIVE_NOON = datetime(2027, 3, 1, 12)
 SUM_SQL = "SELECT CAST(sum(total) AS integer) FROM carts"
 DOUBLE_SQL = "UPDATE carts SET total = total * 2"
 DOUBLE = carts.update().values(total=carts.c.total * 2)
@@ -170,6 +171,39 @@ def drop_first_line(scope):
 
 
 @step
+def add_parcel(scope, id):
+    if all(parcel.id != id for parcel in scope.dto.parcels):
+        parcel_class = sa.inspect(type(scope.dto)).relationships["parcels"].mapper.class_
+        scope.dto.parcels.append(parcel_class(id, ["new"]))
+
+
+@step
+def drop_parcel(scope, id):
+    scope.dto.parcels = [parcel for parcel in scope.dto.parcels if parcel.id != id]
+
+
+@step
+def tag_parcels(scope, name):
+    for parcel in scope.dto.parcels:
+        parcel.tags.append(name)
+
+
+@step
+def take_parcels_of_cart(scope, id):
+    cart = _find_cart(scope, id)
+    if cart and cart.dto is not scope.dto and type(cart.dto) is type(scope.dto):
+        while cart.dto.parcels:
+            scope.dto.parcels.append(cart.dto.parcels.pop())
+        scope.runner.cart_entry.repository(scope.unit).save(cart, [])
+
+
+@step
+def postpone(scope):
+    if getattr(scope.dto, "due", None):
+        scope.dto.due += timedelta(days=1)
+
+
+@step
 def set_clerk(scope, number):
     CLERK.set(number)
 
@@ -227,6 +261,7 @@ def in_savepoint(scope, *steps):
 
 # The worker's sessions refuse a table with a policy, unless a project asks for policies.
 APPLY_POLICIES = execute(sa.text("SET LOCAL row_security = on"))
+IN_TOKYO = execute(sa.text("SET LOCAL TIME ZONE 'Asia/Tokyo'"))
 
 
 # ORM objects

@@ -28,7 +28,7 @@ from tests.support.batch_loops import LoopParts
 from tests.support.component import rows, settings
 from tests.support.messages import message
 from tests.support.postgresql import WORKER, as_worker
-from tests.support.program_model import CARTS, KIOSK, metadata
+from tests.support.program_model import CARTS, KIOSK, KIOSKS, metadata
 from tests.support.statement_cache import share_compiled
 from worker import Aggregate
 from worker.amqp.intake import Delivery
@@ -151,7 +151,7 @@ def _build_commands(kind):
 
 @cache
 def _build_entry(kind, mapping_name=None):
-    mapping = CARTS[mapping_name] if kind == "cart" else KIOSK
+    mapping = CARTS[mapping_name] if kind == "cart" else KIOSKS.get(mapping_name, KIOSK)
 
     class Root(AggregateRoot[mapping.dto]):
         @dataclass(frozen=True, kw_only=True)
@@ -217,7 +217,10 @@ def _build_entry(kind, mapping_name=None):
 
 @cache
 def _build_component(mapping_name, harmless_triggers):
-    entries = _build_entry("cart", mapping_name), _build_entry("kiosk")
+    entries = (
+        _build_entry("cart", mapping_name),
+        _build_entry("kiosk", mapping_name if mapping_name in KIOSKS else None),
+    )
     component = compose(settings(max_attempts=1), entries, harmless_triggers=harmless_triggers)
     component.database.dispose()  # Each run brings its own.
     return component
@@ -256,7 +259,8 @@ class ProgramSchema:
                 ALTER DEFAULT PRIVILEGES FOR ROLE {self._owner} GRANT ALL ON TABLES TO {WORKER};
                 ALTER DEFAULT PRIVILEGES FOR ROLE {self._owner} GRANT USAGE ON SCHEMAS TO {WORKER}
             """)
-        mappings = KIOSK, CARTS[program.mapping], *CARTS[program.mapping].parts
+        roots = KIOSKS.get(program.mapping, KIOSK), CARTS[program.mapping]
+        mappings = *roots, *(part for root in roots for part in root.parts)
         tables = [*metadata.sorted_tables, *(mapping.table for mapping in mappings)]
         usual = [
             str(CreateTable(table, if_not_exists=True).compile(self._engine)) for table in tables

@@ -14,6 +14,7 @@ from persistence.schema.number_check import check_columns_keep_numbers_exact
 from worker.cli import printing
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import is_json_requested
+from worker.component import Component
 from worker.composition import compose, import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
 from worker.operations.verification import (
@@ -24,15 +25,21 @@ from worker.operations.verification import (
 from worker.runtime.logger import log
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
+from worker.tooling.contract.stored_commands import count_undecodable_waiting_commands
 
 # Releases without this migration give a handler the text of an enum or a UUID in a text column.
 _FIRST_REVISION_WITH_CONVERSIONS = "c031"
 
 
 def verify_stored_aggregates(names: tuple[str, ...]) -> None:
-    """Load the stored aggregates, print each problem, and exit with status 1 if there is any."""
+    """Load the stored aggregates, print each problem, and exit with status 1 if there is any.
+
+    Also warn of waiting commands, such as deadlines, that the current classes cannot read. They do
+    not change the status, because a rollback leaves such commands too.
+    """
     settings = load_settings_and_logging()
-    aggregates = _select_aggregate_types_by_name(compose(settings).aggregates, names)
+    component = compose(settings)
+    aggregates = _select_aggregate_types_by_name(component.aggregates, names)
     checked_count = 0
     faulty_count = 0
     unfit_column_count = 0
@@ -47,7 +54,8 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
                 unfit_column_count += ids.count(None)
                 for problem in page.problems:
                     printer.add(aggregate_problem_to_json(aggregate, problem))
-    printer.finish()
+        printer.finish()
+        _warn_about_unreadable_commands(component, database)
     _warn_about_fields_unlike_text(aggregates)
     summary = f"Checked {format_count_with_noun(checked_count, 'aggregate')}"
     if unfit_column_count:
@@ -62,6 +70,22 @@ def verify_stored_aggregates(names: tuple[str, ...]) -> None:
         pages += " and docs/how-to/shards.md"
     click.echo(f"{summary}: problems in {faulty_count:,}. See {pages}.", err=True)
     sys.exit(1)
+
+
+def _warn_about_unreadable_commands(component: Component, database: Database) -> None:
+    try:
+        counts = count_undecodable_waiting_commands(component, database)
+    except PersistenceError as error:
+        log.warning("waiting commands could not be checked", error=str(error))
+        return
+    for description, count in counts.items():
+        click.echo(escape_line(f"warning: {count} {description}"), err=True)
+    if counts:
+        click.echo(
+            "Each fails when it is due. Keep its version readable by a schema with an upcaster: see"
+            " docs/how-to/change-a-message.md.",
+            err=True,
+        )
 
 
 def warn_about_invalid_stored_aggregates(database: Database) -> None:

@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from domain.ids import AggregateIdType, describe_id_type
+from domain.ids import AggregateIdType
 from domain.introspection import DefinitionError
 from domain.introspection.annotations import (
     field_type_or_any,
@@ -21,6 +21,7 @@ from domain.introspection.class_checks import describe_field_type
 from domain.introspection.public_events import candidate_keys, domain_event_of
 from domain.introspection.reflection import methods_decorated_with_handles, nested_classes
 from domain.messages import Command
+from domain.type_names import with_article
 from schemas import fields
 from schemas.base import MessageSchema
 from schemas.catalogue import SchemaCatalogue
@@ -179,7 +180,7 @@ def _require_key_of_id_type(
     wire_field = _schema_field_for_attribute(schema, key)
     if target.id_type is UUID and isinstance(wire_field, fields.Uuid):
         return  # an explicit schema takes precedence over the annotation
-    expected = f"the id of the {target.name} is {describe_id_type(target.id_type)}"
+    expected = f"the id of the {target.name} is {with_article(target.id_type)}"
     if not _can_hold_id(field_type_or_any(command, key), target.id_type):
         raise DefinitionError(
             f"{describe_field_type(command, key)}, but it is a key, and {expected}. Declare it as"

@@ -1,13 +1,15 @@
 """Collects the warnings about a project's code that the start, the doctor and tests show."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import fields
 from functools import cache
 from typing import Any
 
+from domain.introspection.annotations import qualified_class_name
 from domain.introspection.ignored_limits import IgnoredLimit, find_ignored_limits
-from domain.messages import Command
+from domain.messages import Command, Event
 from schemas.base import SchemaClass
+from schemas.checks import find_unpublished_fields
 from schemas.fields.parts import derived_attributes
 from worker.definition.advice import Advice, never_raising
 from worker.definition.component import ComponentDefinition
@@ -17,11 +19,35 @@ _ONLY_COMMANDS = " Only commands are checked, so give their fields that limit to
 
 
 def code_warnings(definition: ComponentDefinition) -> list[Advice]:
-    """Return the warnings of ignored limits, and of async clients that threads share."""
-    advices = ignored_limit_warnings(definition)
+    """Return the `definition_warnings`, and those of async clients that threads share."""
+    advices = definition_warnings(definition)
     for handler in definition.task_handlers:
         advices += shared_client_warnings(handler)
     return advices
+
+
+def definition_warnings(definition: ComponentDefinition) -> list[Advice]:
+    """Return the warnings of lists, limits and fields that a project declares without effect."""
+    limits = ignored_limit_warnings(definition)
+    return [*definition.misnamed_lists, *limits, *unpublished_field_warnings(definition)]
+
+
+@never_raising
+def unpublished_field_warnings(definition: ComponentDefinition) -> list[Advice]:
+    """Return a warning for each schema of an event, or of its parts, whose hook costs it fields."""
+    schemas = [each for entry in definition.aggregates if entry.publish for each in entry.schemas]
+    advices = [
+        Advice(
+            "fields-not-published",
+            f"{qualified_class_name(incomplete)} has a hook, so none of its fields is derived."
+            f" These are not published, unless the hook adds them: {', '.join(names)}.",
+            "Declare each in the schema. To leave one out, give it `load_only=True`.",
+        )
+        for message, schema in _newest_by_message(schemas).items()
+        if issubclass(message, Event)
+        for incomplete, names in _unpublished_fields(schema)
+    ]
+    return list(dict.fromkeys(advices))
 
 
 @never_raising
@@ -30,9 +56,8 @@ def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
     schemas = [schema for entry in definition.aggregates for schema in entry.schemas]
     for handler in definition.task_handlers:
         schemas += _task_schemas(handler)
-    newest = {each.message: each for each in sorted(schemas, key=lambda each: each.version)}
     limits: list[IgnoredLimit] = []
-    for message, schema in newest.items():
+    for message, schema in _newest_by_message(schemas).items():
         if issubclass(message, Command):
             limits += _limits_of_class(message, _own_fields(schema))
     for subscription in definition.subscriptions:
@@ -48,6 +73,11 @@ def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
 # These are cached, because each test with `world` asks again.
 _task_schemas: Callable[[Any], Sequence[SchemaClass]] = cache(derive_task_schemas)
 _limits_of_class: Callable[..., list[IgnoredLimit]] = cache(find_ignored_limits)
+_unpublished_fields: Callable[[Any], list[tuple[type, list[str]]]] = cache(find_unpublished_fields)
+
+
+def _newest_by_message(schemas: Iterable[SchemaClass]) -> dict[type[Any], SchemaClass]:
+    return {each.message: each for each in sorted(schemas, key=lambda each: each.version)}
 
 
 def _own_fields(schema: Any) -> frozenset[str]:

@@ -14,7 +14,9 @@ from domain.messages import Command, Task
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
+from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
+from worker.definition.misnamed_lists import misnamed_list_warnings
 from worker.definition.reaction import Reaction
 from worker.definition.schedule import Schedule
 from worker.definition.subscription import Subscription
@@ -39,6 +41,7 @@ class ComponentDefinition:
         reactions: The functions in `REACTIONS`.
         on_start: The functions in `ON_START`.
         harmless_triggers: The names in `HARMLESS_TRIGGERS`.
+        misnamed_lists: The warnings of lists that were not read, because of their names.
     """
 
     aggregates: tuple[Aggregate, ...]
@@ -48,6 +51,7 @@ class ComponentDefinition:
     reactions: tuple[Reaction, ...] = ()
     on_start: tuple[Callable[[], object], ...] = ()
     harmless_triggers: tuple[str, ...] = ()
+    misnamed_lists: tuple[Advice, ...] = ()
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
@@ -106,6 +110,7 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         reactions=tuple(map(Reaction, _read_entries(module, "REACTIONS"))),
         on_start=tuple(map(_checked_start_function, _read_entries(module, "ON_START"))),
         harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
+        misnamed_lists=tuple(misnamed_list_warnings(module)),
     )
 
 

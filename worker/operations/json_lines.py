@@ -9,6 +9,7 @@ from types import GenericAlias
 from typing import Any, get_type_hints
 from uuid import UUID
 
+from domain.type_names import with_article
 from persistence.dead_letters.store import DeadLetterView
 from persistence.waiting.encoding import RetryHeaders
 from schemas.fields.json_numbers import to_int_if_whole
@@ -98,7 +99,7 @@ def _validate_plain_dead_letter_fields(fields: dict[str, Any]) -> dict[str, Any]
             continue
         value = fields[name]
         if not isinstance(value, expected_type):
-            raise TypeError(f"its {name} is a {type(value).__name__}")
+            raise TypeError(f"its {name} is {with_article(type(value))}")
         if isinstance(value, str) and _NUL_OR_SURROGATE_PATTERN.search(value):
             raise ValueError(f"its {name} has a character that no text column can store")
         plain_fields[name] = value

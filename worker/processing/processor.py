@@ -41,6 +41,7 @@ from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBa
 from worker.processing.lock_policy import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
 from worker.processing.locked_commands import LockedCommands
 from worker.processing.log_lines import command_log_line
+from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder
 from worker.processing.repeated_events import replaces_failed_event
 from worker.processing.repetition import Plan, Planner
@@ -119,6 +120,7 @@ class Processor:
         component: The component whose commands these are.
         activity: Where other threads see what the process is doing.
         heartbeat: Called between steps, each of which may be slow. It may raise to end the batch.
+        mistakes: Gets the warnings about the project's code.
 
     Attributes:
         locked_commands: What is known of the commands that wait for locks.
@@ -131,11 +133,13 @@ class Processor:
         component: Component,
         activity: Activity | None = None,
         heartbeat: Heartbeat = noop_heartbeat,
+        mistakes: MistakeReporter | None = None,
     ) -> None:
         self._component = component
         self._settings = component.settings
         self._activity = activity or Activity()
         self._heartbeat = heartbeat
+        self._mistakes = mistakes or MistakeReporter()
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
         self._bytes_since_collection = 0
@@ -534,6 +538,7 @@ class Processor:
         needed_light = unit.needed_savepoints and unit.savepoints is Savepoints.LIGHT
         self._planner.note_commit(len(settled), needed_savepoints=needed_light)
         settlement.failures.write()
+        self._mistakes.report(settlement.advices)
         self.unreported_errors += settlement.failures.errors
         settlement.failures.errors.clear()  # Their tracebacks would keep the batch in a cycle.
         for lost in unit.lost_parts():

@@ -23,7 +23,7 @@ from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
 from persistence.inbox.store import InboxEntry
 from persistence.stored_messages import OutgoingMessage
-from persistence.unit_of_work import UnitOfWork
+from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.kinds import (
     CommandAttempt,
     Dated,
@@ -35,6 +35,7 @@ from persistence.waiting.kinds import (
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.component import Component
+from worker.definition.advice import Advice
 from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import (
@@ -42,6 +43,7 @@ from worker.processing import (
     dead_letters,
     error_texts,
     log_lines,
+    mistakes,
     older_releases,
     ownership,
 )
@@ -97,6 +99,7 @@ class Settlement:
 
     Attributes:
         failures: The log lines to write once the batch is committed.
+        advices: The warnings about the project's code, for the same moment.
         kept_row_ids: The rows of this batch that stay in the table.
         met_lock: A command has to wait for a lock.
         met_long_lock: A command has been waiting for the same lock for long.
@@ -128,6 +131,7 @@ class Settlement:
         self._guard = ProjectCodeGuard()
         self._has_unchecked_follow_ups = False
         self.failures = log_lines.FailureLog(component)
+        self.advices: list[Advice] = []
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
         self.met_long_lock = False
@@ -228,6 +232,7 @@ class Settlement:
             if unit.follow_ups or self._reactions:
                 follow_ups = self._collect_follow_ups(command, message, events)
             is_unchanged = type(returned[0]) is CommandAccepted
+            self._note_mistakes(message, is_unchanged=is_unchanged)
             if is_unchanged:
                 _require_nothing_saved(events)
                 unit.discard_command()
@@ -248,6 +253,13 @@ class Settlement:
         if self._observer:
             self._observer.applied(returned)
         return outcome, details
+
+    def _note_mistakes(self, message: ReceivedMessage, *, is_unchanged: bool) -> None:
+        segment = batch_of(self._unit).segment
+        for stray in segment.stray_attributes():
+            self.advices.append(mistakes.stray_attribute(stray))
+        if is_unchanged and segment.has_command_written():
+            self.advices.append(mistakes.undone_write(message.type))
 
     def _require_version(self, command: Command, expected_version: int) -> None:
         version = self._dispatcher.version(command)

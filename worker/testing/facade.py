@@ -26,7 +26,6 @@ from worker.definition.aggregate_checks import check_handler_dependencies
 from worker.definition.component import ComponentDefinition
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing.decoding import DecodedMessage
-from worker.processing.processor import Processor
 from worker.runtime.exceptions import Quit
 from worker.settings import Settings
 from worker.testing.backends import Backend, read_test_settings
@@ -150,7 +149,7 @@ class Facade:
         """Apply a message at once. An exception of the project's code propagates."""
         ending = Ending()
         with self.timeline.running(), self._django_writes.watching(item.message.type):
-            batch = Processor(self.timeline.component).apply_at_once(item, ending)
+            batch = self.timeline.create_processor().apply_at_once(item, ending)
         ((_, result),) = batch.settled
         ending.has_ended = result not in (DUPLICATE, IGNORED, RETRYING)
         if ending.has_ended:

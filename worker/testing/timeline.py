@@ -18,13 +18,15 @@ from persistence.waiting.reader import read_all_waiting
 from persistence.waiting.task_claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
-from worker.definition.code_warnings import ignored_limit_warnings
+from worker.definition.code_warnings import definition_warnings
 from worker.definition.give_up import is_give_up_type
 from worker.definition.retry_later import RetryLater
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT
 from worker.processing.incoming import message_from_row, open_reader, with_row
+from worker.processing.mistakes import MistakeReporter
+from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
 from worker.settings import read_settings
 from worker.tasks.attempt import Deferred, FailedForGood, failure_from_rejection
@@ -71,13 +73,17 @@ class Timeline:
         self.incoming_ids: set[UUID | None] = set()
         self._create_component = create_component
         self._schedule_runs = ScheduleRunTracker()
+        self._mistakes = MistakeReporter(show_warnings)
         self._lock = RLock()  # A web server under test may send from several threads.
 
     @cached_property
     def component(self) -> Component:
         component = self._create_component()
-        show_warnings(ignored_limit_warnings(component.definition))
+        show_warnings(definition_warnings(component.definition))
         return component
+
+    def create_processor(self) -> Processor:
+        return Processor(self.component, mistakes=self._mistakes)
 
     @cached_property
     def decoder(self) -> CommandDecoder:

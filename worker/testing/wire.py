@@ -19,7 +19,6 @@ from worker.composition import compose_definition
 from worker.definition.component import read_definition
 from worker.processing.decoding import DecodedMessage
 from worker.processing.follow_ups import store_follow_up
-from worker.processing.processor import Processor
 from worker.processing.schedule_planner import encode_run
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
@@ -297,7 +296,7 @@ class Wire:
         self._timeline.start_schedule(name)
 
     def _apply(self, item: DecodedMessage) -> None:
-        Processor(self.component).apply([item])
+        self._timeline.create_processor().apply([item])
 
     def _apply_event(self, item: DecodedMessage) -> list[Published]:
         with self._recording_events() as events:

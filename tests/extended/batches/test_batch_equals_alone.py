@@ -38,7 +38,9 @@ from tests.support.program_steps import (
     CARTS_ARE_NUMBERED,
     DOUBLE,
     DOUBLE_SQL,
+    IN_TOKYO,
     LEDGER_IS_AUDITED,
+    NAIVE_NOON,
     POLICY,
     RAISE_AMOUNTS,
     SUM_SQL,
@@ -48,6 +50,7 @@ from tests.support.program_steps import (
     Step,
     add,
     add_line,
+    add_parcel,
     add_tags,
     ask,
     ask_sum,
@@ -59,6 +62,7 @@ from tests.support.program_steps import (
     delete,
     drop_first_line,
     drop_line,
+    drop_parcel,
     execute,
     flush,
     flush_and_expire,
@@ -67,6 +71,7 @@ from tests.support.program_steps import (
     insert,
     insert_by_statement,
     insert_tags,
+    postpone,
     raise_receipt,
     redefine,
     reject,
@@ -75,6 +80,8 @@ from tests.support.program_steps import (
     set_clerk,
     show,
     tag,
+    tag_parcels,
+    take_parcels_of_cart,
     take_tags_of_cart,
     take_tags_of_command,
     trigger,
@@ -116,6 +123,7 @@ def adding(cls, **values):
 ENTRY = [way(ledger, amount=1) for way in (insert, insert_by_statement)]
 SEATS = [assign(seat=seat) for seat in (1, 1, 3, None)]
 LINES = [add_line("tea"), add_line("cake"), add_line("bun"), drop_line("tea")]
+PARCELS = [add_parcel(7), add_parcel(8), drop_parcel(7), tag_parcels("a")]
 READ_RECEIPTS = ask(select(func.sum(receipts.c.id * receipts.c.amount)))
 HARMLESS = [*ENTRY, ask(LEDGER_SUM), READ_RECEIPTS, execute(RAISE_AMOUNTS), tag("a"), show("seat")]
 
@@ -195,6 +203,20 @@ def portable_dangers(new_id, cart_id):
         "order": Danger(
             [show("lines"), drop_first_line()], mappings=["ordered lines"], beside=LINES
         ),
+        "two kinds in the ORM": Danger([add_parcel(new_id)], mappings=["parcels"]),
+        "reused key": Danger([drop_parcel(7)], mappings=["parcels"], beside=[add_parcel(7)]),
+        "other parent": Danger([take_parcels_of_cart(cart_id)], mappings=["parcels"]),
+        "other type of a text": Danger(
+            [assign(code="007")],
+            [
+                {
+                    "sqlite": redefine("carts.code", ""),
+                    "postgresql": redefine("carts.code", "", "char(8)"),
+                }
+            ],
+            mappings=["plain types"],
+            beside=[show("code")],
+        ),
         "time": Danger([assign(at=BERLIN_NIGHT)], beside=[show("at")]),
         "decimal": Danger([assign(price=Decimal(5))], beside=[show("price")]),
         "shared list": Danger(
@@ -229,6 +251,21 @@ POSTGRESQL_DANGERS = {
         [insert_by_statement(visits, clerk=1)],
         [f"CREATE RULE doubles AS ON INSERT TO visits DO ALSO {DOUBLE_SQL}"],
     ),
+    "naive time": Danger(
+        [assign(due=NAIVE_NOON)], mappings=["plain types"], factory=[IN_TOKYO], beside=[postpone()]
+    ),
+    "other size": Danger(
+        [assign(due=BERLIN_NIGHT.replace(microsecond=600_000)), assign(price=Decimal(5))],
+        [
+            redefine("carts.due", "", "timestamptz(0)"),
+            redefine("carts.price", "", "numeric(12, 4)"),
+        ],
+        mappings=["plain types"],
+        beside=[show("due"), show("price")],
+    ),
+    "other kind": Danger(
+        [assign(seat=1)], [redefine("carts.seat", "", "numeric(9, 1)")], beside=[show("seat")]
+    ),
     "policy": Danger([READ_RECEIPTS], [POLICY], factory=[APPLY_POLICIES]),
 }
 
@@ -252,10 +289,15 @@ class Generator:
     def program(self):
         # From an earlier batch, the consumer may remember types of commands and facts of tables.
         earlier = [self._plan() for _ in range(self._random.choice([0, 0, 0, 3]))]
-        batch = [self._plan() for _ in range(self._random.randint(6, 9))]
+        batches = ([self._plan() for _ in range(self._random.randint(6, 9))] for _ in range(100))
+        batch = next(filter(self._has_each_danger, batches))
         return Program(
             batch, self._needed("schema"), self._mapping, self._needed("factory"), earlier
         )
+
+    def _has_each_danger(self, batch):
+        types = {plan.type for plan in batch if plan.type >= FIRST_DANGEROUS_TYPE}
+        return len(types) == len(self.dangers)
 
     def _needed(self, name):
         return [each for danger in self.dangers.values() for each in getattr(danger, name)]
@@ -268,7 +310,10 @@ class Generator:
         random = self._random
         kind, id = ("cart", random.choice(CART_IDS)) if random.random() < 0.8 else ("kiosk", 1)
         steps = random.sample(self._harmless, random.randint(0, 2))
-        if kind == "cart" and CARTS[self._mapping].parts:
+        if self._mapping == "parcels":
+            kind, id = random.choice([(kind, id), ("kiosk", 1)])
+            steps += random.sample(PARCELS, random.randint(0, 1))
+        elif kind == "cart" and CARTS[self._mapping].parts:
             steps += random.sample(LINES, random.randint(0, 1))
         type_ = random.randrange(FIRST_DANGEROUS_TYPE)
         beside = self._needed("beside")

@@ -11,7 +11,7 @@ from click.testing import Result
 from domain.messages import Command
 from persistence.engine.database import Database
 from tests.sample.things import THING
-from tests.support.command_line import CliRunner
+from tests.support.command_line import CliRunner, worker
 from tests.support.component import component, settings
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from worker.cli import cli
@@ -153,6 +153,20 @@ def broken(command: Command) -> None:
     raise RuntimeError("the handler has a bug")
 
 
+def test_verify_warns_of_what_waits_and_cannot_be_read(database: Database, monkeypatch):
+    Processor(component(database, broken, max_attempts=2)).apply([read(CREATE, create())])
+    Processor(component(database, broken, max_attempts=1)).apply([read(CREATE, create())])
+    today = component(database)
+    monkeypatch.setenv("DATABASE_URL", database.url.render_as_string(hide_password=False))
+    monkeypatch.setattr("worker.cli.verifying.compose", lambda _: today)
+    assert "warning" not in worker("verify").stderr
+    del today.codec._commands[CREATE, 1]
+    result = worker("verify", "--json")
+    assert (result.exit_code, result.stdout.strip()) == (0, "[]")
+    assert f"warning: 1 waiting commands of {CREATE} version 1 cannot be read" in result.stderr
+    assert "dead letters" not in result.stderr
+
+
 def test_what_waits_and_cannot_be_read_is_counted(database: Database):
     thing_id = uuid4()
     waiting = component(database, broken, max_attempts=2)
@@ -166,6 +180,6 @@ def test_what_waits_and_cannot_be_read_is_counted(database: Database):
     del today.codec._commands[CREATE, 1]  # as a release that has dropped it
     found = count_undecodable_commands(today, database)
     assert {what.partition(" 'thing.Cre")[0]: count for what, count in found.items()} == {
-        f"retries of {CREATE} version 1 cannot be read: There is no command": 2,
+        f"waiting commands of {CREATE} version 1 cannot be read: There is no command": 2,
         f"dead letters of {CREATE} version 1 cannot be read: There is no command": 1,
     }

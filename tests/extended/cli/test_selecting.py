@@ -315,7 +315,7 @@ def test_the_live_check_reports_a_stored_command_that_ends_the_process(firm):
         firm.store_task("task.Post", 1, code=voucher_id, text="")
     reason = "Decoding this message crashes or hangs the process."
     assert count_undecodable_commands(firm.component, firm.database) == {
-        f"retries of task.Post version 1 cannot be read: {reason}": 1
+        f"waiting commands of task.Post version 1 cannot be read: {reason}": 1
     }
 
 

@@ -1,10 +1,12 @@
 """The code and the remedy of a finding fit the thing that it is about."""
 
 from dataclasses import replace
+from datetime import UTC, datetime
 
 import pytest
 
 from persistence.aggregates.verification import ForeignAggregate
+from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.operations.status import read_work_status
 from persistence.waiting.task_status import TaskTypeStatus
 from tests.sample.with_refunds import Payments
@@ -13,6 +15,7 @@ from tests.support.doctor import with_code
 from worker.composition import compose
 from worker.operations import verification
 from worker.operations.doctor import database
+from worker.operations.doctor.dead_letters import build_dead_letter_group_warning
 from worker.operations.doctor.tasks import check_tasks
 
 
@@ -23,6 +26,18 @@ def test_the_code_of_foreign_aggregates_does_not_depend_on_the_headline(sqlite, 
     monkeypatch.setattr(database, "spot_check_stored_aggregates", lambda *_: [reworded])
     (finding,) = database.check_stored_aggregates_can_load(compose(settings()), sqlite)
     assert finding.code == "foreign-aggregates"
+
+
+@pytest.mark.parametrize(
+    ("message_type", "culprit"), [("task.Charge", "task's method"), ("order.Expire", "aggregate")]
+)
+def test_the_advice_for_a_rejection_names_who_has_raised_it(sqlite, message_type, culprit):
+    now = datetime.now(UTC)
+    group = DeadLetterGroup(
+        "a1", 1, "rejected", message_type, "No.", now, now, [], [1], None, None, False
+    )
+    finding = build_dead_letter_group_warning(group, read_work_status(sqlite, "tests"))
+    assert culprit in finding.remedy
 
 
 @pytest.mark.parametrize(

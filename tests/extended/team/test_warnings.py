@@ -55,6 +55,75 @@ def test_the_start_and_the_doctor_warn(system, variables):
     assert PROPERTY in client["way_out"]
 
 
+SEATS = """
+from dataclasses import dataclass
+from marshmallow import post_dump
+from sqlalchemy import text
+from domain import AggregateRoot, Command, CommandHandler, handles, message
+from schemas import EventSchema
+from worker import Aggregate
+
+@dataclass
+class SeatDTO:
+    id: int
+    guest: str = ""
+    version: int = 0
+
+class Seat(AggregateRoot[SeatDTO]):
+    @message
+    class Reserved:
+        guest: str
+
+@message
+class Reserve(Command):
+    seat_id: int
+
+class Seats(CommandHandler[Seat]):
+    def __init__(self, repository, unit):
+        super().__init__(repository)
+        self.unit = unit
+
+    @handles(Reserve)
+    def reserve(self, command):
+        if self.repository.find(command.seat_id):
+            self.unit.session.execute(text("UPDATE seats SET guest = 'Bob'"))
+            return self.unchanged()
+        seat = Seat(SeatDTO(command.seat_id))
+        seat.dto.gust = "Ann"
+        return self.saved(seat, Seat.Reserved(guest="Ann"))
+
+class ReservedSchema(EventSchema):
+    message = Seat.Reserved
+
+    @post_dump
+    def keep(self, data, **_):
+        return data
+
+options = {"schemas": (ReservedSchema,), "dependencies": lambda unit, _: {"unit": unit}}
+AGGREGATES = (Aggregate(name="seat", handler=Seats, **options),)
+REACTION = (print,)
+"""
+TEST_OF_SEATS = """
+from seats import Reserve
+
+def test_reserve(world):
+    for seat_id in 1, 1, 2, 2:
+        world.handle(Reserve(seat_id=seat_id))
+"""
+
+
+@pytest.mark.slow
+def test_a_test_shows_each_silent_mistake_once_and_passes(tmp_path):
+    (tmp_path / "seats.py").write_text(SEATS)
+    (tmp_path / "test_seats.py").write_text(TEST_OF_SEATS)
+    arguments = ["pytest", "-p", "worker.testing", "-W", "error", "-k", "memory"]
+    variables = environment(AGGREGATES="seats", PYTHONPATH=f"{tmp_path}:{ROOT}")
+    done = interpreter.run(arguments, variables, tmp_path)
+    assert done.returncode == 0, done.stdout + done.stderr
+    for words in "no field `gust`", "returned `unchanged()`", "REACTION in", "has a hook":
+        assert done.stdout.count(words) == 1
+
+
 @pytest.mark.slow
 def test_a_test_that_passes_shows_the_warnings_even_if_warnings_are_errors(tmp_path, variables):
     (tmp_path / "test_careless.py").write_text(TEST)

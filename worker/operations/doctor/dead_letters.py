@@ -77,6 +77,12 @@ def _describe_repair(group: DeadLetterGroup) -> str:
             " subscription, and move these commands to their shard. No shard can apply one that"
             " names aggregates of two. See docs/how-to/shards.md."
         )
+    if group.kind == DEAD_LETTER_KIND_REJECTED and (group.type or "").startswith("task."):
+        return (
+            "The task's method has raised a `DomainError`, which ends its attempts. Remove the"
+            " cause that the reason names, which may lie in the other system, then run"
+            f" `{replay} --group {group.id}`."
+        )
     if group.kind == DEAD_LETTER_KIND_REJECTED:
         return (
             "These rejections are not reported to any sender. Fix the handler or the aggregate,"

@@ -1,8 +1,8 @@
-"""Finds stored commands that the current schemas cannot decode (`catalog check --live`)."""
+"""Finds stored commands that the schemas cannot decode (`catalog check --live`, `verify`)."""
 
 from collections import Counter
 from collections.abc import Iterator
-from itertools import islice
+from itertools import chain, islice
 
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
@@ -16,6 +16,8 @@ from worker.dispatch import noop_heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import CommandDecoder
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
+
+_PlacedMessages = Iterator[tuple[str, ReceivedMessage]]  # each after the name of its place
 
 # A class may end the process or hang, so a child process decodes the commands first.
 _COMMANDS_PER_CHILD_PROCESS = 200
@@ -36,9 +38,18 @@ def count_undecodable_commands(component: Component, database: Database) -> Coun
     Returns:
         The number of commands for each sentence that names their type, version and error.
     """
+    stored = chain(_waiting_commands(component, database), _dead_letters(component, database))
+    return _count_undecodable(component, stored)
+
+
+def count_undecodable_waiting_commands(component: Component, database: Database) -> Counter[str]:
+    """Do as `count_undecodable_commands` does, without the dead letters."""
+    return _count_undecodable(component, _waiting_commands(component, database))
+
+
+def _count_undecodable(component: Component, stored: _PlacedMessages) -> Counter[str]:
     decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
     counts: Counter[str] = Counter()
-    stored = _stored_commands(component, database)
     while page := list(islice(stored, _COMMANDS_PER_CHILD_PROCESS)):
         messages = [message for _, message in page]
         crashing = find_crashing_messages(messages, decoder.decode, noop_heartbeat)
@@ -52,13 +63,14 @@ def count_undecodable_commands(component: Component, database: Database) -> Coun
     return counts
 
 
-def _stored_commands(
-    component: Component, database: Database
-) -> Iterator[tuple[str, ReceivedMessage]]:
-    """Yield each stored command that was once readable, after the name of its place."""
+def _waiting_commands(component: Component, database: Database) -> _PlacedMessages:
+    for stored in walk_waiting_messages(database, component.settings.component_name):
+        yield "waiting commands", message_from_stored_command(stored)
+
+
+def _dead_letters(component: Component, database: Database) -> _PlacedMessages:
+    """Yield the dead letters that were once readable commands."""
     name = component.settings.component_name
-    for stored in walk_waiting_messages(database, name):
-        yield "retries", message_from_stored_command(stored)
     for letter in DeadLetterReader(database, name).walk(ALL_DEAD_LETTERS):
         message = message_from_stored_command(StoredCommand(letter.body, letter.properties))
         is_command = not (message.is_foreign_event or DEAD_LETTER_SENT_AS_KEY in letter.properties)

@@ -1,9 +1,13 @@
 """What projects do with a unit of work also works beside a command that runs alone."""
 
-from contextlib import suppress
+import sys
+from contextlib import closing, suppress
+from contextvars import ContextVar
 from dataclasses import replace
 from datetime import timedelta
+from decimal import Decimal, localcontext
 from functools import lru_cache
+from importlib import import_module
 from weakref import WeakKeyDictionary
 
 import pytest
@@ -16,6 +20,8 @@ from tests.sample.things import THING
 from tests.support.component import settings
 from tests.support.databases import on_both, sqlite_by_default
 from tests.support.program_model import (
+    CLERK,
+    Invoice,
     Receipt,
     ledger,
     trail,
@@ -36,6 +42,7 @@ from tests.support.programs import (
     OK,
     REJECTED,
     Program,
+    Runner,
     cart,
     cases,
     check,
@@ -67,6 +74,92 @@ def test_a_handler_can_insert_a_row_for_its_new_aggregate_and_read_another_table
         [first, RUNS_ALONE, second], [redefine("ledger.id", "REFERENCES carts")], mapping
     )
     check(database, program, [[0], OK, [0]], {"ledger.id": [3, 4]})
+
+
+def raise_amount(receipt):
+    receipt.amount += 1
+
+
+def count_items(invoice):
+    return len(invoice.items)
+
+
+@pytest.mark.parametrize(
+    ("cls", "use", "outcome", "amount"),
+    [(Receipt, raise_amount, OK, 7), (Invoice, count_items, [0], 1)],
+    ids=["a change", "a lazy load"],
+)
+@pytest.mark.parametrize("last", [[], [kiosk()]], ids=["kept to the end", "dropped before it"])
+def test_a_factory_can_empty_another_handler_s_cache(database, cls, use, outcome, amount, last):
+    def load(scope):
+        if not scope.runner.kept:
+            scope.runner.kept["object"] = scope.unit.session.get(cls, 1)
+
+    batch = [cart(load), *[cart(load, lambda scope: use(scope.runner.kept["object"]))] * 6, *last]
+    program = Program(batch, factory=[lambda scope: scope.runner.kept.clear()])
+    outcomes = [OK, *[outcome] * 6, *[OK] * len(last)]
+    check(database, program, outcomes, {"receipts.amount": [amount, 1]})
+
+
+def test_a_tally_of_a_factory_lasts_beyond_a_segment(database):
+    def count(scope):
+        scope.runner.kept["count"] += 1
+        return scope.runner.kept["count"]
+
+    step = execute(text("UPDATE trail SET amount = 0"))
+    program = Program(
+        [cart(count, step)] * 3, factory=[lambda scope: scope.runner.kept.update(count=0)]
+    )
+    with closing(Runner(database)) as runner:
+        runner.schema.create(program)
+        assert runner.in_batches(program).outcomes == [[1], [2], [3]]
+
+
+ROUNDING = "import decimal; decimal.getcontext().rounding = decimal.ROUND_HALF_UP"
+NEW_CONTEXT = "import decimal; decimal.setcontext(decimal.Context(rounding=decimal.ROUND_HALF_UP))"
+SET_CLERK = "from tests.support.program_model import CLERK; CLERK.set(7)"
+
+
+@pytest.mark.parametrize(
+    ("source", "seen"), [(ROUNDING, "0.13 0"), (NEW_CONTEXT, "0.13 0"), (SET_CLERK, "0.12 7")]
+)
+@pytest.mark.parametrize("is_repeated_before", [False, True])
+def test_what_an_import_sets_outlasts_a_repetition(
+    database, tmp_path, monkeypatch, source, seen, is_repeated_before
+):
+    (tmp_path / "late_settings.py").write_text(source)
+    monkeypatch.syspath_prepend(tmp_path)
+    user = ContextVar("user")
+
+    def load(scope):
+        import_module("late_settings")
+
+    def read(scope):
+        return f"{round(Decimal('0.125'), 2)} {CLERK.get()}"
+
+    def forget_import(scope):
+        sys.modules.pop("late_settings", None)
+
+    first = kiosk(lambda scope: user.set("ann") and None) if is_repeated_before else kiosk()
+    repeats = kiosk(execute(text("UPDATE trail SET amount = 0")), reject())
+    batch = [cart(), first, cart(load), repeats, cart(read)]
+    program = Program(batch, earlier=[kiosk(forget_import)], later=[cart(read)])
+    with localcontext(), closing(Runner(database)) as runner:
+        runner.schema.create(program)
+        assert runner.in_batches(program).outcomes[-2:] == [[seen], [seen]]
+
+
+def test_an_import_of_the_standard_library_keeps_no_variable_of_a_later_command(
+    database, monkeypatch
+):
+    def load(scope):
+        import_module("colorsys")
+
+    monkeypatch.delitem(sys.modules, "colorsys", raising=False)
+    program = Program([cart(insert(visits), load), kiosk(set_clerk(1))])
+    with closing(Runner(database)) as runner:
+        runner.schema.create(program)
+        assert runner.in_batches(program).column("visits.clerk") == [0]
 
 
 def test_a_handler_can_override_handle(database):
