@@ -1,11 +1,10 @@
 """The SQLAlchemy session of a segment, which notes what each command does with it."""
 
 import re
-import sqlite3
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
-from functools import wraps
-from typing import Any, NamedTuple
+from functools import partial, wraps
+from typing import Any
 
 from sqlalchemy import Connection, event, inspect
 from sqlalchemy.engine.interfaces import ExecuteStyle
@@ -15,6 +14,7 @@ from sqlalchemy.orm.attributes import instance_state
 
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
+from persistence.aggregates.own_writes import OwnWrites
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
@@ -31,16 +31,6 @@ _SAVEPOINT_PATTERN = re.compile(
     r'\s+"?(?P<name>\w+)',
     re.IGNORECASE,
 )
-_WRITE_STATUSES = ("INSERT", "UPDATE", "DELETE", "MERGE")
-
-
-class _Write(NamedTuple):
-    """A write whose number of rows is known."""
-
-    rowcount: int
-
-
-_ONE_ROW = _Write(1)
 
 
 @dataclass(slots=True)
@@ -51,8 +41,7 @@ class SessionUse:
         statements: Its statements, as far as they are understood.
         rows: Its rows of `UnitOfWork.insert`, written or not.
         added: The new ORM objects that it has added.
-        writes: Its writes of any kind, except those that a savepoint of its own has undone.
-        write_counts: How many of them came before each of its savepoints, by name.
+        writes: Whether it has changed rows, in any of these ways.
         has_unknown_sql: It has run text or an unknown function.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
@@ -61,8 +50,7 @@ class SessionUse:
     statements: set[Statement] = field(default_factory=set)
     rows: list[NewRow] = field(default_factory=list)
     added: list[InstanceState[Any]] = field(default_factory=list)
-    writes: list[_Write | sqlite3.Cursor] = field(default_factory=list)
-    write_counts: dict[str, int] = field(default_factory=dict)
+    writes: OwnWrites = field(default_factory=OwnWrites)
     has_unknown_sql: bool = False
     has_failed: bool = False
     uses_objects: bool = False
@@ -126,11 +114,8 @@ class UnitOfWorkSession(Session):
         return self.use.uses_objects and bool(self.dirty or self.new or self.deleted)
 
     def has_command_written(self) -> bool:
-        """Tell whether the running command has changed a row, or is about to.
-
-        That misses a write inside a query, as by a function.
-        """
-        return any(write.rowcount > 0 for write in self.use.writes) or self._has_changed_objects()
+        """Tell whether the running command has changed a row, or is about to."""
+        return self.use.writes.has_changed_rows() or self._has_changed_objects()
 
     def _has_changed_objects(self) -> bool:
         if not self.delayed.has_had_objects:
@@ -143,7 +128,7 @@ class UnitOfWorkSession(Session):
     def insert_later(self, table: Any, values: Mapping[str, Any]) -> None:
         """Add a row of `UnitOfWork.insert`."""
         self.use.rows.append(self.delayed.rows.add(table, values))
-        self.use.writes.append(_ONE_ROW)
+        self.use.writes.note_change()
 
     def begin_command(self, *, writes_rows_singly: bool = False) -> None:
         """Begin to track the next command's use of the session."""
@@ -200,7 +185,7 @@ class UnitOfWorkSession(Session):
     def flush(self, *arguments: Any, **options: Any) -> None:
         self.use.uses_objects = True
         if self._has_changed_objects():
-            self.use.writes.append(_ONE_ROW)
+            self.use.writes.note_change()
         try:
             with self.delayed.flushing():
                 super().flush(*arguments, **options)
@@ -257,10 +242,11 @@ class UnitOfWorkSession(Session):
             raise RuntimeError(
                 f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
             )
+        self.use.writes.end_statement()
         savepoint = _SAVEPOINT_PATTERN.match(sql)
         if savepoint and savepoint["rollback"]:
             execute()
-            del self.use.writes[self.use.write_counts.get(savepoint["name"].lower(), 0) :]
+            self.use.writes.note_rollback(savepoint["name"].lower())
             self.delayed.note_rollback(savepoint["name"].lower())
             return
         if self.delayed.is_writing:
@@ -272,7 +258,7 @@ class UnitOfWorkSession(Session):
         if savepoint and savepoint["release"]:
             self.delayed.note_release(savepoint["name"].lower())
         elif savepoint:
-            self.use.write_counts[savepoint["name"].lower()] = len(self.use.writes)
+            self.use.writes.note_savepoint(savepoint["name"].lower())
             self.delayed.note_savepoint(savepoint["name"].lower())
         if self._flushing and (context.isinsert or context.isdelete):  # The ORM checks updates.
             _check_flushed_row_count(context)
@@ -287,6 +273,8 @@ class UnitOfWorkSession(Session):
             self.require_active()
             self.delayed.before_write()
             self._has_run_write = True
+            if not self._flushing:  # A flush also writes aggregates.
+                execute = partial(self.use.writes.run, execute, context.cursor)
         else:
             self.delayed.before_read(context.compiled.string)
             self.use.uses_objects |= not statement.classes.isdisjoint(self.aggregate_classes)
@@ -295,14 +283,6 @@ class UnitOfWorkSession(Session):
         except BaseException:  # The handler may catch it, and the proof must know.
             self.use.has_failed = True
             raise
-        if (statement is None or statement.target) and not self._flushing:
-            self._note_write(context.cursor)
-
-    def _note_write(self, cursor: Any) -> None:
-        if isinstance(cursor, sqlite3.Cursor):  # With RETURNING, it counts the rows only later.
-            self.use.writes.append(cursor)
-        elif (cursor.statusmessage or "").startswith(_WRITE_STATUSES):
-            self.use.writes.append(_Write(cursor.rowcount))
 
 
 def _check_flushed_row_count(context: Any) -> None:

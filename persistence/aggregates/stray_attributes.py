@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from difflib import get_close_matches
 from functools import cache
+from inspect import isfunction
 from typing import Any, NamedTuple, get_args
 
 import sqlalchemy as sa
@@ -16,7 +17,7 @@ from domain.introspection.annotations import (
 from persistence.aggregates.mapping_checks import mapped_columns
 from persistence.columns import ValueObject
 
-_SIMILARITY_OF_TYPO = 0.75
+_SIMILARITY_OF_TYPO = 0.85
 
 
 class StrayAttribute(NamedTuple):
@@ -59,26 +60,28 @@ def _declared_names(cls: Any) -> frozenset[str]:
 
 
 def _field_names(cls: Any) -> list[str]:
-    if is_dataclass(cls):
-        return [field.name for field in fields(cls)]
-    return list(sa.inspect(cls).attrs.keys())
+    """Return the fields that a handler may have meant to assign."""
+    names = cls.__dataclass_fields__ if is_dataclass(cls) else sa.inspect(cls).attrs.keys()
+    return [name for name in names if name not in ("id", "version")]
 
 
 def _has_code_that_sets_attributes(cls: Any) -> bool:
     if not is_dataclass(cls) or hasattr(cls, "__post_init__"):
         return True
-    mapper: Any = sa.inspect(cls, raiseerr=False)
-    return mapper is not None and bool(mapper.class_manager.dispatch.load)
+    methods = [method for base in cls.__mro__ for method in vars(base).values()]
+    return any(isfunction(each) and hasattr(each, "__sa_reconstructor__") for each in methods)
 
 
 @cache
 def _fields_with_mutable_dataclasses(cls: Any) -> list[str]:
-    return [
+    mapper = sa.inspect(cls)
+    value_objects = [
         name
-        for name, column in mapped_columns(sa.inspect(cls))
+        for name, column in mapped_columns(mapper)
         if isinstance(column.type, ValueObject)
         and _has_mutable_dataclass(parse_annotation(column.type.kind).type)
     ]
+    return [*value_objects, *mapper.composites.keys()]
 
 
 def _has_mutable_dataclass(kind: Any) -> bool:

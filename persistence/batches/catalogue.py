@@ -71,7 +71,7 @@ class TableFacts:
         keys: Those, the columns that are referred to, and a child's key to its parent.
         checked: The columns whose values the database may refuse for a reason of the project.
         types: The real type of each column, unless that is a type of the project.
-        has_other_forms: Whether a real type may give back any value of an aggregate in another
+        converted: The columns of aggregates whose real type may give back any value in another
             form than the declared type would.
     """
 
@@ -92,14 +92,14 @@ class TableFacts:
     filled: set[str] = field(default_factory=set)
     generated: set[str] = field(default_factory=set)
     types: dict[str, str] = field(default_factory=dict)
-    has_other_forms: bool = False
+    converted: set[str] = field(default_factory=set)
     _of_other_kind: dict[sa.Table, list[str]] = field(default_factory=dict)
 
     @property
     def only_stores(self) -> bool:
         """Whether a write runs no code that counts, and has no constraint but NOT NULL."""
         has_code = self.code or self.version_triggers
-        return not (has_code or self.keys or self.checked or self.has_other_forms)
+        return not (has_code or self.keys or self.checked or self.converted)
 
     def differing(self, declared: sa.Table, *differences: Difference) -> list[str]:
         """Return the columns whose real types differ from a declaration in one of these ways."""
@@ -114,9 +114,8 @@ class TableFacts:
     def of_other_kind(self, declared: sa.Table) -> list[str]:
         """Return the columns whose values the database converts to another kind of type."""
         if declared not in self._of_other_kind:
-            if (
-                len(self._of_other_kind) > _MAX_DECLARATIONS
-            ):  # A project may declare it for each command.
+            # A project may declare the table anew for each command.
+            if len(self._of_other_kind) > _MAX_DECLARATIONS:
                 self._of_other_kind.clear()
             self._of_other_kind[declared] = self.differing(declared, Difference.KIND)
         return self._of_other_kind[declared]
@@ -234,8 +233,7 @@ class Catalogue:
                 self._add(table, fact)
         for part in table.aggregates:
             table.checked |= set(table.differing(part.table, Difference.LIMIT)) - part.version
-            if table.differing(part.table, Difference.FORM, Difference.KIND):
-                table.has_other_forms = True
+            table.converted.update(table.differing(part.table, Difference.FORM, Difference.KIND))
         for part in table.aggregates if table.generated else ():
             # A generated column may be computed from any other.
             all_columns = {column.name.lower() for column in part.table.columns}

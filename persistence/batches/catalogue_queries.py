@@ -105,7 +105,7 @@ WITH RECURSIVE names AS (
         FROM pg_attribute, LATERAL (
             SELECT CASE WHEN atttypid < 16384 THEN format_type(atttypid, atttypmod) ELSE (
                 SELECT format_type(typbasetype, typtypmod) FROM pg_type
-                WHERE oid = atttypid AND typtype = 'd' AND typbasetype < 16384
+                WHERE oid = atttypid AND typtype = 'd'
             ) END
         ) AS types (type_name)
         WHERE NOT relispartition AND attrelid = t.oid AND attnum > 0 AND NOT attisdropped

@@ -10,7 +10,7 @@ T = TypeVar("T")
 
 _UNSET = object()
 _DECIMAL_SETTINGS = ("prec", "rounding", "traps", "Emin", "Emax", "capitals", "clamp")
-# A consumer's first batches import parts of these, which change no variable of a project.
+# These import parts of themselves at their first use, and set no variable then.
 _HARMLESS_PACKAGES = sys.stdlib_module_names | {"psycopg", "sqlalchemy"}
 
 

@@ -134,8 +134,9 @@ class Footprints:
 
 def _does_more_than_store(table: TableFacts, change: RowChange) -> bool:
     """Tell whether the database may refuse or alter a row, so it must see this state of it."""
-    if table.has_other_forms:
-        return True
+    for column in table.converted:
+        if change.value(column) is not None:
+            return True
     if table.checked and change.concerns(table.checked):
         return True
     if change.operation is Operation.INSERT and table.has_harmless_trigger:

@@ -64,7 +64,10 @@ def _compare_on_postgresql(declared: _Type, real: _Type) -> Difference:
         return Difference.NONE
     if any({declared.name, real.name} <= family for family in _FAMILIES):
         return Difference.NONE if real in _WIDEST_TYPES else Difference.LIMIT
-    return Difference.FORM if declared.name == real.name else Difference.KIND
+    if declared.name != real.name:
+        return Difference.KIND
+    has_other_places = real.name == "numeric" and declared.size[1:] != real.size[1:]
+    return Difference.FORM if has_other_places else Difference.LIMIT
 
 
 def _parse(sql: str) -> _Type:

@@ -6,7 +6,7 @@ refuses all else that would mix units. SQLAlchemy caches what it compiles, so th
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from decimal import MAX_PREC, ROUND_HALF_UP, Context, Decimal
+from decimal import Decimal
 from typing import Any
 
 import sqlalchemy as sa
@@ -29,35 +29,44 @@ _UNIT_OPERATORS = (operators.add, operators.sub, operators.mod, operators.concat
 _SCALING_OPERATORS = (operators.mul, operators.truediv)
 _NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
 _ZERO_PATTERN = re.compile(r"0+(\.0*)?")
-_AS_POSTGRESQL_ROUNDS = Context(MAX_PREC, ROUND_HALF_UP)
 _DIALECT = SQLiteDialect()
 
 
 class _ScaledParameter(sa.TypeDecorator[Any]):
-    """A number beside an `ExactDecimal`. It need not fit the column, as a limit for an average.
-
-    Args:
-        places: The places of the `ExactDecimal`.
-        rounded_to: The places of a cast around the number, if that has a limit.
-    """
+    """A number beside an `ExactDecimal`. It need not fit the column, as a limit for an average."""
 
     impl = sa.Integer
     cache_ok = True
 
-    def __init__(self, places: int, rounded_to: int | None = None) -> None:
+    def __init__(self, places: int) -> None:
         super().__init__()
         self.places = places
-        self.rounded_to = rounded_to
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> Any:
         if not isinstance(value, Decimal | int | float):
             return value
-        number = Decimal(str(value))
-        if self.rounded_to is not None:
-            number = _AS_POSTGRESQL_ROUNDS.quantize(number, Decimal(f"1E{-self.rounded_to}"))
-        numerator, denominator = number.as_integer_ratio()
+        numerator, denominator = Decimal(str(value)).as_integer_ratio()
         units, rest = divmod(numerator * 10**self.places, denominator)
         return units + rest / denominator if rest else units
+
+
+class _CastParameter(_ScaledParameter):
+    """Such a number in a cast. `kept_places` are those of the cast's type, if it has a limit."""
+
+    cache_ok = True
+
+    def __init__(self, places: int, kept_places: int | None) -> None:
+        super().__init__(places)
+        self.kept_places = kept_places
+
+    def process_bind_param(self, value: Any, dialect: sa.Dialect) -> Any:
+        if value is None:
+            return None
+        number = Decimal(str(value))
+        _, denominator = number.as_integer_ratio()
+        if self.kept_places is not None and 10**self.kept_places % denominator:
+            raise TypeError("SQLite does not round in a cast: round the number in Python")
+        return super().process_bind_param(number, dialect)
 
 
 def _in_one_unit(visit: Callable[..., str]) -> Callable[..., str]:
@@ -97,7 +106,7 @@ class DecimalCompiler(SQLiteCompiler):
         """Compile a cast. That of a parameter gets the unit of the decimal beside it."""
         if places := options.get("scaled", {}).get(cast):
             del options["scaled"]
-            scaled_type = _ScaledParameter(places, _scale_of(cast))
+            scaled_type = _CastParameter(places, _scale_of(cast))
             return self.process(sa.type_coerce(cast.clause, scaled_type), **options)
         if _casts_cents_exactly(cast) and cast not in options.get("allowed_casts", ()):
             raise _refusal(cast)
@@ -129,13 +138,15 @@ def _parameters_to_scale(element: Any) -> dict[Any, int]:
     places = _common_places(operands)
     if not places:
         return {}
+    # Beside a cast to a plain number, an operand of an unknown type is hardly meant as cents.
+    has_cast = bool(list(_casts_in(operands)))
     parameters = {}
     for source in sources_of(operands):
         if _places(source) == places or operands_of(source) or _is_literal_zero(source):
             continue
         if _is_parameter(source):
             parameters[source] = places
-        elif _places(source) or _is_plain_number(source):
+        elif has_cast or _places(source) or _is_plain_number(source):
             raise _refusal(element)
     return parameters
 
@@ -188,14 +199,16 @@ def _parts_whose_unit_vanishes(element: Any) -> list[Any]:
 
 def _allow_casts(elements: Iterable[Any], options: dict[str, Any]) -> dict[str, Any]:
     """Extend the compiler's options by the casts from which these values get their unit."""
-    allowed = set(options.get("allowed_casts", ()))
+    return options | {"allowed_casts": {*options.get("allowed_casts", ()), *_casts_in(elements)}}
+
+
+def _casts_in(elements: Iterable[Any]) -> Iterator[Any]:
     # A key of a sort may be a reference to a label.
     for source in sources_of(getattr(each, "element", each) for each in elements):
         if _casts_cents_exactly(source):
-            allowed.add(source)
+            yield source
         elif _is_scaling(source):
-            allowed |= _allow_casts(source.get_children(), {})["allowed_casts"]
-    return options | {"allowed_casts": allowed}
+            yield from _casts_in(source.get_children())
 
 
 def _check_results(statement: sa.SelectBase | sa.UpdateBase) -> None:

@@ -103,8 +103,10 @@ def meddling_world(kind: Aggregate, backend: Backend) -> World:
 
 
 @pytest.mark.parametrize("way", ["unchanged", "reject"])
-def test_unchanged_and_a_rejection_undo_sql(meddling_world: World, way: str) -> None:
+def test_unchanged_and_a_rejection_undo_sql(meddling_world: World, way: str, recwarn) -> None:
     meddling_world.handle(Tinker(timer_id=meddling_world.id, way=way))
+    is_warned = any("That undoes the write" in str(each.message) for each in recwarn)
+    assert is_warned == (way == "unchanged")
     assert (meddling_world.error is None) == (way == "unchanged")
     with pytest.raises(NotFound):
         meddling_world.view(of="ticket")

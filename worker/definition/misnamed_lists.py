@@ -39,9 +39,9 @@ def _near_misses(module: ModuleType) -> Iterator[tuple[str, str]]:
         if name.startswith("_") or name in _IS_ENTRY_OF_LIST:
             continue
         for meant in get_close_matches(name.upper(), unused_lists, 1, _SIMILARITY_OF_TYPO):
-            if isinstance(value, tuple | list | set | frozenset):
-                entries = list(value)
-            else:  # Beside an empty list, it is probably an entry that a condition has left out.
-                entries = [value] if name.isupper() and not hasattr(module, meant) else []
-            if entries and all(map(_IS_ENTRY_OF_LIST[meant], entries)):
+            is_collection = isinstance(value, tuple | list | set | frozenset)
+            entries = list(value) if is_collection else [value]
+            # Beside an empty list, a variable or an entry may be what a condition has left out.
+            signs = [is_collection, name.isupper(), not hasattr(module, meant)]
+            if sum(signs) >= 2 and entries and all(map(_IS_ENTRY_OF_LIST[meant], entries)):
                 yield name, meant

@@ -11,7 +11,7 @@ from uuid import uuid4
 from domain import CommandHandler, QueryHandler
 from domain.exceptions import DomainError, NotFound
 from domain.ids import AggregateId
-from domain.messages import Command, Event, RunSchedule, Task
+from domain.messages import Command, RunSchedule, Task
 from persistence.engine.database import Database
 from persistence.outbox.reader import read_whole_outbox
 from schemas.envelope import Envelope
@@ -136,7 +136,7 @@ class World:
     id: Any = _ExampleId(1)
     other_id: Any = _ExampleId(2)
     commands: list[Command] = field(default_factory=list)
-    outcomes: list[Event] = field(default_factory=list)
+    outcomes: list[Any] = field(default_factory=list)
     error: Exception | None = None
 
     def __repr__(self) -> str:

@@ -96,6 +96,7 @@ def test_a_naive_time_gets_the_zone_of_the_session(database, id):
         "a shorter text": ("code", "varchar(4)", "paid  ", "'paid'"),
         "more places": ("price", "numeric(12, 4)", Decimal(5), "Decimal('5.0000')"),
         "a domain": ("price", "money4", Decimal(5), "Decimal('5.0000')"),
+        "a domain over a domain": ("price", "price", Decimal(5), "Decimal('5.0000')"),
         "a decimal for a number": ("seat", "numeric", 7, "Decimal('7')"),
         "a date for a time": ("due", "date", BERLIN_NIGHT, "datetime.date(2027, 2, 28)"),
     },
@@ -105,8 +106,8 @@ def test_later_commands_get_what_the_real_type_stores(database, name, real_type,
         return repr(getattr(scope.dto, name))
 
     schema = [redefine(f"carts.{name}", "", real_type)]
-    if real_type == "money4":
-        schema.insert(0, "CREATE DOMAIN money4 AS numeric(12, 4)")
+    if database.is_postgresql:
+        schema.insert(0, "CREATE DOMAIN money4 AS numeric(12, 4); CREATE DOMAIN price AS money4")
     batch = [cart(assign(**{name: value})), cart(read, unchanged())]
     check(database, Program(batch, schema, "plain types"), [OK, [loaded]])
 

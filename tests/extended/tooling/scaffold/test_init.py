@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import tomllib
 from pathlib import Path
 from types import SimpleNamespace
@@ -11,7 +12,7 @@ import yaml
 from click.testing import Result
 
 from tests.support import command_line, installed
-from tests.support.project import PYTHON, ROOT
+from tests.support.project import PYTHON, ROOT, environment
 from tests.support.tls_servers import rights
 from worker.cli import scaffolding
 from worker.cli.errors import message_for_user_fixable_error
@@ -59,6 +60,21 @@ def test_a_name_that_cannot_work_is_refused_in_a_sentence(folder, name, sentence
     assert told.startswith(sentence)
     assert "\n" not in told
     assert [*folder.iterdir()] == []
+
+
+@pytest.mark.slow
+def test_mypy_finds_only_a_misspelled_field_in_a_new_project(folder):
+    def run(*arguments):
+        command = [PYTHON, "-m", *arguments]
+        options = {"cwd": folder / "shop", "env": environment(), "text": True}
+        return subprocess.run(command, capture_output=True, check=False, **options)
+
+    worker("init", "shop")
+    assert run("shop", "new", "aggregate", "order").returncode == 0
+    order = folder / "shop" / "shop" / "domain" / "order.py"
+    order.write_text(order.read_text().replace("self.dto.value =", "self.dto.valeu ="))
+    (error,) = run("mypy", "--no-error-summary").stdout.splitlines()
+    assert '"OrderDTO" has no attribute "valeu"' in error
 
 
 def test_a_folder_that_is_there_stays_as_it_is(folder):

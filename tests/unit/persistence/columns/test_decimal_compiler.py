@@ -55,6 +55,8 @@ def refused():
         (select(func.abs(price) // Decimal(2)), 1),
         (select(cast(price, sa.Float)), 2.5),
         (select(cast(price, sa.Float) * 2), 5),
+        (select(id_).where(cast(price, sa.Float) < sa.text("3")), 3),
+        (select(id_).where(cast(price, sa.Float) < func.abs(id_)), 3),
         (select(id_).order_by(cast(price, sa.Integer)), 3),
         (select(id_).order_by(cast(price, sa.Float) - id_), 3),
         (select(id_).order_by(cast(price, sa.Float).op("-")(id_)), 3),
@@ -135,7 +137,7 @@ def test_what_keeps_the_unit_is_right_on_both(connection, query, value):
         (lambda n: func.lag(price, 1, n, type_=price.type).over(), [0, 2.5, 5]),
         (lambda n: type_coerce(case((id_ < 0, price), else_=n), price.type), [0, 2.5, 5]),
         (lambda n: func.coalesce(discount, cast(n, sa.Numeric(10, 2))), [0, 2.5, 5]),
-        (lambda n: func.coalesce(discount, cast(n, sa.Numeric(10))), [0, 3, 5]),
+        (lambda n: func.coalesce(discount, cast(str(n), sa.Numeric)), [0, 2.5, 5]),
         (lambda n: cast(price, sa.Float) > n, [True, False, False]),
         (lambda n: func.abs(price) > n, [True, False, False]),
         (lambda n: func.abs(price) + n + 1 > 6, [False, False, True]),
@@ -152,6 +154,12 @@ def test_a_parameter_gets_the_unit_of_its_neighbour_also_when_cached(connection,
 def test_the_functions_that_only_sqlite_has_are_refused_too(connection, value):
     with refused():
         connection.execute(select(value))
+
+
+@only_sqlite
+def test_a_cast_that_would_round_a_parameter_is_refused(connection):
+    with pytest.raises(sa.exc.StatementError, match="round the number in Python"):
+        connection.execute(select(func.coalesce(price, cast(2.5, sa.Integer))))
 
 
 @only_sqlite

@@ -54,6 +54,7 @@ def test_a_misnamed_list_is_named_with_the_one_that_was_meant(names, meant):
         {"SCHEDULE": (NIGHTLY,), "SCHEDULES": (NIGHTLY,)},
         {"SCHEDULE": NIGHTLY, "SCHEDULES": ()},
         {"ALL_SCHEDULES": (NIGHTLY,), "SCHEDULES": ()},
+        {"schedules": [NIGHTLY], "SCHEDULES": ()},
         {"SCHEDULE": "0 3 * * *"},
         {"SUBSCRIPTION": object()},
         {"ACTIONS": (react,)},

@@ -59,6 +59,12 @@ def test_an_attribute_without_a_field_is_named_once(database, mapping, command):
     assert "Did you mean `seat`?" in warning
 
 
+def test_a_composite_does_not_weaken_the_check(database):
+    _, (warning,) = run(database, cart(assign(visitor=1)), mapping="composite")
+    assert "no field `visitor`" in warning
+    assert "`version`" not in warning
+
+
 def test_an_attribute_of_a_child_object_is_named(database):
     def mistype(scope):
         scope.dto.lines[0].cuont = 2
@@ -92,6 +98,7 @@ class Customer:
 @dataclass
 class Computed:
     id: int
+    amount: int = 0
 
     def __post_init__(self):
         self.events = []
@@ -100,6 +107,7 @@ class Computed:
 @dataclass
 class Reconstructed:
     id: int
+    amount: int = 0
 
     @reconstructor
     def prepare(self):
@@ -132,9 +140,8 @@ def test_what_a_class_declares_or_hides_is_left_alone():
 @pytest.mark.parametrize("cls", [Computed, Reconstructed])
 def test_a_class_that_computes_attributes_is_warned_only_of_a_near_miss(cls):
     instance = cls(1)
-    instance.events = []
-    instance.idd = 2
-    assert find_stray_attributes(instance) == [(cls, "idd", "id")]
+    instance.events = instance.amount_eur = instance.amont = 2
+    assert find_stray_attributes(instance) == [(cls, "amont", "amount")]
 
 
 def returning(statement):
@@ -146,6 +153,8 @@ UNDONE_WRITES = {
     "a statement": [ENTRY],
     "text": [execute(text("UPDATE receipts SET amount = 0"))],
     "returning": [returning(receipts.insert().values(id=3))],
+    "an unread result": [execute(receipts.insert().values(id=3).returning(receipts.c.id))],
+    "a CTE": [execute(text("WITH new AS (SELECT 3) INSERT INTO ledger (id) SELECT * FROM new"))],
     "insert": [insert(ledger, id=1)],
     "a new object": [add(Receipt, id=3)],
     "a flushed object": [raise_receipt(1), flush()],
@@ -172,6 +181,11 @@ def test_a_write_that_unchanged_undoes_is_named_once(database, steps):
     assert FAILED not in result.outcomes
     assert "cart.Use0 has written to the database, and returned `unchanged()`" in warning
     assert "`saved(" in warning
+
+
+def test_a_result_need_not_be_read_to_its_end(database):
+    result, _ = run(database, cart(execute(RAISE_AMOUNTS.returning(receipts.c.id))))
+    assert result.column("receipts.amount") == [101, 101]
 
 
 @on_both
