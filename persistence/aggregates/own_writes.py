@@ -26,9 +26,9 @@ class OwnWrites:
     def run(self, execute: Callable[[], None], cursor: Any) -> None:
         """Execute a statement that may write."""
         if isinstance(cursor, sqlite3.Cursor):
-            self._sqlite = cursor.connection
             self._sqlite_change_count = cursor.connection.total_changes
             execute()
+            self._sqlite = cursor.connection  # not after an error: its triggers' rows are gone
             return
         execute()
         if cursor.rowcount > 0 and (cursor.statusmessage or "").startswith(_WRITE_STATUSES):

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass
 from difflib import get_close_matches
 from functools import cache
-from inspect import isfunction
 from typing import Any, NamedTuple, get_args
 
 import sqlalchemy as sa
@@ -14,6 +13,7 @@ from domain.introspection.annotations import (
     parse_annotation,
     parse_field_annotations,
 )
+from persistence.aggregates.hooks import has_load_hook
 from persistence.aggregates.mapping_checks import mapped_columns
 from persistence.columns import ValueObject
 
@@ -68,8 +68,8 @@ def _field_names(cls: Any) -> list[str]:
 def _has_code_that_sets_attributes(cls: Any) -> bool:
     if not is_dataclass(cls) or hasattr(cls, "__post_init__"):
         return True
-    methods = [method for base in cls.__mro__ for method in vars(base).values()]
-    return any(isfunction(each) and hasattr(each, "__sa_reconstructor__") for each in methods)
+    mapper: Any = sa.inspect(cls, raiseerr=False)
+    return mapper is not None and has_load_hook(mapper)
 
 
 @cache

@@ -8,9 +8,9 @@ from typing import Any
 
 import sqlalchemy as sa
 
+from persistence.aggregates import hooks
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.batches import hooks
 from persistence.batches.footprints import Footprint
 from persistence.batches.layouts import layout_of
 from persistence.engine.statements import Statement

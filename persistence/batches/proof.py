@@ -16,10 +16,11 @@ from typing import Any
 from sqlalchemy.orm import Mapper
 
 from domain.ids import AggregateId
+from persistence.aggregates import hooks
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.row_changes import RowChange, change_of_row
-from persistence.batches import context_variables, doubts, hooks
+from persistence.batches import context_variables, doubts
 from persistence.batches.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
 from persistence.batches.doubts import Doubt
 from persistence.batches.footprints import Footprint, Footprints

@@ -14,6 +14,7 @@ from domain.aggregate_root import D
 from domain.context import CommandContext
 from domain.follow_ups import FollowUp
 from domain.ids import AggregateId
+from persistence.aggregates import hooks
 from persistence.aggregates.columns_map import ColumnsMap, is_mapped_to_plain_columns_only
 from persistence.aggregates.identity_map import IdentityMap, SavedEvent
 from persistence.aggregates.mapping_checks import (
@@ -27,7 +28,6 @@ from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.stray_attributes import StrayAttribute
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
-from persistence.batches import hooks
 from persistence.batches.catalogue import Catalogue
 from persistence.batches.doubts import Doubt
 from persistence.batches.proof import Proof

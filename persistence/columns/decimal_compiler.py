@@ -28,6 +28,7 @@ _SAME_IN_ANY_UNIT = ("count", "sign", "typeof")
 _UNIT_OPERATORS = (operators.add, operators.sub, operators.mod, operators.concat_op, operators.and_)
 _SCALING_OPERATORS = (operators.mul, operators.truediv)
 _NUMBER_TYPES = (sa.Integer, sa.Numeric, sa.Float)
+_NUMBER_PATTERN = re.compile(r"\s*[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,3})?\s*")
 _ZERO_PATTERN = re.compile(r"0+(\.0*)?")
 _DIALECT = SQLiteDialect()
 
@@ -43,7 +44,8 @@ class _ScaledParameter(sa.TypeDecorator[Any]):
         self.places = places
 
     def process_bind_param(self, value: Any, dialect: sa.Dialect) -> Any:
-        if not isinstance(value, Decimal | int | float):
+        is_digits = isinstance(value, str) and _NUMBER_PATTERN.fullmatch(value)
+        if not (is_digits or isinstance(value, Decimal | int | float)):
             return value
         numerator, denominator = Decimal(str(value)).as_integer_ratio()
         units, rest = divmod(numerator * 10**self.places, denominator)
@@ -142,7 +144,7 @@ def _parameters_to_scale(element: Any) -> dict[Any, int]:
     has_cast = bool(list(_casts_in(operands)))
     parameters = {}
     for source in sources_of(operands):
-        if _places(source) == places or operands_of(source) or _is_literal_zero(source):
+        if _places(source) == places or operands_of(source) or _fits_any_unit(source):
             continue
         if _is_parameter(source):
             parameters[source] = places
@@ -157,6 +159,10 @@ def _is_parameter(element: Any) -> bool:
         is_number = isinstance(element.type, (*_NUMBER_TYPES, ExactDecimal))
         return is_number and isinstance(element.clause, sa.BindParameter)
     return isinstance(element, sa.BindParameter)
+
+
+def _fits_any_unit(element: Any) -> bool:
+    return element is None or isinstance(element, sa.Null) or _is_literal_zero(element)
 
 
 def _is_literal_zero(element: Any) -> bool:

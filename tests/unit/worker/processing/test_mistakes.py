@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 import pytest
-from sqlalchemy import Column, Integer, MetaData, Table, select, text
+from sqlalchemy import Column, Integer, MetaData, Table, event, select, text
 from sqlalchemy.orm import reconstructor, registry
 from structlog.testing import capture_logs
 
@@ -114,14 +114,22 @@ class Reconstructed:
         self.events = []
 
 
+@dataclass
+class Hooked:
+    id: int
+    amount: int = 0
+
+
 mappers = registry()
 for cls, *columns in [
     (Customer, Column("delivery", ValueObject(Delivery | None))),
     (Computed,),
     (Reconstructed,),
+    (Hooked,),
 ]:
     key = Column("id", Integer, primary_key=True)
     mappers.map_imperatively(cls, Table(cls.__name__, MetaData(), key, *columns))
+event.listen(Hooked, "load", lambda target, _: setattr(target, "events", []))
 
 
 def test_an_attribute_of_a_value_object_is_found():
@@ -137,7 +145,7 @@ def test_what_a_class_declares_or_hides_is_left_alone():
     assert find_stray_attributes(customer) == []
 
 
-@pytest.mark.parametrize("cls", [Computed, Reconstructed])
+@pytest.mark.parametrize("cls", [Computed, Reconstructed, Hooked])
 def test_a_class_that_computes_attributes_is_warned_only_of_a_near_miss(cls):
     instance = cls(1)
     instance.events = instance.amount_eur = instance.amont = 2

@@ -46,6 +46,11 @@ def find_mapper_hook(mapper: Mapper[Any]) -> str | None:
     return at_write or _find_hook(mapper.class_manager.dispatch, _INSTANCE_EVENTS)
 
 
+def has_load_hook(mapper: Mapper[Any]) -> bool:
+    """Tell whether the project has a hook or a `reconstructor` for the load of an object."""
+    return _find_hook(mapper.class_manager.dispatch, ["load"]) is not None
+
+
 def has_own_hook(connection: Connection) -> bool:
     """Tell whether a connection has more hooks than its engine."""
     return any(
