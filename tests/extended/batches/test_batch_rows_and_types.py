@@ -118,6 +118,7 @@ def test_a_value_that_no_command_changes_keeps_the_form_of_the_real_type(databas
     check(database, Program([cart(show("price"))] * 3, schema, "plain types"), [["5.0000"]] * 3)
 
 
+@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
 def test_later_commands_get_the_number_that_sqlite_makes_of_a_text(database):
     batch = [cart(assign(code="007")), cart(show("code"), unchanged())]
     check(database, Program(batch, [redefine("carts.code", "")], "plain types"), [OK, ["7"]])
