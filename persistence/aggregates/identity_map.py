@@ -261,7 +261,7 @@ class IdentityMap(ABC, Generic[D]):
         return nullcontext()
 
     def stray_attributes(self) -> list[StrayAttribute]:
-        """Return the attributes without a field in what the current command has saved."""
+        """Return the undeclared attributes of the aggregates that the current command saved."""
         found: list[StrayAttribute] = []
         for entry in self.touched:
             if entry.is_saved and entry.dto is not None:

@@ -10,7 +10,7 @@ from persistence.engine.value_checks import DIALECTS
 
 
 class Difference(Enum):
-    """What a batch cannot know of a column, because its real type is not the declared one."""
+    """How a column's real type differs from its declared type."""
 
     NONE = auto()
     LIMIT = auto()  # The database may refuse or alter a new value.

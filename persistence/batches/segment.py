@@ -188,7 +188,7 @@ class Segment:
         self._is_discarded = True
 
     def stray_attributes(self) -> list[StrayAttribute]:
-        """Return the attributes without a field in what the running command has saved."""
+        """Return the undeclared attributes of the aggregates that the running command saved."""
         found: list[StrayAttribute] = []
         for identity_map in self._active_maps:
             found += identity_map.stray_attributes()

@@ -34,7 +34,7 @@ def definition_warnings(definition: ComponentDefinition) -> list[Advice]:
 
 @never_raising
 def unpublished_field_warnings(definition: ComponentDefinition) -> list[Advice]:
-    """Return a warning for each schema of an event, or of its parts, whose hook costs it fields."""
+    """Warn of event schemas that have a hook, and so publish only their declared fields."""
     schemas = [each for entry in definition.aggregates if entry.publish for each in entry.schemas]
     advices = [
         Advice(

@@ -41,7 +41,7 @@ def _near_misses(module: ModuleType) -> Iterator[tuple[str, str]]:
         for meant in get_close_matches(name.upper(), unused_lists, 1, _SIMILARITY_OF_TYPO):
             is_collection = isinstance(value, tuple | list | set | frozenset)
             entries = list(value) if is_collection else [value]
-            # Beside an empty list, a variable or an entry may be what a condition has left out.
+            # One sign is not enough: a project may empty the real list by a condition.
             signs = [is_collection, name.isupper(), not hasattr(module, meant)]
             if sum(signs) >= 2 and entries and all(map(_IS_ENTRY_OF_LIST[meant], entries)):
                 yield name, meant
