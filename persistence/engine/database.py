@@ -283,6 +283,7 @@ class Database(AbstractContextManager["Database"]):
 
     def _sync_clock(self, connection: Any) -> None:
         """Measure the offset between the database's clock and the monotonic clock."""
+        before_host_time = monotonic()
         # In this order, a pause between the two cannot put our time ahead of the server's.
         host_time = time()
         started_at = monotonic()
@@ -292,7 +293,8 @@ class Database(AbstractContextManager["Database"]):
         round_trip = self._clock_synced_at - started_at
         # The server has read its clock at any moment of the round trip, which can be long on a busy
         # machine. If the host's clock agrees with that, it is a better guess than the middle.
-        clocks_agree = host_time <= server_time <= host_time + round_trip
+        latest_host_time = host_time + (self._clock_synced_at - before_host_time)
+        clocks_agree = host_time <= server_time <= latest_host_time
         time_at_start = host_time if clocks_agree else server_time - round_trip / 2
         self._clock_offset_seconds = time_at_start - started_at
 

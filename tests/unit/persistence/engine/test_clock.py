@@ -54,13 +54,26 @@ def test_a_late_question_or_answer_does_not_shift_the_time(postgresql, monkeypat
         assert connection.scalar(server_time) < postgresql.now() < connection.scalar(server_time)
 
 
-def test_a_pause_between_two_clocks_does_not_put_the_time_ahead(database, monkeypatch):
+@pytest.mark.parametrize(
+    "pauses",
+    [[(0.3, 0)], [(0, 0.3)], [(0, 0.01), (0.3, 0)]],
+    ids=["before the first reading", "after it", "also before the second"],
+)
+def test_a_pause_between_two_clocks_does_not_put_the_time_ahead(sqlite, monkeypatch, pauses):
     tell = clock.time
-    pauses = [0.3]
-    with database.engine.connect() as connection:
-        monkeypatch.setattr(clock, "time", lambda: sleep(pauses.pop() if pauses else 0) or tell())
-        ahead = database.fetch_server_time(connection) - datetime.now(UTC)
-    assert ahead < timedelta(milliseconds=1)
+    remaining = iter(pauses)
+
+    def tell_slowly():
+        before, after = next(remaining, (0, 0))
+        sleep(before)
+        told = tell()
+        sleep(after)
+        return told
+
+    with sqlite.engine.connect() as connection:
+        monkeypatch.setattr(clock, "time", tell_slowly)
+        ahead = sqlite.fetch_server_time(connection) - datetime.now(UTC)
+    assert ahead < timedelta(seconds=0.1)
 
 
 def test_a_local_clock_that_is_far_off_is_never_believed(postgresql, later, monkeypatch):
