@@ -111,7 +111,7 @@ def _scalar_example(schema: JsonObject) -> Any:
     if json_type in ("integer", "number"):
         number = min(_EXAMPLE_NUMBER, schema.get("maximum", _EXAMPLE_NUMBER))
         return max(schema.get("minimum", _EXAMPLE_NUMBER), number)
-    if json_type == "string" and not schema.keys() & {"format", "pattern"}:
+    if json_type == "string" and not schema.keys() & {"format", "x-format", "pattern"}:
         return "hello"[: schema.get("maxLength")].ljust(schema.get("minLength", 0), "!")
     raise LookupError(f"no example of {schema}")
 
@@ -122,7 +122,7 @@ def _distinct_examples(schema: JsonObject, example: Any, count: int) -> list[Any
         values = schema["enum"]
     elif schema.get("format") == "uuid":
         values = [str(uuid5(UUID(example), str(number))) for number in range(count)]
-    elif schema.get("format") == "duration":
+    elif schema.get("x-format") == "duration":
         values = [f"P{days}D" for days in range(1, count + 1)]
     elif type(example) in (int, float):
         nearby = [example + step for step in (*range(count), *range(-1, -count, -1))]

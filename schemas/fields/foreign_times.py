@@ -90,7 +90,7 @@ class ForeignDuration(Duration):
 
     def json_schema(self) -> dict[str, Any]:
         """Return the JSON Schema of a duration string."""
-        return {"type": "string", "format": "duration"}
+        return {"type": "string", "x-format": "duration"}
 
     def from_wire(self, value: Any) -> timedelta:
         """Parse a duration. A bare number is refused, because its unit is unknown."""

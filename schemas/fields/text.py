@@ -353,7 +353,10 @@ class Duration(Field[timedelta]):
 
     def json_schema(self) -> dict[str, Any]:
         """Return the JSON Schema of an ISO 8601 duration without years and months."""
-        return _string_format_schema("duration", durations.DURATION_PATTERN, "PT30M")
+        schema = _string_format_schema("duration", durations.DURATION_PATTERN, "PT30M")
+        # A validator would refuse signs and fractions, which its format of that name lacks.
+        schema["x-format"] = schema.pop("format")
+        return schema
 
     def to_wire(self, value: timedelta) -> str:
         """Format a `timedelta` as an ISO 8601 duration."""

@@ -346,6 +346,15 @@ def test_the_catalogue_has_labels_and_a_valid_example():
     assert "set: duration (ISO 8601" in render_catalogue_page(catalogue)
 
 
+def test_the_catalogue_claims_no_format_that_refuses_a_fraction():
+    catalogue = catalogue_with(period=timedelta)
+    period = catalogue["components"]["messages"][PUT]["payload"]["properties"]["period"]
+    assert "format" not in period
+    assert "pattern" in period
+    earlier = json.loads(json.dumps(catalogue).replace('"x-format"', '"format"'))
+    assert list(compare_asyncapi_documents(earlier, catalogue)) == []
+
+
 @pytest.mark.parametrize(
     ("before", "after", "rule"),
     [

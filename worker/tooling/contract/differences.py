@@ -229,7 +229,7 @@ def _compare_patterns_and_formats(
 
 def _normalized_constraint_value(schema: JsonObject, keyword: str) -> Any:
     """Return the value of a JSON Schema keyword, with equivalent regex patterns mapped to one."""
-    # A pattern with syntax that only Python knows is published as `x-pattern`.
+    # A pattern or a format that validators would misread is published as `x-pattern` or `x-format`.
     value = schema.get(keyword, schema.get(f"x-{keyword}"))
     return _EQUIVALENT_LEGACY_REGEX_PATTERNS.get(value, value)
 

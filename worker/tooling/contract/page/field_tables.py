@@ -61,9 +61,8 @@ def type_label(schema: JsonObject) -> str:
     if "const" in schema:
         return f"always {schema['const']}"
     names = ["text" if name == "string" else name for name in types_of(schema) if name != "null"]
-    return _LABEL_BY_JSON_SCHEMA_FORMAT.get(
-        schema.get("format", ""), " or ".join(names) or "anything"
-    )
+    format_name = schema.get("format") or schema.get("x-format", "")
+    return _LABEL_BY_JSON_SCHEMA_FORMAT.get(format_name, " or ".join(names) or "anything")
 
 
 def limit_labels(schema: JsonObject) -> Iterator[str]:
