@@ -23,6 +23,8 @@ from persistence.engine.errors import MappingError
 
 _unclaimed_table_names: set[str] = set()
 
+VERSION_CHECK_NAME = "version_is_positive"
+
 
 def plural(word: str) -> str:
     """Return the English plural of a noun, for the name of a table."""
@@ -47,7 +49,7 @@ def table(name: str) -> sa.Table:
             f"there is a table {name} already: if the aggregate has a second entry, delete that;"
             " otherwise write a Table of another name, and `mapping` with it"
         )
-    is_positive = sa.CheckConstraint("version > 0", name="version_is_positive")
+    is_positive = sa.CheckConstraint("version > 0", name=VERSION_CHECK_NAME)
     return sa.Table(name, metadata, is_positive)
 
 

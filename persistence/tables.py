@@ -1,7 +1,7 @@
 """The tables that the worker itself needs, as opposed to those of the aggregates.
 
 Several components can share these tables: the column `component` tells whose a row is. Only
-`operation_commands` lacks it.
+`operation_commands` and `remembered_migrations` lack it.
 
 Only the package of a table's subject builds SQL on it; tools/table_owners.py lists and checks them.
 
@@ -547,6 +547,17 @@ processes = sa.Table(
     # Releases that know no rates and pauses leave NULL.
     sa.Column("tasks", OrjsonColumnType),
     sa.Index(None, "component"),
+)
+
+#: Each migration of a project that the database has had. By these rows, `migrate` tells a newer
+#: release from a squashed history. No row is ever deleted.
+remembered_migrations = sa.Table(
+    "remembered_migrations",
+    metadata,
+    #: The project's Alembic version table.
+    sa.Column("version_table", sa.Text, primary_key=True),
+    #: The id of the migration.
+    sa.Column("revision", sa.Text, primary_key=True),
 )
 
 # All tables of this module.

@@ -36,6 +36,7 @@ OWNER_BY_TABLE = {
     "audit": "persistence/operations",
     "operations": "persistence/operations",
     "operation_commands": "persistence/operations",
+    "remembered_migrations": "persistence/schema",
 }
 # These define the tables, migrate them, or check that they exist.
 EXEMPT_PATHS = (

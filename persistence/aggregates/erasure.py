@@ -8,6 +8,7 @@ import sqlalchemy as sa
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.columns import metadata
+from persistence.columns.custom_types import is_custom
 from persistence.engine.database import Database
 from persistence.mapping import Mapping, foreign_mappings
 from persistence.search.person_search import PersonSearch
@@ -35,6 +36,12 @@ def aggregate_tables(mappings: Iterable[Mapping]) -> list[sa.Table]:
     own = [table for table in metadata.sorted_tables if table not in WORKER_TABLES]
     foreign = [mapping.table for mapping in foreign_mappings(mappings)]
     return list(dict.fromkeys(own + foreign))
+
+
+def unsearchable_columns(mappings: Iterable[Mapping]) -> list[str]:
+    """Return the columns whose custom type may have encoded a text, so that no search finds it."""
+    columns = (column for table in aggregate_tables(mappings) for column in table.columns)
+    return [str(column) for column in columns if is_custom(column.type)]
 
 
 def aggregate_personal_data(tables: Iterable[sa.Table]) -> list[PersonalData]:

@@ -8,7 +8,7 @@ from functools import cache, partial
 from typing import Any, ClassVar, Generic, NamedTuple
 from uuid import UUID
 
-from sqlalchemy import Connection, inspect, select
+from sqlalchemy import inspect, select
 
 from domain.aggregate_root import D
 from domain.ids import AggregateId, AggregateIdType, is_possible_id, why_id_is_invalid
@@ -18,7 +18,7 @@ from persistence.aggregates.foreign_rows import (
     has_foreign_table,
     lock_versions,
 )
-from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto, in_id_order
+from persistence.aggregates.id_columns import id_sort_key, id_type_of_dto
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadError,
@@ -560,14 +560,3 @@ def _id_type_of_mapped_dto(dto_class: type[Any]) -> AggregateIdType:
 def aggregate_id_column(dto_class: type[Any]) -> Any:
     """Return the id column of a DTO's base table, in which every aggregate has a row."""
     return inspect(dto_class).base_mapper.column_attrs["id"].columns[0]
-
-
-def read_page_of_aggregate_ids(
-    connection: Connection, dto_class: type[Any], after: AggregateId | None, limit: int
-) -> Sequence[AggregateId]:
-    """Read one page of stored aggregate ids in ascending order, starting after the id `after`."""
-    key = aggregate_id_column(dto_class)
-    query = select(key).order_by(in_id_order(key)).limit(limit)
-    if after is not None:
-        query = query.where(in_id_order(key) > after)
-    return connection.scalars(query).all()

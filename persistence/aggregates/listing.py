@@ -11,9 +11,10 @@ from domain.ids import AggregateId
 from persistence.aggregates.load_errors import AggregateLoader, AggregateLoadFailure, as_load_error
 from persistence.aggregates.text_fields import as_declared
 from persistence.columns import ValueObject
+from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.engine.database import Database
 from persistence.engine.row_encoding import unwrap_type_decorators
-from persistence.engine.value_checks import get_value_check_of_column
+from persistence.engine.value_checks import DIALECTS, get_value_check_of_column
 from persistence.mapping import Mapping as TableMapping
 
 ViewFields = dict[str, Any]
@@ -26,8 +27,11 @@ class UnfitFilter(Exception):
 
 def is_stored_as_json(column: sa.Column[Any]) -> bool:
     """Tell whether a column holds JSON, in which equal values can have different texts."""
-    stored_type = unwrap_type_decorators(column.type)
-    return isinstance(column.type, ValueObject) or isinstance(stored_type, sa.JSON)
+    stored_types = [type_in_database(column.type, name) for name in DIALECTS]
+    return any(
+        isinstance(each, ValueObject) or isinstance(unwrap_type_decorators(each), sa.JSON)
+        for each in stored_types
+    )
 
 
 class ViewPageReader:
@@ -152,5 +156,5 @@ class ViewPageReader:
 
 def _parameter(value: Any, column: sa.ColumnElement[Any]) -> sa.ColumnElement[Any]:
     # PostgreSQL would refuse to cast a large number to a narrow integer.
-    is_integer = isinstance(column.type, sa.Integer)
+    is_integer = isinstance(column.type, sa.Integer) and not is_custom(column.type)
     return sa.literal(value, sa.BigInteger() if is_integer else column.type)

@@ -10,12 +10,12 @@ import sqlalchemy as sa
 
 from domain.ids import AggregateId
 from persistence.aggregates.id_columns import id_type_of_dto
-from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadFailure,
     LoadedAggregates,
 )
+from persistence.aggregates.stored_ids import find_unreachable, read_lowest_ids
 from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
@@ -65,7 +65,7 @@ class SnapshotPageReader:
             PersistenceError: The database fails, or one of the two tables is locked.
         """
         with translate_driver_errors(), self._consistent_read_transaction() as connection:
-            stored_ids = set(read_page_of_aggregate_ids(connection, self.mapping.dto, after, limit))
+            stored_ids = set(read_lowest_ids(connection, self.mapping.dto, after, limit))
             versions = self._versions_of_removed_aggregates(connection, after, limit)
             ids = sorted(stored_ids | versions.keys())[:limit]
             loaded = self._load_aggregates(connection, [id for id in ids if id in stored_ids])
@@ -119,4 +119,7 @@ class SnapshotPageReader:
             rows = connection.execute(query, {"ids": some_ids}).all()
             return {row[0]: dict(zip(columns, row[1:], strict=True)) for row in rows}
 
-        return AggregateLoader(connection, self.mapping.dto, load_all, fields=columns).load(ids)
+        loaded = AggregateLoader(connection, self.mapping.dto, load_all, fields=columns).load(ids)
+        missed = [id for id in ids if id not in loaded.values and id not in loaded.failures]
+        loaded.failures.update(find_unreachable(connection, self.mapping.dto, missed))
+        return loaded

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from domain.ids import AggregateId
 from domain.introspection.annotations import qualified_class_name
 from persistence.aggregates.field_types import WrongType, find_unfit_columns, find_unfit_values
-from persistence.aggregates.identity_map import read_page_of_aggregate_ids
 from persistence.aggregates.load_errors import (
     AggregateLoader,
     AggregateLoadFailure,
@@ -22,6 +21,7 @@ from persistence.aggregates.objects_map import (
     load_dtos_with_child_objects,
     orm_states_of_dto_and_children,
 )
+from persistence.aggregates.stored_ids import find_unreachable, read_ids_in_stored_order
 from persistence.aggregates.text_fields import enable_text_conversions, is_unlike_text
 from persistence.aggregates.unknown_parts import original_json_by_field
 from persistence.columns.value_objects import OriginalStoredJson, recording_original_json_on_load
@@ -108,17 +108,31 @@ def verify_stored_aggregates_by_page(
     enable_text_conversions(dto_class)
     if unfit_columns := find_unfit_columns(dto_class):
         yield AggregatePageCheckResult(0, list(unfit_columns))
-    last_id = None
+    start = None
     while True:
         with translate_driver_errors(), database.engine.connect() as connection:
-            ids = read_page_of_aggregate_ids(connection, dto_class, last_id, AGGREGATES_PER_PAGE)
+            ids, end = read_ids_in_stored_order(connection, dto_class, start, AGGREGATES_PER_PAGE)
             if not ids:
                 return
             problems = _verify_page_of_aggregates(connection, dto_class, make_aggregate, ids)
+            problems += _find_unreachable_rows(connection, dto_class, ids, start)
         table = table_name_of_mapped_class(dto_class)
         problems += [ForeignAggregate(table, each) for each in ids if is_foreign(each)]
         yield AggregatePageCheckResult(len(ids), problems)
-        last_id = ids[-1]
+        start = end
+
+
+def _find_unreachable_rows(
+    connection: sa.Connection, dto_class: type, ids: Sequence[AggregateId], start: Any
+) -> list[AggregateLoadFailure]:
+    """Return a failure for each id of a page that finds no row, unless that was just removed."""
+    failures = find_unreachable(connection, dto_class, ids)
+    if not failures:
+        return []
+    listed_again = read_ids_in_stored_order(connection, dto_class, start, AGGREGATES_PER_PAGE).ids
+    # An aggregate may also have been created again meanwhile.
+    remaining = [each for each in listed_again if each in failures]
+    return list(find_unreachable(connection, dto_class, remaining).values())
 
 
 def _verify_page_of_aggregates(

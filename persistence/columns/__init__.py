@@ -34,7 +34,7 @@ metadata = sa.MetaData(
 Define a project's own tables on it. Its naming convention gives indexes and constraints the same
 names on PostgreSQL and SQLite.
 
-With `DATABASE_SCHEMA`, `new migration` does not compare a foreign key to an application's table.
+With `DATABASE_SCHEMA`, `new migration` only names a missing foreign key to an application's table.
 Write it into the migration yourself, with that table's schema, as in `public.wallets.id`.
 
 Example:

@@ -4,7 +4,8 @@ Rows are written in one of three ways:
 
 * by COPY, for many new rows on PostgreSQL;
 * as one JSON parameter, for other rows on PostgreSQL;
-* one by one, if JSON cannot carry a column exactly, and on SQLite, which has no round trips.
+* one by one, if JSON cannot carry a column or a value exactly, and on SQLite, which has no round
+  trips.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -14,7 +15,7 @@ from typing import Any, NamedTuple
 import sqlalchemy as sa
 from sqlalchemy.sql.dml import ReturningDelete, ReturningInsert, ReturningUpdate
 
-from persistence.engine import queries, row_encoding
+from persistence.engine import casts, queries, row_encoding
 from persistence.engine.database import Transaction
 from persistence.engine.errors import ConcurrentWrite, StatementRefused, translate_driver_errors
 from persistence.engine.paging import without_index
@@ -68,6 +69,7 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowVal
     can_send_in_bulk = (
         transaction.is_postgresql
         and not row_encoding.omits_column_with_python_default(table, column_keys)
+        and not casts.needs_casts(table, rows)
     )
     if (
         can_send_in_bulk
@@ -84,8 +86,19 @@ def insert_rows(transaction: Transaction, table: sa.Table, rows: Sequence[RowVal
             statement, row_encoding.encode_rows_as_json_parameter(table, rows)
         )
     else:
-        result = transaction.execute(table.insert(), rows)
+        result = transaction.execute(_build_insert_of_one_row(table, column_keys), rows)
     check_affected_row_count(table, len(rows), result.rowcount)
+
+
+@lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
+def _build_insert_of_one_row(table: sa.Table, column_keys: tuple[str, ...]) -> sa.Insert:
+    custom_keys = [key for key in casts.custom_column_keys(table) if key in column_keys]
+    return table.insert().values({key: casts.ordinary_parameter(table, key) for key in custom_keys})
+
+
+def _suits_json(transaction: Transaction, table: sa.Table, rows: Sequence[RowValues]) -> bool:
+    can_send = transaction.is_postgresql and row_encoding.can_send_rows_as_json(table)
+    return can_send and not casts.needs_casts(table, rows)
 
 
 def update_rows(
@@ -100,7 +113,7 @@ def update_rows(
         ConcurrentWrite: A row no longer has its `was_` values.
         StatementRefused: A value cannot be stored, or the database skipped a row.
     """
-    if not (transaction.is_postgresql and row_encoding.can_send_rows_as_json(table)):
+    if not _suits_json(transaction, table, rows):
         update_rows_singly(transaction, table, key, rows)
         return
     rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
@@ -131,8 +144,10 @@ def _build_update_of_one_row(
     # A name that contains the longest column key cannot clash with any column.
     longest_key = max(column_keys, key=len)
     key_parameters = {name: f"key_{longest_key}_{name}" for name in key}
-    new_values: RowValues = {name: sa.bindparam(name) for name in column_keys if name not in key}
-    update = table.update().values(new_values)
+    changed = [name for name in column_keys if name not in key]
+    update = table.update().values(
+        {name: casts.ordinary_parameter(table, name) for name in changed}
+    )
     for name, parameter in key_parameters.items():
         column = row_encoding.column_for_row_key(table, name)
         update = update.where(column == sa.bindparam(parameter))
@@ -208,10 +223,8 @@ def plan_writes(
             small_writes.append(write)
         elif not write.rows:
             continue
-        elif (
-            len(write.rows) < MIN_ROWS_FOR_COPY
-            and transaction.is_postgresql
-            and row_encoding.can_send_rows_as_json(write.table)
+        elif len(write.rows) < MIN_ROWS_FOR_COPY and _suits_json(
+            transaction, write.table, write.rows
         ):
             small_writes.append(write)
         elif write.key:

@@ -13,6 +13,7 @@ from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.functions import FunctionElement
 from sqlalchemy.types import TypeEngine, UserDefinedType
 
+from persistence.columns.custom_types import is_custom
 from persistence.engine.database import Database
 from persistence.engine.paging import without_index
 
@@ -55,7 +56,10 @@ def _array_element(value: int | str) -> str:
 
 
 class ColumnInListCondition(FunctionElement[bool]):
-    """The SQL condition that a column's value is in a list, which is passed as one parameter."""
+    """The SQL condition that a column's value is in a list, which is passed as one parameter.
+
+    A column with a custom type gets an ordinary `IN`, so that the type converts each value.
+    """
 
     inherit_cache = True
 
@@ -91,6 +95,8 @@ def _compile_as_any_array(
     # For many ids the planner may read the whole table. Hiding the ids from it in a subselect, or
     # forcing generic plans, was slower.
     column, as_array, _ = condition.clauses
+    if is_custom(column.type):
+        return _compile_as_in_list(condition, compiler, **options)
     array = sa.cast(as_array, sa.ARRAY(_widest_type_like(column.type)))
     return compiler.process(column == sa.any_(array), **options)
 
@@ -100,6 +106,8 @@ def _compile_as_first_item(
     condition: ColumnIsOnlyItem, compiler: SQLCompiler, **options: Any
 ) -> str:
     column, as_array, _ = condition.clauses
+    if is_custom(column.type):
+        return _compile_as_in_list(condition, compiler, **options)
     array = sa.cast(as_array, sa.ARRAY(_widest_type_like(column.type)))
     first_item = sa.Grouping(array)[sa.literal_column("1")]
     return compiler.process(column == first_item, **options)

@@ -16,6 +16,7 @@ from sqlalchemy.sql import visitors
 from domain.type_names import with_article
 from persistence.columns import Duration, ExactDecimal, Timestamp, ValueObject
 from persistence.columns.copies import IMMUTABLE_TYPES
+from persistence.columns.custom_types import is_custom
 from persistence.engine import row_encoding
 from persistence.engine.bulk import RowValues, TableRows
 from persistence.engine.database import Transaction
@@ -231,6 +232,8 @@ def _suits_json(table: sa.Table, rows: Sequence[RowValues]) -> bool:
 
 
 def _needs_no_cast(column_type: Any, value_types: set[type]) -> bool:
+    if is_custom(column_type):
+        return False
     if isinstance(column_type, _TYPES_FOR_ANY_VALUE):
         return True
     keeps_time_zone = isinstance(column_type, sa.DateTime) and column_type.timezone

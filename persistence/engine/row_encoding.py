@@ -136,6 +136,11 @@ def rows_to_copy_tuples(table: sa.Table, rows: Sequence[dict[str, Any]]) -> list
     return _rows_to_tuples(table, rows, processors)
 
 
+def driver_values(table: sa.Table, key: str, rows: Sequence[dict[str, Any]]) -> list[Any]:
+    """Convert one column of the rows by its type. May raise `StatementRefused`."""
+    return [value for (value,) in _rows_to_tuples(table, rows, _bind_processors(table, (key,)))]
+
+
 def _rows_to_tuples(
     table: sa.Table, rows: Sequence[dict[str, Any]], processors: dict[str, Any]
 ) -> list[tuple[Any, ...]]:

@@ -12,9 +12,11 @@ from sqlalchemy.types import TypeEngine
 from domain.introspection.annotations import parse_annotation
 from persistence.columns import ValueObject
 from persistence.columns.choices import Choice, LiteralText
+from persistence.columns.custom_types import chooses_type_by_dialect, type_in_database
 from persistence.columns.decimals import ScaledIntegerDecimalType
 from persistence.columns.durations import is_duration
 from persistence.engine.row_encoding import is_float_type, unwrap_type_decorators
+from persistence.schema.ddl import normalize
 
 ColumnType = TypeEngine[Any]
 
@@ -133,6 +135,14 @@ def _content_kind_of_annotation(hint: Any) -> str:
 
 def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
     """Tell whether the type that a migration declared differs from the one that a class needs."""
+    if chooses_type_by_dialect(wanted):
+        chosen = type_in_database(wanted, "postgresql")
+        # A migration of 0.8 or earlier has declared the decorator's `impl`.
+        return all(_types_differ(declared, each) for each in (wanted, chosen))
+    return _types_differ(declared, wanted)
+
+
+def _types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
     # A bare `sa.Text()` in a migration may hold anything.
     if isinstance(declared, TextOf) and content_kind_of_text_column(wanted) not in (
         None,
@@ -147,7 +157,11 @@ def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
         return formats[0] != formats[1]
     # PostgreSQL distinguishes all other types that SQLite does, and more.
     postgresql = MigrationContext.configure(dialect_name="postgresql").impl
-    return postgresql.compare_type(sa.Column("old", declared), sa.Column("new", wanted))
+    if not postgresql.compare_type(sa.Column("old", declared), sa.Column("new", wanted)):
+        return False
+    # With `DATABASE_SCHEMA`, a migration qualifies an extension's type, as in `public.citext`.
+    old, new = (normalize(each.compile(postgresql.dialect)) for each in (declared, wanted))
+    return old != new
 
 
 def require_python_type(column_type: ColumnType, value: object) -> None:

@@ -1,8 +1,9 @@
 """The comparison of the program's tables with those that its migrations make."""
 
 import warnings
+from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import groupby
 from typing import Any
@@ -25,8 +26,10 @@ from persistence.schema.column_types import (
     column_types_differ,
     exact_number_format_of_type,
 )
+from persistence.schema.ddl import normalize
 from persistence.schema.history import histories, import_all_table_modules
 from persistence.schema.migrating import check_migrations_applied
+from persistence.schema.other_schemas import other_schemas
 from persistence.schema.parts import PartsComparison
 from persistence.schema.rendering import flatten_alembic_operations, render_item
 from persistence.schema.sample_table import SAMPLE_TABLE_NAME
@@ -43,11 +46,13 @@ class SchemaComparison:
         unused_tables: The column names of each table that the program no longer has. No operation
             drops it, so the table of an aggregate stays if only its entry is deleted.
         parts: How the parts of value objects differ from the migrations' record.
+        changed_on_sqlite: The indexes whose `sqlite_where` differs, which Alembic overlooks.
     """
 
     operations: ops.UpgradeOps
     unused_tables: dict[str, set[str]]
     parts: PartsComparison
+    changed_on_sqlite: tuple[sa.Index, ...] = ()
 
 
 def compare_with_migrations(database: Database) -> SchemaComparison:
@@ -64,7 +69,8 @@ def compare_with_migrations(database: Database) -> SchemaComparison:
         with migrated_scratch_database() as scratch:
             comparison = _compare_tables_with_database(scratch)
             _add_expression_index_operations(comparison.operations, scratch)
-            return comparison
+            changed = _find_changed_conditions(scratch, comparison.operations)
+            return replace(comparison, changed_on_sqlite=tuple(changed))
     except UnsuitableDatabase as error:
         if not database.is_postgresql:
             raise
@@ -152,16 +158,56 @@ def _add_expression_index_operations(operations: ops.UpgradeOps, scratch: sa.Con
                 operations.ops.append(ops.CreateIndexOp.from_index(index))
 
 
+def _find_changed_conditions(
+    scratch: sa.Connection, operations: ops.UpgradeOps
+) -> Iterator[sa.Index]:
+    """Yield the indexes that have another condition on SQLite, unless they are replaced."""
+    query = sa.text("SELECT name, sql FROM sqlite_master WHERE type = 'index'")
+    migrated = {row.name: row.sql for row in scratch.execute(query)}
+    for operation in flatten_alembic_operations(operations):
+        migrated.pop(getattr(operation, "index_name", None), None)
+    for table in histories()[-1].tables:
+        for index in sorted(table.indexes, key=lambda index: str(index.name)):
+            if index.name not in migrated:
+                continue
+            condition = index.dialect_options["sqlite"]["where"]
+            if (
+                _sql_of(condition, scratch)
+                != normalize(migrated[index.name]).partition(" where ")[2]
+            ):
+                yield index
+
+
+def _sql_of(condition: Any, connection: sa.Connection) -> str:
+    if condition is None:
+        return ""
+    options = {"include_table": False, "literal_binds": True}
+    return normalize(str(condition.compile(connection, compile_kwargs=options)))
+
+
 def alembic_comparison_options() -> dict[str, Any]:
     """Return the options by which Alembic compares a database with the project's own tables."""
-    names = {table.name for table in histories()[-1].tables}
+    tables = histories()[-1].tables
+    names = {table.name for table in tables}
+    schemas = other_schemas()
+    places = {(table.schema if table.schema in schemas else None, table.name) for table in tables}
     return {
         "target_metadata": metadata,
         "render_item": render_item,
         "compare_type": _compare_sqlite_decimal_places,
-        "include_name": lambda name, kind, _: kind != "table" or name in names,
+        "include_schemas": bool(schemas),
+        "include_name": partial(_is_reflected, places),
         "include_object": partial(_is_compared, names),
     }
+
+
+def _is_reflected(
+    places: set[tuple[str | None, str]], name: str | None, kind: str, parents: dict[str, Any]
+) -> bool:
+    """Tell whether to read an object, given the schema and the name of each table."""
+    if kind == "schema":
+        return name is None or any(name == schema for schema, _ in places)
+    return kind != "table" or (parents["schema_name"], name) in places
 
 
 def _is_compared(tables: set[str], item: Any, name: str | None, kind: str, *_: object) -> bool:

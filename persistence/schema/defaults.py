@@ -11,9 +11,11 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from persistence.aggregates.mapping_checks import walk_mappers
 from persistence.columns import Timestamp
+from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.columns.durations import to_interval_text
 from persistence.engine.errors import UnsuitableDatabase
 from persistence.engine.row_encoding import unwrap_type_decorators
+from persistence.engine.value_checks import DIALECTS
 from persistence.mapping import aggregate_mappings
 from persistence.schema.column_types import (
     ColumnType,
@@ -25,6 +27,7 @@ DefaultValueFactory = Callable[[], Any]
 
 # Enough to notice a factory that picks one of two values at random.
 _DEFAULT_FACTORY_SAMPLE_COUNT = 32
+_TYPES_WITHOUT_LITERAL = (sa.JSON, sa.LargeBinary, sa.BINARY, sa.VARBINARY, sa.ARRAY)
 _CLOCK_FUNCTION_NAMES = frozenset(
     {"now", "utcnow", "today", "time", "time_ns", "localtime", "gmtime"}
 )
@@ -43,6 +46,14 @@ class ComputedDefault:
     """A default that has to be computed for each row, such as `uuid4`; `sample` is one result."""
 
     sample: Any
+
+
+@dataclass(frozen=True)
+class ConvertedDefault:
+    """A constant that a custom type converts, perhaps by a key that differs in production."""
+
+
+Default = ConstantDefault | ComputedDefault | ConvertedDefault
 
 
 def default_factory_of_column(column: sa.Column[Any]) -> DefaultValueFactory | None:
@@ -68,7 +79,7 @@ def _constant_value_factory(value: Any) -> DefaultValueFactory:
     return lambda: value
 
 
-def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDefault | None:
+def default_for_old_rows(column: sa.Column[Any]) -> Default | None:
     """Return the default of a new column's field; None if it has none, or if that is None.
 
     Raises:
@@ -81,7 +92,7 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
         value, reads_clock = _call_and_detect_clock_use(factory)
         _require_database_round_trip(column.type, assume_local_time_zone(column.type, value))
         samples = [value, *(factory() for _ in range(_DEFAULT_FACTORY_SAMPLE_COUNT))]
-        texts = {_stored_value_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
+        texts = {stored_value_as_text(column.type, sample, sqlite.dialect()) for sample in samples}
     except Exception as error:  # The factory and the class are the project's code.
         raise UnsuitableDatabase(
             f"The default of {column} cannot be stored: {type(error).__name__}: {error}.",
@@ -89,15 +100,21 @@ def default_for_old_rows(column: sa.Column[Any]) -> ConstantDefault | ComputedDe
         ) from error
     if all(sample is None for sample in samples):
         return None
-    has_no_literal = isinstance(
-        unwrap_type_decorators(column.type), sa.JSON | sa.LargeBinary | sa.ARRAY
-    )
-    if reads_clock or len(texts) > 1 or has_no_literal:
+    if reads_clock or len(texts) > 1 or not _has_literal(column.type):
         return ComputedDefault(value)
+    if is_custom(column.type) and texts != {str(value)}:
+        return ConvertedDefault()
     return ConstantDefault(
-        on_sqlite=_stored_value_as_text(column.type, value, sqlite.dialect()),
-        on_postgresql=_stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
+        on_sqlite=stored_value_as_text(column.type, value, sqlite.dialect()),
+        on_postgresql=stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
     )
+
+
+def _has_literal(column_type: ColumnType) -> bool:
+    stored_types = [
+        unwrap_type_decorators(type_in_database(column_type, each)) for each in DIALECTS
+    ]
+    return not any(isinstance(each, _TYPES_WITHOUT_LITERAL) for each in stored_types)
 
 
 def assume_local_time_zone(column_type: ColumnType, value: Any) -> Any:
@@ -138,7 +155,8 @@ def _require_database_round_trip(column_type: ColumnType, value: Any) -> None:
         raise ValueError(f"{value!r} would be loaded as {loaded!r}")
 
 
-def _stored_value_as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
+def stored_value_as_text(column_type: ColumnType, value: Any, dialect: sa.Dialect) -> str:
+    """Return a value as the text of a `DEFAULT` clause, without quotes."""
     bind = column_type.dialect_impl(dialect).bind_processor(dialect)
     stored = bind(value) if bind else value
     if isinstance(stored, timedelta):

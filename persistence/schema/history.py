@@ -46,6 +46,8 @@ _FIRST_INBOX_COLUMNS = {"inbox", "inbox.component", "inbox.command_id"}
 # Revisions that older releases passed through during an upgrade, and that no longer exist.
 _REMOVED_REVISION_ID_PATTERN = re.compile(r"000[3-8]|c01[12]")
 
+_pinned_migrations: dict[tuple[Path, ...], list[Script]] = {}  # by the folders of their history
+
 
 @dataclass(frozen=True)
 class MigrationHistory:
@@ -84,7 +86,9 @@ class MigrationHistory:
         their parent. That parent belongs to another history now, so the link is dropped.
         """
         script = ScriptDirectory(str(MIGRATIONS_FOLDER), version_locations=self.folders)
-        migrations = list(script._load_revisions())
+        migrations = _pinned_migrations.get(self.folders)
+        if migrations is None:
+            migrations = list(script._load_revisions())
         known = {migration.revision for migration in migrations}
         for migration in migrations:
             parents = to_tuple(migration.down_revision, default=())
@@ -103,7 +107,9 @@ class MigrationHistory:
     @property
     def oldest_first(self) -> list[Script]:
         """All migrations, in an order in which they can be applied."""
-        return list(reversed(list(self.script.walk_revisions())))
+        # `MigrationState` adds revisions that have no file.
+        newest_first = [each for each in self.script.walk_revisions() if isinstance(each, Script)]
+        return newest_first[::-1]
 
     @property
     def project_revisions(self) -> set[str]:
@@ -163,6 +169,12 @@ def histories() -> list[MigrationHistory]:
     if folder is None:
         return [MigrationHistory()]
     return [MigrationHistory(), MigrationHistory((folder,), project.project_package_name())]
+
+
+def pin_migrations() -> None:
+    """Read the files of the migrations for the last time: later ones are not this process's."""
+    for history in histories():
+        _pinned_migrations[history.folders] = history.oldest_first
 
 
 def all_migrations() -> list[Script]:
@@ -230,7 +242,10 @@ class MigrationState:
 
     Attributes:
         current: The revision ids in the database's version table.
-        is_newer: A later release has migrated the database, too.
+        unknown: Those of them that the history lacks.
+        is_newer: There is such an id, so a later release seems to have migrated the database, too.
+        absent: The tables and columns of the history that such a database lacks.
+        applied: The ids of the migrations that count as applied.
         missing: The migrations that still have to be applied, the oldest first.
 
     Raises:
@@ -241,32 +256,33 @@ class MigrationState:
         self.history = history
         self.connection = connection
         self.current = history.applied_heads(connection)
-        unknown_revisions = self.current - history.names
-        self.is_newer = bool(unknown_revisions)
+        self.unknown = self.current - history.names
+        self.is_newer = bool(self.unknown)
         # Another program may number its migrations as we do.
         if self.current and not has_own_inbox(connection):
             raise self._foreign_database_error(f"and has no table {inbox.name} of ours")
         self._require_no_interrupted_upgrade()
 
-        absent = missing_tables_and_columns(connection, history.tables) if unknown_revisions else []
-        applied = self._applied_revisions(unknown_revisions, has_all_columns=not absent)
-        self.missing = [
-            migration for migration in history.oldest_first if migration.revision not in applied
-        ]
-        absent_tables = [name for name in absent if "." not in name]
-        if absent_tables and not self.missing:
-            raise self._foreign_database_error(f"and has no table {absent_tables[0]}")
-        for name in unknown_revisions:  # Alembic looks them up if one of ours merges branches.
+        self.absent = missing_tables_and_columns(connection, history.tables) if self.unknown else []
+        self.applied = self._applied_revisions()
+        self.missing = [each for each in history.oldest_first if each.revision not in self.applied]
+        for name in self.unknown:  # Alembic looks them up if one of ours merges branches.
             history.script.revision_map.add_revision(Revision(name, None))
 
-    def _applied_revisions(self, unknown_revisions: set[str], *, has_all_columns: bool) -> set[str]:
+    def require_tables(self) -> None:
+        """Raise `UnsuitableDatabase` if a table is absent, although no migration is missing."""
+        absent_tables = [name for name in self.absent if "." not in name]
+        if absent_tables and not self.missing:
+            raise self._foreign_database_error(f"and has no table {absent_tables[0]}")
+
+    def _applied_revisions(self) -> set[str]:
         """Infer from the version table which migrations the database has."""
         history = self.history
         heads = set(self.current)
-        for name in unknown_revisions:
+        for name in self.unknown:
             heads.update(history.parents_of(name))
         has_component_head = any(map(is_on_component_migration_branch, self.current))
-        if unknown_revisions and has_all_columns and not has_component_head:
+        if self.unknown and not self.absent and not has_component_head:
             # Nothing is missing, so a newer migration of the project must have merged the branches.
             heads.update(filter(is_on_component_migration_branch, history.names))
         ancestors = history.ancestors_of(heads)

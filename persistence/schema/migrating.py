@@ -30,7 +30,7 @@ from persistence.engine.errors import (
     translate_driver_errors,
 )
 from persistence.engine.locks import InterProcessLock, create_inter_process_lock
-from persistence.engine.own_schema import hide_other_schemas
+from persistence.engine.own_schema import hide_other_schemas, schema_of
 from persistence.schema.history import (
     MigrationState,
     applied_revisions,
@@ -39,6 +39,12 @@ from persistence.schema.history import (
     import_all_table_modules,
 )
 from persistence.schema.inspection import is_missing_sqlite_file
+from persistence.schema.memory import (
+    advise_on_unknown_revision,
+    check_newer_database_has_tables,
+    remember_applied,
+    require_nothing_skipped,
+)
 from persistence.schema.ownership import prepare_schema, require_free_table_names
 from persistence.schema.privileges import reset_privileges
 from persistence.schema.sample_table import (
@@ -51,6 +57,7 @@ from persistence.schema.table_check import check_tables_and_columns_exist
 # A migration waits this long for a lock. It then lets others work for as long, and tries again.
 MIGRATION_LOCK_WAIT_SECONDS = 2.0
 _LOCK_FAILURE_SQLSTATES = ("55P03", "40P01")  # lock_not_available, deadlock_detected
+_UNDEFINED_SQLSTATES = ("42704", "42883", "42P01")  # undefined_object, _function and _table
 
 # Called with a message. On PostgreSQL, the keywords `pid`, `application` and `since` describe the
 # session that `migrate` waits for.
@@ -90,6 +97,8 @@ def check_migrations_applied(database: Database) -> bool:
         raise PersistenceError(f"there is no file {path}, and none can be made")
     with _translate_migration_errors(), database.autocommit_connection() as connection:
         states = _read_states(connection)
+    for state in states:
+        state.require_tables()
     if any(state.missing for state in states):
         heads = {head for state in states for head in state.current}
         position = ", ".join(sorted(heads)) or "nothing"
@@ -111,11 +120,14 @@ def migrate(database: Database, report_wait: WaitReporter = _wait_silently) -> b
 
     Raises:
         MigrationMissing: The program has a table or column that no migration creates.
+        UnsuitableDatabase: A migration has failed, or would be skipped.
     """
     with database:
         is_at_our_revision = apply_migrations(database, report_wait)
         if is_at_our_revision:
             check_tables_and_columns_exist(database)
+        else:
+            check_newer_database_has_tables(database)
     return is_at_our_revision
 
 
@@ -149,11 +161,15 @@ def apply_migrations(database: Database, report_wait: WaitReporter = _wait_silen
             database.leave_autocommit(connection)
             _move_revisions_to_project_table(connection)
             states = _read_states(connection)
+            for state in states:
+                require_nothing_skipped(state)
             require_free_table_names(connection, states)
             import_all_table_modules()  # A migration may need the project's classes.
             for state in states:
+                remember_applied(state.history, connection)
                 for migration in state.missing:
                     apply_migration(state, migration)
+                    remember_applied(state.history, connection)
             if not any(state.is_newer for state in states):
                 create_sample_table_if_listed(connection)
             if database.is_postgresql and not states[0].is_newer:  # Else the later release decides.
@@ -236,12 +252,12 @@ def apply_migration(state: MigrationState, migration: Script) -> None:
             error = error_before_failed_cleanup(last_error)
             cause = getattr(error, "orig", None) or error
             if commits or getattr(cause, "sqlstate", None) not in _LOCK_FAILURE_SQLSTATES:
-                raise _failed_migration_error(migration, error, cause) from None
+                raise _failed_migration_error(state, migration, error, cause) from None
         sleep(MIGRATION_LOCK_WAIT_SECONDS)
 
 
 def _failed_migration_error(
-    migration: Script, error: Exception, cause: object
+    state: MigrationState, migration: Script, error: Exception, cause: object
 ) -> UnsuitableDatabase:
     path = Path(migration.path)
     frames = extract_tb(error.__traceback__)
@@ -251,8 +267,22 @@ def _failed_migration_error(
     message, _, _ = str(cause).strip().partition("\n")
     return UnsuitableDatabase(
         f"The migration {place}, has failed: {type(cause).__name__}: {message}.",
-        f"Remove the cause, and run `{cli_program_name()} migrate` again.",
+        _advise_on_failure(state, cause),
     )
+
+
+def _advise_on_failure(state: MigrationState, cause: object) -> str:
+    advice = f"Remove the cause, and run `{cli_program_name()} migrate` again."
+    schema = schema_of(state.connection)
+    if schema and getattr(cause, "sqlstate", None) in _UNDEFINED_SQLSTATES:
+        advice += (
+            f" DATABASE_SCHEMA is set, so a migration sees only the schema {schema}. Qualify a"
+            " type, operator class, function or table of another one, as in `public.citext` or"
+            " `public.gin_trgm_ops`. See docs/how-to/change-a-class.md#extensions."
+        )
+    if state.is_newer and state.history.project_revisions:
+        advice += f" {advise_on_unknown_revision(state)}"
+    return advice
 
 
 def _run_migration_upgrade(state: MigrationState, migration: Script) -> None:

@@ -14,6 +14,7 @@ from weakref import WeakSet
 import sqlalchemy as sa
 
 from persistence.columns import metadata
+from persistence.columns.custom_types import chooses_type_by_dialect, type_in_database
 from persistence.columns.durations import is_duration
 from persistence.config import project
 from persistence.engine.database import Database
@@ -93,8 +94,13 @@ def _find_number_type_mismatches(connection: sa.Connection) -> Iterator[str]:
                 stored = _column_type_from_migrations(table.name, column.name)
             if stored is None:
                 continue
-            if may_change_durations(stored, column.type) or _column_type_alters_numbers(
-                stored, column.type, is_sqlite=is_sqlite
+            wanted_types = [column.type]
+            if chooses_type_by_dialect(column.type):  # A migration may have made either type.
+                wanted_types.append(type_in_database(column.type, connection.dialect.name))
+            if all(
+                may_change_durations(stored, wanted)
+                or _column_type_alters_numbers(stored, wanted, is_sqlite=is_sqlite)
+                for wanted in wanted_types
             ):
                 yield (
                     f"the column {table.name}.{column.name} is {_describe_column_type(stored)}, but"

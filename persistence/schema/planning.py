@@ -8,6 +8,7 @@ from uuid import UUID
 import sqlalchemy as sa
 from alembic.operations import ops
 
+from persistence.columns.custom_types import chooses_type_by_dialect, is_custom
 from persistence.mapping import aggregate_mappings
 from persistence.schema.column_types import (
     ColumnType,
@@ -16,7 +17,13 @@ from persistence.schema.column_types import (
     number_format,
 )
 from persistence.schema.comparing import SchemaComparison
-from persistence.schema.defaults import ComputedDefault, ConstantDefault, default_for_old_rows
+from persistence.schema.defaults import (
+    ComputedDefault,
+    ConstantDefault,
+    ConvertedDefault,
+    default_for_old_rows,
+)
+from persistence.schema.other_schemas import other_schema_error
 from persistence.schema.part_planning import PartsPlan
 from persistence.schema.rendering import (
     DialectSpecificColumnDefault,
@@ -78,18 +85,32 @@ def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> 
         operation.column.server_default = DialectSpecificColumnDefault(default)
         return
     operation.column.nullable = True
-    names = f'"{operation.table_name}", "{column.name}"'
-    if isinstance(default, ComputedDefault):
+    names = _render_names(operation, column.name)
+    if default is not None:
         arguments = f"{names}, {render_column_type(column.type)}, nullable={column.nullable}"
-        if sql_default := _sql_default_name_for_sample(default.sample):
+        if sql_default := _choose_sql_default(default, column.type):
             arguments += f", sql_default=steps.SqlDefault.{sql_default}"
         up.after.append(f"steps.fill_with_class_default({arguments})")
     else:
         up.after += _render_set_not_null_step(names, column.type)
 
 
-def _sql_default_name_for_sample(sample: object) -> str | None:
-    """Name the SQL default (random UUID, now) that matches a sample value, or return None."""
+def _render_names(operation: ops.AlterTableOp, column: str) -> str:
+    """Return the first two arguments of a step, which finds its table by the search path."""
+    if operation.schema:
+        raise other_schema_error(f"{operation.schema}.{operation.table_name}")
+    return f'"{operation.table_name}", "{column}"'
+
+
+def _choose_sql_default(
+    default: ComputedDefault | ConvertedDefault, column_type: ColumnType
+) -> str | None:
+    """Name the member of `SqlDefault` that gives what the field's default does, if there is one."""
+    if isinstance(default, ConvertedDefault):
+        return "FROM_CLASS"
+    if is_custom(column_type):
+        return None  # The database would not convert its value as the type does.
+    sample = default.sample
     if isinstance(sample, UUID) and sample.version == 4:
         return "RANDOM_UUID"
     if isinstance(sample, datetime):
@@ -103,14 +124,23 @@ def _render_set_not_null_step(names: str, column_type: ColumnType) -> list[str]:
         "The next step stops if a row has no value. To give such rows one, first call:",
         f"steps.fill_column({names}, {render_column_type(column_type)}, lambda: VALUE)",
     )
-    return [*advice, f"steps.set_nullable({names}, False)"]
+    return [*advice, *_note_on_custom_type(column_type), f"steps.set_nullable({names}, False)"]
+
+
+def _note_on_custom_type(*column_types: ColumnType) -> list[str]:
+    if not any(map(is_custom, column_types)):
+        return []
+    return format_comment_lines(
+        "The column's own type does not convert values here. Use them as they are stored, or import"
+        " that type and pass it instead."
+    )
 
 
 def _plan_changed_column(
     operation: ops.AlterColumnOp, up: _MigrationFunctionBody, down: _MigrationFunctionBody
 ) -> None:
     """Replace Alembic's change of a column's type or nullability by steps that preserve values."""
-    names = f'"{operation.table_name}", "{operation.column_name}"'
+    names = _render_names(operation, operation.column_name)
     old: Any = operation.existing_type
     new: Any = operation.modify_type or old
     if operation.modify_nullable is True:
@@ -131,9 +161,10 @@ def _render_column_type_change(names: str, old: ColumnType, new: ColumnType) -> 
     arguments = f"{names}, old={render_column_type(old)}, new={render_column_type(new)}"
     old_format = number_format(old)
     new_format = exact_number_format_of_type(new)
-    if old_format is None or new_format is None:
+    if old_format is None or new_format is None or chooses_type_by_dialect(new):
         advice = "Replace None by a function that returns the new value for an old one."
-        return [*format_comment_lines(advice), f"steps.convert_column({arguments}, convert=None)"]
+        comments = [*format_comment_lines(advice), *_note_on_custom_type(old, new)]
+        return [*comments, f"steps.convert_column({arguments}, convert=None)"]
     advice = "This keeps every value, or stops if one does not fit."
     if old_format.places != new_format.places:
         advice += " On SQLite, workers of an older release cannot work after it."
@@ -171,7 +202,7 @@ def _plan_stop_if_column_renamed(
         up.before += format_comment_lines(
             f"Case: {old} was removed, and its values may go. Delete only the next line."
         )
-        up.before.append(f'steps.stop_if_values("{table}", "{old}")')
+        up.before.append(f"steps.stop_if_values({_render_names(dropped, old)})")
 
 
 def _plan_stop_if_table_renamed(

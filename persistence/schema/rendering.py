@@ -1,5 +1,6 @@
 """Functions that render column types and Alembic operations as source for a migration file."""
 
+from collections.abc import Callable
 from textwrap import wrap
 from typing import Any, Literal
 
@@ -9,8 +10,10 @@ from alembic.autogenerate.api import AutogenContext
 from alembic.autogenerate.render import _repr_type
 from alembic.operations import ops
 from alembic.runtime.migration import MigrationContext
+from sqlalchemy.dialects import postgresql
 
 from persistence.columns import ExactDecimal
+from persistence.columns.custom_types import chooses_type_by_dialect, type_in_database
 from persistence.columns.decimals import MAX_DECIMAL_DIGITS, ScaledIntegerDecimalType
 from persistence.columns.durations import is_duration
 from persistence.engine.row_encoding import unwrap_type_decorators
@@ -25,6 +28,7 @@ from persistence.schema.defaults import ConstantDefault
 AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
 
 _COMMENT_WIDTH = 92
+_POSTGRESQL_TYPES_WITH_INNER_TYPE = (postgresql.ARRAY, postgresql.HSTORE, postgresql.JSON)
 
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 MIGRATION_FILE_IMPORTS = """\
@@ -43,7 +47,9 @@ class DialectSpecificColumnDefault(sa.DefaultClause):
             self.source = f"{default.on_sqlite!r} if {is_sqlite} else {self.source}"
 
 
-def render_item(kind: str, item: object, context: AutogenContext) -> str | Literal[False]:
+def render_item(  # noqa: PLR0911 - one return for each kind of type
+    kind: str, item: object, context: AutogenContext
+) -> str | Literal[False]:
     """Render a column type or default as migration source that imports no class of the project.
 
     This is Alembic's hook of the same name: False leaves the item to Alembic.
@@ -53,6 +59,10 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
     # `Interval` decorates a `DateTime`, but is none on PostgreSQL.
     if not isinstance(item, sa.types.TypeEngine) or type(item) is sa.Interval:
         return False
+    if chooses_type_by_dialect(item):
+        return _render_type_of_each_database(item, context)
+    if isinstance(item, _POSTGRESQL_TYPES_WITH_INNER_TYPE):
+        return _render_for_postgresql(item, context)
     if is_duration(item):
         context.imports.add("from persistence import Duration")
         return "Duration()"
@@ -69,6 +79,31 @@ def render_item(kind: str, item: object, context: AutogenContext) -> str | Liter
     return isinstance(item, sa.TypeDecorator) and _repr_type(item.impl_instance, context)
 
 
+def _render_type_of_each_database(column_type: ColumnType, context: AutogenContext) -> str:
+    on_postgresql = _repr_type(type_in_database(column_type, "postgresql"), context)
+    on_sqlite = _repr_type(type_in_database(column_type, "sqlite"), context)
+    if on_sqlite == on_postgresql:
+        return on_postgresql
+    return f'{on_postgresql}.with_variant({on_sqlite}, "sqlite")'
+
+
+def _render_for_postgresql(
+    column_type: ColumnType, context: AutogenContext
+) -> str | Literal[False]:
+    """Render a type as Alembic does only for PostgreSQL. Otherwise its inner type lacks `sa.`."""
+    if context.dialect and context.dialect.name == "postgresql":
+        return False
+    for_postgresql = _make_context("postgresql", render_item)
+    source = _repr_type(column_type, for_postgresql)
+    context.imports.update(for_postgresql.imports)
+    return source
+
+
+def _make_context(dialect_name: str, render: Callable[..., str | Literal[False]]) -> AutogenContext:
+    options = {"sqlalchemy_module_prefix": "sa.", "user_module_prefix": None, "render_item": render}
+    return AutogenContext(MigrationContext.configure(dialect_name=dialect_name), opts=options)
+
+
 def _render_item_with_text_of_type(
     kind: str, item: object, context: AutogenContext
 ) -> str | Literal[False]:
@@ -82,13 +117,7 @@ def _render_item_with_text_of_type(
 
 def render_column_type(column_type: ColumnType) -> str:
     """Return the Python source code that declares a column type in a migration file."""
-    options = {
-        "sqlalchemy_module_prefix": "sa.",
-        "user_module_prefix": None,
-        "render_item": _render_item_with_text_of_type,
-    }
-    context = AutogenContext(MigrationContext.configure(dialect_name="sqlite"), opts=options)
-    return _repr_type(column_type, context)
+    return _repr_type(column_type, _make_context("sqlite", _render_item_with_text_of_type))
 
 
 def render_alembic_operations(operations: AlembicOperations) -> list[str]:

@@ -20,7 +20,7 @@ from persistence.schema.column_types import ColumnType
 from persistence.schema.history import MigrationState, histories
 from persistence.schema.migrating import apply_migration
 
-_alembic_lock = RLock()  # Alembic's `op` is a global.
+alembic_lock = RLock()  # Alembic's `op` is a global.
 
 
 class _TypeRecordingCompiler(SQLiteTypeCompiler):
@@ -51,7 +51,7 @@ def migrated_scratch_database() -> Iterator[sa.Connection]:
     dialect: Any = engine.dialect
     dialect.ischema_names = dict(dialect.ischema_names)
     dialect.type_compiler_instance = _TypeRecordingCompiler(dialect)
-    with _alembic_lock, engine.connect() as connection:
+    with alembic_lock, engine.connect() as connection:
         for history in histories():
             state = MigrationState(history, connection)
             for migration in state.missing:

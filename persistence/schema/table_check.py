@@ -50,8 +50,12 @@ def check_tables_and_columns_exist(database: Database) -> None:
             edited = creators[name]
             lacking = [other for other in missing if creators.get(other) is edited]
             raise _edited_migration_error(edited, lacking)
-    raise MigrationMissing(
-        f"The program has tables or columns that no migration makes: {', '.join(missing)}.",
+    raise missing_migration_error(missing)
+
+
+def missing_migration_error(names: Iterable[str]) -> MigrationMissing:
+    return MigrationMissing(
+        f"The program has tables or columns that no migration makes: {', '.join(names)}.",
         _advise_new_migration(),
     )
 

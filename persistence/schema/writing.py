@@ -9,7 +9,7 @@ from typing import Any
 from alembic.operations import ops
 from alembic.script.revision import tuple_rev_as_scalar
 from alembic.util import template_to_file
-from sqlalchemy import Table
+from sqlalchemy import Index, Table
 
 from persistence.columns import metadata
 from persistence.config import project
@@ -17,7 +17,9 @@ from persistence.engine.database import Database
 from persistence.mapping import Mapping
 from persistence.schema.comparing import alembic_comparison_options as comparison
 from persistence.schema.comparing import compare_with_migrations
+from persistence.schema.ddl import Kind
 from persistence.schema.history import MIGRATIONS_FOLDER, histories, import_all_table_modules
+from persistence.schema.other_schemas import other_schema_error
 from persistence.schema.part_planning import PartsPlan
 from persistence.schema.parts import PartsByColumn, parts_of_tables
 from persistence.schema.planning import plan_upgrade_and_downgrade_lines
@@ -29,6 +31,7 @@ from persistence.schema.rendering import (
     render_alembic_operations,
     render_item,
 )
+from persistence.schema.unwritten import MigratedDefinitions, Unwritten, render_index_replacement
 
 __all__ = [
     "NextMigration",
@@ -44,16 +47,23 @@ _DROP_COLUMN_OR_TABLE_WARNING = (
     " or apply this migration one release later."
 )
 
+# A step that stops a migration, at least if there are rows, until a person has edited the file.
+_DECISION_PATTERN = re.compile(r"^\s*(?:steps\.stop_|# The next step stops)|convert=None")
+
 
 class SchemaDifferences:
     """The differences between the program's tables and those that its migrations make.
 
     Attributes:
         steps: Each difference in words, such as `add column orders.colour`.
+        unwritten: The differences that remain after the migration of these steps.
+        decision_count: The number of places at which that migration may stop for a decision.
     """
 
     def __init__(self, database: Database) -> None:
         comparison = compare_with_migrations(database)
+        definitions = MigratedDefinitions()
+        _spare_existing_objects(comparison.operations, definitions)
         self.steps = [
             _describe_alembic_operation(step)
             for step in flatten_alembic_operations(comparison.operations)
@@ -62,12 +72,46 @@ class SchemaDifferences:
         self.steps += parts.differences
         self._record = parts.record
         self._upgrade, self._downgrade = plan_upgrade_and_downgrade_lines(comparison, parts)
+        self.decision_count = len(list(filter(_DECISION_PATTERN.search, self._upgrade)))
+        if self.steps:
+            definitions.add_draft(NextMigration("").source("Draft", self._upgrade, []))
+        self.unwritten = list(definitions.differences())
+        self.unwritten += _describe_changes_on_sqlite(comparison.changed_on_sqlite, self.unwritten)
 
     def migration(self, text: str) -> dict[str, str]:
         """Return the path and source code of a migration that makes the schema match the code."""
         migration = NextMigration(text)
         source = migration.source(text, self._upgrade, self._downgrade, self._record)
         return {migration.path: source}
+
+
+def _spare_existing_objects(operations: ops.UpgradeOps, definitions: MigratedDefinitions) -> None:
+    """Deal with operations that create what PostgreSQL has, but the compared SQLite lacks."""
+    singles = flatten_alembic_operations(operations)
+    dropped = {each.index_name for each in singles if isinstance(each, ops.DropIndexOp)}
+    for operation in singles:
+        if isinstance(operation, ops.CreateTableOp):
+            name = f"{operation.schema}.{operation.table_name}"
+            if name in definitions.made.tables:
+                raise other_schema_error(name)
+        elif isinstance(operation, ops.CreateIndexOp) and operation.index_name not in dropped:
+            # A batch may have lost it on SQLite.
+            existing = definitions.made.find(Kind.INDEX, operation.table_name, operation.index_name)
+            operation.if_not_exists = True if existing else None
+
+
+def _describe_changes_on_sqlite(
+    indexes: Iterable[Index], named: list[Unwritten]
+) -> list[Unwritten]:
+    """Describe the indexes that differ on SQLite, unless their replacement is advised already."""
+    advised = [each.lines for each in named]
+    changes = []
+    for index in indexes:
+        lines = render_index_replacement(index)
+        sentence = f"The migrations seem to give the index {index.name} another `sqlite_where`."
+        if lines not in advised:
+            changes.append(Unwritten(sentence, lines, needs_migration=True))
+    return changes
 
 
 def _describe_alembic_operation(operation: Any) -> str:

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 
+from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
 from persistence.engine.paging import IDS_PER_PAGE, read_query_in_pages
@@ -20,6 +21,7 @@ from persistence.search.person_search import PersonSearch
 PERSONAL_DATA_COLUMN_MARKER = {"personal": True}
 SEARCHED_ROWS_PER_PAGE = 100  # each row may be a megabyte large
 IDS_PER_LOOK_UP = 1000
+_BINARY_TYPES = (sa.LargeBinary, sa.BINARY, sa.VARBINARY, sa.PickleType)
 
 Rows = Sequence[sa.Row[Any]]
 
@@ -54,7 +56,8 @@ class PersonalData:
 
     def mentioning(self, database: Database, component_name: str, search: PersonSearch) -> Pages:
         """Yield the rows that mention a person, with the searched columns as text or bytes."""
-        for page in self._read(database, component_name, self._select(), SEARCHED_ROWS_PER_PAGE):
+        query = self._select(database.engine.name)
+        for page in self._read(database, component_name, query, SEARCHED_ROWS_PER_PAGE):
             owned = []
             quoting = []
             for row in page:
@@ -83,7 +86,8 @@ class PersonalData:
         """Erase the person from the errors and remarks of a row, and keep the rest of it."""
         is_row = self._is_row(component_name, row)
         # A process may have changed the row since it was found.
-        current = connection.execute(self._select().where(is_row).with_for_update()).first()
+        query = self._select(connection.dialect.name).where(is_row)
+        current = connection.execute(query.with_for_update()).first()
         if current and (changes := self._redacted_columns(current, search)):
             connection.execute(self._table.update().where(is_row).values(changes))
 
@@ -94,13 +98,13 @@ class PersonalData:
         """Return the new value of each column whose errors or remarks mention the person."""
         return {}
 
-    def _select(self) -> sa.Select[Any]:
-        return sa.select(*map(_as_text_or_bytes, self._columns))
+    def _select(self, dialect_name: str) -> sa.Select[Any]:
+        return sa.select(*(_as_text_or_bytes(column, dialect_name) for column in self._columns))
 
     def _read(
         self, database: Database, component_name: str, query: sa.Select[Any], size: int
     ) -> Iterator[Rows]:
-        keys = [column.label(f"key_{column.name}") for column in self._keys]
+        keys = [_as_stored(column).label(f"key_{column.name}") for column in self._keys]
         query = query.add_columns(*keys).where(self._is_searched(component_name))
         if keys:
             yield from read_query_in_pages(database, query, size, *keys)
@@ -169,7 +173,12 @@ def changed_columns(stored: dict[str, Any], redacted: dict[str, Any]) -> dict[st
     return {name: value for name, value in redacted.items() if value != stored[name]}
 
 
-def _as_text_or_bytes(column: sa.Column[Any]) -> sa.ColumnElement[Any]:
-    if isinstance(column.type, sa.LargeBinary):
-        return column
+def _as_stored(key: sa.Column[Any]) -> sa.ColumnElement[Any]:
+    """Bypass a custom type, which need not turn a loaded key into its stored value again."""
+    return sa.type_coerce(key, sa.types.NULLTYPE) if is_custom(key.type) else key
+
+
+def _as_text_or_bytes(column: sa.Column[Any], dialect_name: str) -> sa.ColumnElement[Any]:
+    if isinstance(type_in_database(column.type, dialect_name), _BINARY_TYPES):
+        return sa.type_coerce(column, sa.LargeBinary).label(column.key)
     return sa.cast(column, sa.Text).label(column.key)

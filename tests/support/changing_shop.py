@@ -65,6 +65,7 @@ class ChangingShop:
     def __init__(self, begun: Shop, parent: Path, *urls: str) -> None:
         self.folder = begun.copy(parent).folder
         self.urls = urls
+        self.settings: dict[str, str] = {}
         self.migrations = self.folder / "shop/persistence/migrations"
         self._source = (self.folder / ORDER).read_text()
         (self.folder / "orders.py").write_text(ORDERS)
@@ -85,6 +86,7 @@ class ChangingShop:
             PYTHONDONTWRITEBYTECODE="1",
             DATABASE_URL=url,
             AMQP_URL="amqp://127.0.0.1:1/",  # No test here gets as far as the broker.
+            **self.settings,
         )
         done = interpreter.run(words, variables, self.folder, seconds=60)
         return done.returncode, done.stdout + done.stderr

@@ -160,5 +160,6 @@ def connect(url: Any) -> Iterator[Connection]:
     """Yield a connection on which every statement is its own transaction."""
     engine = create_engine(url, isolation_level="AUTOCOMMIT", poolclass=NullPool)
     with engine.connect() as connection:
-        connection.execute(text("SET synchronous_commit = off"))
+        if engine.name == "postgresql":
+            connection.execute(text("SET synchronous_commit = off"))
         yield connection

@@ -4,6 +4,7 @@ from collections import Counter
 
 import click
 
+from persistence.aggregates.erasure import unsearchable_columns
 from persistence.config.project import cli_program_name
 from persistence.inbox.encoding import Subject
 from persistence.operations.erasure import Findings
@@ -52,6 +53,8 @@ def erase_personal_data(
         errors (object): The number of other rows, in which only an error matches, by table.
         words (object): The ten commonest words that match, with their numbers.
         aggregates (object): The number of matching rows in each table of an aggregate. These stay.
+        unsearched (array of string): The columns of such tables in which data may remain unseen,
+            because they have a custom type.
         waiting (array of object): The aggregates whose commands the erasure cancels.
         waiting[].aggregate_type (string): The type of the aggregate.
         waiting[].aggregate_id (string): Its id. Even an integer id is a string.
@@ -70,22 +73,24 @@ def erase_personal_data(
         )
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
+        mappings = actions.component.definition.mappings
         if aggregate_type is None:
             traces = actions.find_personal_data(search_text)
+            unsearched = unsearchable_columns(mappings)
         else:
+            unsearched = []
             with invalid_input_as_usage_error():
                 traces = actions.find_aggregate_data(aggregate_type, text)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             findings = traces.find()
-            aggregate_counts = traces.count_in_aggregate_tables(
-                actions.component.definition.mappings
-            )
+            aggregate_counts = traces.count_in_aggregate_tables(mappings)
             waiting_ids = findings.waiting_ids
             owners = count_commands_by_aggregate(actions.component, actions.waiting, waiting_ids)
             owners += findings.incoming
             begun_task_count = len(actions.waiting.tasks_that_may_have_run(waiting_ids))
         if not is_json_requested():
             _print_matching_row_counts(findings, aggregate_counts)
+            _print_unsearched_columns(unsearched)
             _print_words(findings.words)
             _print_owners(owners)
             _print_follow_up_counts(findings.follow_ups)
@@ -111,6 +116,7 @@ def erase_personal_data(
             "errors": findings.errors,
             "words": dict(findings.words.most_common(MAX_SHOWN_WORDS)),
             "aggregates": aggregate_counts,
+            "unsearched": unsearched,
             "waiting": [
                 {"aggregate_type": owner.type, "aggregate_id": owner.id, "commands": count}
                 for owner, count in owners.most_common()
@@ -138,6 +144,14 @@ def _describe_remaining_rows(aggregate_counts: Counter[str]) -> str:
         for table, count in aggregate_counts.items()
     )
     return f"The data remains in {rows}, which `forget` does not change."
+
+
+def _print_unsearched_columns(columns: list[str]) -> None:
+    if columns:
+        click.echo(
+            f"These columns could not be searched: {escape_line(', '.join(columns))}. Their types"
+            " may encode a value, and only the stored form was read. The data may remain there."
+        )
 
 
 def _print_words(words: Counter[str]) -> None:

@@ -12,6 +12,7 @@ import click
 
 from persistence.engine.errors import DatabaseUnavailable
 from persistence.processes.reports import ROLE_CONSUMER, ROLE_RELAY, ROLE_TASKS
+from persistence.schema.history import pin_migrations
 from persistence.schema.number_check import (
     check_columns_keep_numbers_exact,
     install_number_column_check,
@@ -269,6 +270,7 @@ def run_console() -> None:
     console_settings = read_console_settings()
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
+    pin_migrations()
     print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
     with _bind_error_as_settings_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)

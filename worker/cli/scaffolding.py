@@ -7,10 +7,12 @@ from pathlib import Path
 import click
 
 from persistence.config.project import cli_program_name
+from persistence.schema.unwritten import Unwritten
 from persistence.schema.writing import SchemaDifferences
 from worker.cli.resources import load_settings_and_logging
 from worker.cli.shared_options import require_confirmation
 from worker.composition import check_aggregate_classes
+from worker.runtime.units import format_count_with_noun
 from worker.tooling.scaffold.changes import apply_file_changes, print_planned_file_changes
 from worker.tooling.scaffold.creation import generate_aggregate_files
 from worker.tooling.scaffold.layout import project_root_folder
@@ -93,14 +95,41 @@ def new_migration(text: str, dry_run: bool) -> None:
     check_aggregate_classes(settings)
     with settings.open_database() as database:
         differences = SchemaDifferences(database)
-    if not differences.steps:
-        click.echo("No migration is needed: the existing migrations match the classes.")
-        return
     for step in differences.steps:
         click.echo(f"{'found':>12}  {step}")
+    for difference in differences.unwritten:
+        _print_unwritten(difference)
+    if differences.steps:
+        next_steps = _advise_on_new_migration(differences)
+        _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
+    elif any(each.needs_migration for each in differences.unwritten):
+        click.echo(
+            "No migration was written. Next: create an empty one with"
+            f" `alembic revision -m {shlex.quote(text)}`, and add the lines above to its `upgrade`."
+        )
+    else:
+        extent = "classes in all else" if differences.unwritten else "classes"
+        click.echo(f"No migration is needed: the existing migrations match the {extent}.")
+
+
+def _print_unwritten(difference: Unwritten) -> None:
+    label = "to do" if difference.needs_migration else "note"
+    click.echo(f"{label:>12}  {difference.sentence}")
+    for line in difference.lines:
+        click.echo(f"    {line}")  # as deep as in a migration's function
+
+
+def _advise_on_new_migration(differences: SchemaDifferences) -> str:
     program = cli_program_name()
-    next_steps = f"Next: review the migration, and run `{program} dev` or `{program} migrate`."
-    _format_and_write_generated_files(root, differences.migration(text), next_steps, dry_run)
+    edits = []
+    if differences.decision_count:
+        decisions = format_count_with_noun(differences.decision_count, "decision")
+        edits.append(f"It can stop for {decisions}, which its comments explain.")
+    if any(each.needs_migration for each in differences.unwritten):
+        edits.append("It lacks what is marked `to do` above.")
+    if not edits:
+        return f"Next: review the migration, and run `{program} dev` or `{program} migrate`."
+    return f"Next: complete the migration. {' '.join(edits)} Then run `{program} migrate`."
 
 
 def new_aggregate(name: str, dry_run: bool, id_type: str = "uuid") -> None:

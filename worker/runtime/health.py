@@ -23,6 +23,7 @@ from persistence.processes.states import (
     stuck_in_command,
 )
 from persistence.schema.foreign_tables import check_foreign_tables
+from persistence.schema.history import pin_migrations
 from persistence.schema.migrating import check_migrations_applied
 from persistence.schema.number_check import check_columns_keep_numbers_exact
 from persistence.schema.table_check import check_tables_and_columns_exist
@@ -264,5 +265,6 @@ def require_schema(database: Database, mappings: Iterable[Mapping] = ()) -> None
         check_tables_and_columns_exist(database)
     else:
         log.warning("the database schema is newer than this program")
+    pin_migrations()  # for the checks of readiness
     check_columns_keep_numbers_exact(database)
     check_foreign_tables(database, mappings)

@@ -11,7 +11,8 @@ loses triggers and indexes on expressions.
 
 A migration runs more than once, so it must have no effects outside its own connection.
 `new migration` applies all migrations to an empty SQLite database in memory. A process on SQLite
-does the same at its start, to learn the units of `BIGINT` columns.
+does the same at its start, to learn the units of `BIGINT` columns. `new migration` also runs them
+offline, without the steps, to read their SQL for PostgreSQL.
 
 Example:
     ```python

@@ -28,11 +28,13 @@ class SqlDefault(Enum):
 
     `new migration` chooses `RANDOM_UUID` for the factory `uuid4`, which gives each such row a new
     UUID. It chooses `NOW` for a factory that returns the present `datetime`, which gives each such
-    row the time of its insert.
+    row the time of its insert. It chooses `FROM_CLASS` for a constant that a type of your own
+    converts, which gives each such row what that type stores where the migration runs.
     """
 
     NOW = "strftime('%Y-%m-%d %H:%M:%f000', 'now')", "now()"
     RANDOM_UUID = "lower(hex(randomblob(16)))", "gen_random_uuid()"
+    FROM_CLASS = "NULL", "NULL"  # `fill_with_class_default` asks the class.
 
     def sql(self) -> str:
         """Return this column default's SQL expression in the dialect of the migrated database."""

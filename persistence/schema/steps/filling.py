@@ -1,14 +1,20 @@
 """Migration steps that give existing rows a value for a new or newly required column."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Any
 
 import sqlalchemy as sa
+from alembic import op
 
 from persistence.columns import metadata
 from persistence.schema.column_types import ColumnType, column_types_differ
-from persistence.schema.defaults import assume_local_time_zone, default_factory_of_column
+from persistence.schema.defaults import (
+    DefaultValueFactory,
+    assume_local_time_zone,
+    default_factory_of_column,
+    stored_value_as_text,
+)
 from persistence.schema.steps.altering import SqlDefault, read_column_definition, redefine_column
 from persistence.schema.steps.retyping import with_timezone_aware_type
 from persistence.schema.steps.rows import (
@@ -17,9 +23,11 @@ from persistence.schema.steps.rows import (
     lock_table_against_writes,
     quote_sql_identifier,
     recompute_column_values,
+    step,
 )
 
 
+@step
 def fill_column(table: str, column: str, column_type: ColumnType, value: Callable[[], Any]) -> None:
     """Give a value to each row in which a column is NULL.
 
@@ -37,6 +45,7 @@ def fill_column(table: str, column: str, column_type: ColumnType, value: Callabl
     recompute_column_values(table, source, column, written_as, lambda _: value(), source.is_(None))
 
 
+@step
 def fill_with_class_default(
     table: str,
     column: str,
@@ -49,7 +58,7 @@ def fill_with_class_default(
 
     This is for factories whose results differ, such as `uuid4` or `date.today`. A factory that
     reads the clock gives the rows the time of the migration. The class is looked up when the
-    migration runs, and only if the table has rows.
+    migration runs, and is needed only if the table has rows.
 
     Args:
         table: The name of the table.
@@ -64,22 +73,50 @@ def fill_with_class_default(
     """
     lock_table_against_writes(table)
     if count_rows(table, f"{quote_sql_identifier(column)} IS NULL"):
-        present = metadata.tables[table].c.get(column) if table in metadata.tables else None
-        factory = None if present is None else default_factory_of_column(present)
-        if present is None or factory is None or column_types_differ(column_type, present.type):
+        field = _find_field(table, column, column_type)
+        if field is None:
             raise MigrationStopped(
                 f"{table}.{column} needs the default of its field, but the class has changed since"
                 " this migration was written. Before this step, add"
                 f' `steps.fill_column("{table}", "{column}", TYPE, lambda: VALUE)`'
             )
-        fill_column(
-            table, column, present.type, lambda: assume_local_time_zone(present.type, factory())
-        )
-    default = sql_default.sql() if sql_default else None
+        fill_column(table, column, field.column_type, field.default)
+    if sql_default is SqlDefault.FROM_CLASS:
+        field = _find_field(table, column, column_type)
+        default = field.sql_literal() if field else None
+    else:
+        default = sql_default.sql() if sql_default else None
     definition = read_column_definition(table, column)
     redefine_column(table, column, replace(definition, nullable=nullable, default=default))
 
 
+@dataclass(frozen=True)
+class _FieldWithDefault:
+    column_type: ColumnType
+    factory: DefaultValueFactory
+
+    def default(self) -> Any:
+        return assume_local_time_zone(self.column_type, self.factory())
+
+    def sql_literal(self) -> str | None:
+        value = self.default()
+        if value is None:
+            return None
+        text = stored_value_as_text(self.column_type, value, op.get_bind().dialect)
+        escaped = text.replace("'", "''")
+        return f"'{escaped}'"
+
+
+def _find_field(table: str, column: str, column_type: ColumnType) -> _FieldWithDefault | None:
+    """Return the field of a column, if the class still has it, with this type and a default."""
+    present = metadata.tables[table].c.get(column) if table in metadata.tables else None
+    if present is None or column_types_differ(column_type, present.type):
+        return None
+    factory = default_factory_of_column(present)
+    return _FieldWithDefault(present.type, factory) if factory else None
+
+
+@step
 def set_nullable(table: str, column: str, nullable: bool) -> None:
     """Allow or forbid NULL in a column.
 

@@ -1,7 +1,8 @@
 """Reading and rewriting the rows of a table in a migration, one page at a time."""
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any
+from functools import wraps
+from typing import Any, ParamSpec
 
 import sqlalchemy as sa
 from alembic import op
@@ -15,6 +16,23 @@ from persistence.schema.column_types import (
 PAGE_ROWS = 1000
 
 PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
+
+
+# An option of Alembic's context, which is set while migrations are only read for their DDL.
+SKIP_STEPS_OPTION = "skip_steps"
+
+P = ParamSpec("P")
+
+
+def step(function: Callable[P, None]) -> Callable[P, None]:
+    """Mark a function as a step, which needs the database and changes no constraint or index."""
+
+    @wraps(function)
+    def run_unless_skipped(*arguments: P.args, **options: P.kwargs) -> None:
+        if not op.get_context().opts.get(SKIP_STEPS_OPTION):
+            function(*arguments, **options)
+
+    return run_unless_skipped
 
 
 class MigrationStopped(Exception):

@@ -1,0 +1,106 @@
+"""Lists the ids of stored aggregates page by page, also if a custom type converts them."""
+
+from collections.abc import Collection
+from functools import cache
+from heapq import nsmallest
+from itertools import pairwise
+from typing import Any, NamedTuple
+from uuid import NAMESPACE_OID, UUID, uuid5
+
+import sqlalchemy as sa
+
+from domain.ids import AggregateId
+from persistence.aggregates.id_columns import in_id_order
+from persistence.aggregates.identity_map import aggregate_id_column
+from persistence.aggregates.load_errors import AggregateLoadFailure, table_name_of_mapped_class
+from persistence.columns.custom_types import is_custom, type_in_database
+from persistence.engine.queries import ColumnInListCondition
+from persistence.engine.value_checks import DIALECTS
+
+# Only a UUID id can have a custom type.
+_SORTED_SAMPLE_IDS = sorted(uuid5(NAMESPACE_OID, str(number)) for number in range(1000))
+
+
+class IdPage(NamedTuple):
+    """The ids of a page, and the stored value after which the next page begins."""
+
+    ids: list[AggregateId]
+    end: Any
+
+
+def read_ids_in_stored_order(
+    connection: sa.Connection, dto_class: type[Any], start: Any, limit: int
+) -> IdPage:
+    """Read the ids after the `end` of the previous page, or from the first if `start` is None."""
+    key = aggregate_id_column(dto_class)
+    # A custom type need not turn a loaded id into the value from which it has come.
+    stored = sa.type_coerce(key, sa.types.NULLTYPE) if is_custom(key.type) else key
+    query = sa.select(key, stored.label(None)).order_by(in_id_order(stored)).limit(limit)
+    if start is not None:
+        query = query.where(in_id_order(stored) > sa.bindparam(None, start, stored.type))
+    rows = connection.execute(query).all()
+    return IdPage([row[0] for row in rows], rows[-1][1] if rows else start)
+
+
+def read_lowest_ids(
+    connection: sa.Connection, dto_class: type[Any], after: AggregateId | None, limit: int
+) -> list[AggregateId]:
+    """Read the lowest ids above `after`, by Python's order."""
+    key = aggregate_id_column(dto_class)
+    if not is_custom(key.type):
+        return read_ids_in_stored_order(connection, dto_class, after, limit).ids
+    if _keeps_order(key, connection.dialect.name):
+        ids = _read_lowest_converted_ids(connection, key, after, limit)
+        # A row that its id does not find has another spelling, and may be out of order.
+        if not find_unreachable(connection, dto_class, ids):
+            return ids
+    all_ids = connection.scalars(sa.select(key))
+    return nsmallest(limit, (each for each in all_ids if after is None or each > after))
+
+
+@cache
+def _keeps_order(key: sa.Column[Any], dialect_name: str) -> bool:
+    """Tell whether the values that a custom type stores for UUIDs have the order of the UUIDs."""
+    dialect = DIALECTS[dialect_name]
+    column_type = key.type.dialect_impl(dialect)
+    if column_type.bind_expression(sa.bindparam(None)) is not None:
+        return False
+    convert = column_type.bind_processor(dialect)
+    sent = map(convert, _SORTED_SAMPLE_IDS) if convert else _SORTED_SAMPLE_IDS
+    values = [_comparable(each) for each in sent]
+    is_ordered_alike = all(isinstance(each, UUID | str | bytes) for each in values)
+    return is_ordered_alike and all(low < high for low, high in pairwise(values))
+
+
+def _comparable(sent: Any) -> Any:
+    return getattr(sent, "obj", sent)  # Both drivers wrap bytes.
+
+
+def _read_lowest_converted_ids(
+    connection: sa.Connection, key: sa.Column[Any], after: AggregateId | None, limit: int
+) -> list[AggregateId]:
+    ordered: sa.ColumnElement[Any] = key
+    if isinstance(type_in_database(key.type, connection.dialect.name), sa.String):
+        ordered = in_id_order(sa.type_coerce(key, sa.Text))
+    query = sa.select(key).order_by(ordered).limit(limit)
+    if after is not None:
+        query = query.where(ordered > sa.literal(after, key.type))
+    return list(connection.scalars(query))
+
+
+def find_unreachable(
+    connection: sa.Connection, dto_class: type[Any], ids: Collection[AggregateId]
+) -> dict[AggregateId, AggregateLoadFailure]:
+    """Return a failure for each of these ids by which no row is found."""
+    if not ids:
+        return {}
+    key = aggregate_id_column(dto_class)
+    query = sa.select(key).where(ColumnInListCondition(key))
+    found = set(connection.scalars(query, {"ids": list(ids)}))
+    table = table_name_of_mapped_class(dto_class)
+    error = LookupError(
+        "the id does not find its row, which stores it in another form than its column's type does"
+    )
+    return {
+        each: AggregateLoadFailure(table, each, "id", error) for each in ids if each not in found
+    }

@@ -1,0 +1,140 @@
+"""Finds the values of custom column types that only an ordinary statement stores correctly.
+
+There, PostgreSQL casts a value to its column's type. From JSON or COPY, it parses the value's text.
+"""
+
+import logging
+from collections.abc import Sequence
+from datetime import date, datetime
+from decimal import Decimal
+from functools import cache, lru_cache
+from typing import Any
+from uuid import UUID
+
+import sqlalchemy as sa
+from psycopg import Binary
+from psycopg.types.json import Json, Jsonb
+from sqlalchemy.types import TypeEngine
+
+from persistence.columns.custom_types import is_custom
+from persistence.engine import row_encoding
+from persistence.engine.errors import StatementRefused
+
+# For each SQL type, the exact classes whose text gives the same value as their cast.
+_CLASSES_WITHOUT_CAST: dict[type, tuple[type, ...]] = {
+    sa.Boolean: (bool,),
+    sa.Date: (date,),
+    sa.DateTime: (datetime,),
+    sa.Integer: (int,),
+    sa.JSON: (Json, Jsonb),
+    sa.LargeBinary: (Binary,),
+    sa.Numeric: (Decimal, int),
+    sa.String: (str,),
+    sa.Uuid: (UUID, str),
+}
+
+_log = logging.getLogger(__name__)
+
+
+@lru_cache(row_encoding.MAX_CACHED_STATEMENTS)
+def custom_column_keys(table: sa.Table) -> tuple[str, ...]:
+    """Return the keys of a table's columns that have custom types."""
+    return tuple(column.key for column in table.columns if is_custom(column.type))
+
+
+def needs_casts(table: sa.Table, rows: Sequence[dict[str, Any]]) -> bool:
+    """Tell whether a custom type may send PostgreSQL a value that it has to cast.
+
+    Raises:
+        StatementRefused: The type does not accept a value, or the cast would round it.
+    """
+    keys = [key for key in custom_column_keys(table) if key in rows[0]]
+    if not keys:
+        return False
+    if not row_encoding.can_send_rows_as_json(table):
+        return True
+    is_needed = False
+    for key in keys:
+        sql_type = _sql_type(table, key)
+        values = [each for each in row_encoding.driver_values(table, key, rows) if each is not None]
+        _check_values(table.c[key], sql_type, values)
+        if not set(map(type, values)).issubset(_classes_without_cast(sql_type)):
+            is_needed = True
+    return is_needed
+
+
+def _sql_type(table: sa.Table, key: str) -> TypeEngine[Any]:
+    on_postgresql = table.c[key].type.dialect_impl(row_encoding.POSTGRESQL_DIALECT)
+    return row_encoding.unwrap_type_decorators(on_postgresql)
+
+
+def _classes_without_cast(sql_type: TypeEngine[Any]) -> tuple[type, ...]:
+    for kind, classes in _CLASSES_WITHOUT_CAST.items():
+        if isinstance(sql_type, kind):
+            return classes
+    return ()
+
+
+def _check_values(column: sa.Column[Any], sql_type: TypeEngine[Any], values: list[Any]) -> None:
+    if isinstance(sql_type, sa.Integer) and any(map(_has_fraction, values)):
+        raise StatementRefused(
+            f"Column {column} cannot take a value: its type gives a number that is not whole."
+        )
+    if _is_naive_timestamp(sql_type) and any(map(_has_offset, values)):
+        _warn_of_dropped_offset(column)
+
+
+def _has_fraction(value: object) -> bool:
+    if not isinstance(value, Decimal | float):
+        return False
+    return Decimal(value) != Decimal(value).to_integral_value()
+
+
+def _is_naive_timestamp(sql_type: TypeEngine[Any]) -> bool:
+    return isinstance(sql_type, sa.DateTime) and not sql_type.timezone
+
+
+def _has_offset(value: object) -> bool:
+    return isinstance(value, datetime) and bool(value.utcoffset())
+
+
+@cache
+def _warn_of_dropped_offset(column: sa.Column[Any]) -> None:
+    _log.warning(
+        "%s has no time zone, but its type passes on a time with an offset, which is dropped:"
+        " 12:00+02:00 is stored as 12:00. SQLAlchemy's own statements convert it to the zone of"
+        " the session. Let the type return a time without a zone.",
+        column,
+    )
+
+
+def ordinary_parameter(table: sa.Table, key: str) -> sa.BindParameter[Any]:
+    """Return a column's parameter for an ordinary statement that stands in for a bulk write."""
+    column_type = table.c[key].type
+    has_bulk_writes = key in custom_column_keys(table) and row_encoding.can_send_rows_as_json(table)
+    if has_bulk_writes and _is_naive_timestamp(_sql_type(table, key)):
+        return sa.bindparam(key, type_=_WithoutOffset(column_type))
+    return sa.bindparam(key)
+
+
+class _WithoutOffset(sa.TypeDecorator[Any]):
+    """Drops the offset of the time that another type sends, as a bulk write does.
+
+    If that type adds an offset when it loads, a converted time would move with each save.
+    """
+
+    impl = sa.types.NullType
+    cache_ok = True
+
+    def __init__(self, wrapped: TypeEngine[Any]) -> None:
+        super().__init__()
+        self.impl = self.impl_instance = self.wrapped = wrapped  # type: ignore[assignment]  # of this instance
+
+    def bind_processor(self, dialect: sa.Dialect) -> Any:
+        convert = super().bind_processor(dialect)
+
+        def convert_and_drop_offset(value: Any) -> Any:
+            sent = convert(value) if convert else value
+            return sent.replace(tzinfo=None) if isinstance(sent, datetime) else sent
+
+        return convert_and_drop_offset

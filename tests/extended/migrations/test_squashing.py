@@ -1,0 +1,235 @@
+# This goes with the sample aggregate.
+"""After migrations are squashed or deleted, `migrate` applies each change or says what to do."""
+
+from contextlib import ExitStack
+from itertools import count
+
+import pytest
+from sqlalchemy import text
+
+from tests.support import interpreter
+from tests.support.changing_shop import ChangingShop, edit
+from tests.support.postgresql import as_worker, connect
+from tests.support.project import ROOT, environment
+from tests.support.shop import Shop
+from tests.upgrades.release import Release
+
+pytestmark = pytest.mark.slow
+COLOUR, SIZE, NOTE = (f"{name}: str | None = None" for name in ("colour", "size", "note"))
+ROW = "INSERT INTO orders (id, version) VALUES ('00000000000000000000000000000001', 1)"
+DATA_MIGRATION = """from alembic import op
+revision, down_revision = {name!r}, {after!r}
+def upgrade():
+    op.execute("UPDATE orders SET value = 'changed'")
+"""
+START = """
+from worker.runtime.health import require_schema
+from worker.composition import compose
+from worker.settings import read_settings
+with compose(read_settings()).database as database:
+    require_schema(database)
+"""
+
+
+class Project(ChangingShop):
+    def release(self, parent):
+        """Return a copy, to which a later version of the project is made."""
+        later = Project(Shop(self.folder), parent, *self.urls)
+        later._source = self._source
+        return later
+
+    def add(self, name, *fields):
+        self.define(*fields)
+        self.run(self.urls[0], "shop", "new", "migration", name)
+
+    def change_data(self, name, after):
+        (self.migrations / f"{name}.py").write_text(DATA_MIGRATION.format(name=name, after=after))
+
+    def squash_by_deleting(self):
+        for path in self.migrations.glob("0*.py"):
+            path.unlink()
+        self.run(self.urls[0], "shop", "new", "migration", "squashed")
+
+    def rename(self, old, new):
+        (self.migrations / f"{old}.py").rename(self.migrations / f"{new}.py")
+        for path in self.migrations.glob("0*.py"):
+            path.write_text(path.read_text().replace(old, new))
+
+    def migrates(self, url):
+        return self.run(url, "shop", "migrate")
+
+    def stops(self, url):
+        return " ".join(self.refusal(url, "shop", "migrate").split())
+
+    def migrates_and_starts(self, url, component=ROOT):
+        (self.folder / "start.py").write_text(START)
+        variables = environment(PYTHONPATH=Shop(self.folder).path(component), DATABASE_URL=url)
+        variables["AGGREGATES"] = "shop.component"
+        for words in (["shop", "migrate"], ["start"]):
+            done = interpreter.run(words, variables, self.folder, seconds=60)
+            assert done.returncode == 0, done.stdout + done.stderr
+
+
+@pytest.fixture(scope="module")
+def releases(new_shop, tmp_path_factory):
+    """By name, the versions of a project. `first` has one migration, and `third` three."""
+    folder = tmp_path_factory.mktemp
+    first = Project(new_shop, folder("first"), f"sqlite:///{folder('unused')}/unused.db")
+    third = first.release(folder("third"))
+    third.add("colour", COLOUR)
+    third.add("size", COLOUR, SIZE)
+    deleted = third.release(folder("deleted"))
+    deleted.squash_by_deleting()
+    squashed = deleted.release(folder("squashed"))
+    squashed.rename("0001_squashed", "0003_size")
+    for project in (deleted, squashed):
+        project.add("note", COLOUR, SIZE, NOTE)
+    deleted.change_data("0003_data", "0002_note")
+    squashed.change_data("0005_data", "0004_note")
+    return {"first": first, "third": third, "deleted": deleted, "squashed": squashed}
+
+
+@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.long)])
+def make_database(request, tmp_path):
+    """Return what makes a database, which a release migrates and gives an order."""
+    numbers = count()
+    with ExitStack() as databases:
+
+        def make(release=None):
+            url = f"sqlite:///{tmp_path}/{next(numbers)}.db"
+            if request.param == "postgresql":
+                server = request.getfixturevalue("postgresql_server")
+                url = databases.enter_context(server.database())
+            if release:
+                release.migrates(url)
+                execute(url, ROW)
+            return url
+
+        yield make
+
+
+def execute(url, sql):
+    with connect(url) as connection:
+        result = connection.execute(text(sql))
+        return result.all() if result.returns_rows else None
+
+
+def assert_has_every_change(url):
+    assert execute(url, "SELECT value, colour, size, note FROM orders") == [
+        ("changed", None, None, None)
+    ]
+
+
+def test_a_squash_as_the_page_says(releases, make_database):
+    first, third, squashed = (releases[name] for name in ("first", "third", "squashed"))
+    new, production, behind = make_database(), make_database(third), make_database(first)
+
+    assert "first migrate with the last release before the squash" in squashed.stops(behind)
+    third.migrates(behind)
+
+    for url in (new, production, behind):
+        assert "up to date" in squashed.migrates(url)
+        third.migrates_and_starts(url)
+    for url in (production, behind):
+        assert_has_every_change(url)
+
+
+def test_a_squash_by_deleting_the_files(releases, make_database, tmp_path):
+    first, third = releases["first"], releases["third"]
+    deleted = releases["deleted"].release(tmp_path)
+    new, production, behind = make_database(), make_database(third), make_database(first)
+    assert "up to date" in deleted.migrates(new)
+
+    assert "first migrate with the last release before the squash" in deleted.stops(behind)
+    third.migrates(behind)
+    for url in (production, behind):
+        said = deleted.stops(url)
+        assert "has not had 0001_squashed, 0002_note, which would be skipped" in said
+        assert "give the squashed one the id of the last one that it replaces" in said
+        assert "stamp" not in said
+    deleted.rename("0003_data", "0005_data")
+    deleted.rename("0002_note", "0004_note")
+    deleted.rename("0001_squashed", "0003_size")
+
+    for url in (production, behind):
+        assert "up to date" in deleted.migrates(url)
+        assert_has_every_change(url)
+        third.migrates_and_starts(url)
+    assert "create the database anew if its data may go" in deleted.stops(new)
+
+
+def test_a_change_of_data_alone_is_not_skipped(releases, make_database, tmp_path):
+    production = make_database(releases["third"])
+    project = releases["third"].release(tmp_path)
+    project.squash_by_deleting()
+    project.rename("0001_squashed", "0001_order")
+    project.change_data("0002_data", "0001_order")
+    assert "has not had 0002_data, which" in project.stops(production)
+
+
+def test_without_a_memory_a_missing_column_shows_the_squash(releases, make_database):
+    production = make_database(releases["third"])
+    execute(production, "DELETE FROM remembered_migrations")
+    assert "has not had 0002_note, which" in releases["deleted"].stops(production)
+    assert execute(production, "SELECT value FROM orders") == [(None,)]
+
+
+def test_a_deleted_migration_does_not_hide_a_forgotten_one(releases, make_database, tmp_path):
+    production = make_database(releases["third"])
+    project = releases["third"].release(tmp_path)
+    (project.migrations / "0003_size.py").unlink()
+    project.define(COLOUR, NOTE)
+    assert "no migration makes: orders.note" in project.stops(production)
+    project.add("note", COLOUR, NOTE)
+    project.migrates_and_starts(production)
+
+
+@pytest.mark.parametrize(
+    ("drop", "name"),
+    [("drop_column('orders', 'size')", "orders.size"), ("drop_table('orders')", "orders")],
+)
+def test_a_rollback_past_a_drop_is_only_warned_of(releases, make_database, tmp_path, drop, name):
+    third = releases["third"]
+    production = make_database(third)
+    later = third.release(tmp_path)
+    later.change_data("0004_drop", "0003_size")
+    edit(later.migrations / "0004_drop.py", "execute.*", drop)
+    later.attempt(production, "shop", "migrate")
+    said = third.migrates(production)
+    assert f"The database lacks {name}, which a newer release seems to have dropped" in said
+
+
+def test_a_database_that_alembic_migrates_counts_as_newer(releases, make_database):
+    production = make_database(releases["first"])
+    releases["third"].run(production, "alembic", "upgrade", "heads")
+    assert "newer than this program" in releases["first"].migrates(production)
+
+
+def test_a_user_who_may_not_remember_still_migrates(releases, postgresql_database):
+    third = releases["third"]
+    third.migrates(postgresql_database)
+    execute(postgresql_database, "DELETE FROM remembered_migrations")
+    worker = as_worker(postgresql_database)
+    user = execute(worker, "SELECT current_user")[0][0]
+    execute(postgresql_database, f"REVOKE ALL ON remembered_migrations FROM {user}")
+    said = third.migrates(worker)
+    assert "may not read and add rows of remembered_migrations" in said
+    assert "up to date" in said
+
+
+def test_the_last_release_migrates_and_starts_after_a_squash(releases, make_database, tmp_path):
+    last = Release("507c41b5")
+    if not last.is_in_history:
+        pytest.skip("507c41b5 is not in this clone")
+    (tmp_path / "old").mkdir()
+    component = last.check_out(tmp_path / "old")
+    third = releases["third"]
+    production = make_database()
+    third.migrates_and_starts(production, component)
+    execute(production, ROW)
+
+    assert "has not had 0002_note" in releases["deleted"].stops(production)
+    releases["squashed"].migrates(production)
+
+    assert_has_every_change(production)
+    third.migrates_and_starts(production, component)

@@ -1,0 +1,275 @@
+# This goes with the sample aggregate.
+"""`new migration` names the constraints, indexes and types for which it writes no step."""
+
+from random import Random
+
+import pytest
+from sqlalchemy import text
+from sqlalchemy.exc import IntegrityError
+
+from tests.support.changing_shop import edit
+from tests.support.postgresql import connect
+from tests.support.table_shop import TableShop, catalogue
+
+pytestmark = pytest.mark.slow
+NOTHING = "No migration is needed: the existing migrations match the classes.\n"
+# On SQLite, a batch warns of each index on an expression.
+WARNINGS = "ignore"
+CHECK = 'sa.CheckConstraint("count > 0", name="count")'
+
+
+def items(*parts: str) -> str:
+    columns = [
+        'sa.Column("id", sa.Integer, primary_key=True)',
+        'sa.Column("count", sa.Integer)',
+        'sa.Column("mail", sa.Text)',
+    ]
+    return f'sa.Table("items", metadata, {", ".join([*columns, *parts])})\n'
+
+
+def on_mail(options: str = "") -> str:
+    return f'sa.Index("ix_mail", sa.text("lower(mail)"), {options})'
+
+
+@pytest.fixture
+def shop(new_shop, tmp_path, sqlite_database, postgresql_database):
+    """Its migrations are written with the URL of SQLite, and applied to both databases."""
+    shop = TableShop(new_shop, tmp_path, sqlite_database, postgresql_database)
+    shop.settings["PYTHONWARNINGS"] = WARNINGS
+    return shop
+
+
+def begin(shop, source):
+    shop.declare(source)
+    assert "to do" not in shop.new_migration()
+    shop.migrate()
+
+
+def assert_refused(shop, values):
+    for url in shop.urls:
+        with connect(url) as connection, pytest.raises(IntegrityError):
+            connection.execute(text(f"INSERT INTO items (id, count, mail) VALUES {values}"))
+
+
+def test_a_check_and_a_unique_expression_reach_the_database_by_the_advised_lines(shop):
+    begin(shop, items(on_mail()))
+    shop.declare(items(CHECK, on_mail("unique=True")))
+    newest = shop.newest
+
+    said = shop.new_migration()
+
+    assert "seem to lack the constraint ck_items_count of items" in said
+    assert "seem to define the index ix_mail of items differently" in said
+    assert "No migration is needed" not in said
+    assert shop.newest == newest
+    shop.follow_advice(said)
+    shop.migrate()
+    assert_refused(shop, "(1, 0, 'a')")
+    assert_refused(shop, "(1, 1, 'a'), (2, 1, 'A')")
+    assert shop.new_migration() == NOTHING
+
+
+def test_the_advice_for_a_check_keeps_an_index_on_an_expression(shop):
+    begin(shop, items(on_mail("unique=True")))
+    shop.declare(items(CHECK, on_mail("unique=True")))
+    shop.follow_advice(shop.new_migration())
+    shop.migrate()
+    assert_refused(shop, "(1, 1, 'a'), (2, 1, 'A')")
+
+
+def test_an_index_that_only_sqlite_has_lost_is_created_only_there(shop):
+    begin(shop, items(on_mail("unique=True")))
+    shop.declare(items(on_mail("unique=True"), 'sa.UniqueConstraint("count")'))
+    for _ in ("a batch", "the index"):
+        shop.write_migration()
+        shop.migrate()
+    assert_refused(shop, "(1, 1, 'a'), (2, 2, 'A')")
+
+
+def test_a_changed_condition_for_sqlite_is_named(shop):
+    index = 'sa.Index("ix_mail", "mail", unique=True, sqlite_where=sa.text("count > {}"))'.format
+    begin(shop, items(index(5)))
+    assert shop.new_migration() == NOTHING
+    shop.declare(items(index(0)))
+    said = shop.new_migration()
+    assert "the index ix_mail another `sqlite_where`" in said
+    shop.follow_advice(said)
+    shop.migrate()
+    assert_refused(shop, "(1, 1, 'a'), (2, 1, 'a')")
+
+
+def test_constraints_made_by_hand_stay_and_count_if_they_are_declared(shop):
+    begin(shop, items())
+    shop.write_by_hand(
+        'steps.set_nullable("items", "mail", True)',
+        'if op.get_context().dialect.name == "postgresql":',
+        '    op.execute("alter table items add constraint ck_items_count check ((count>0))")',
+        '    op.create_check_constraint("not_many", "items", "count < 99")',
+    )
+    edit(
+        shop.newest,
+        "from alembic import op",
+        "from alembic import op\nfrom persistence import steps",
+    )
+    shop.declare(items(CHECK))
+    newest = shop.newest
+
+    said = shop.new_migration()
+
+    assert "the constraint not_many of items, which no table declares" in said
+    assert "ck_items_count" not in said
+    assert "No migration is needed" in said
+    assert shop.newest == newest
+
+
+def test_what_follows_a_query_in_a_migration_is_not_called_missing(shop):
+    begin(shop, items())
+    shop.write_by_hand(
+        'op.get_bind().execute(sa.text("SELECT 1")).all()',
+        'with op.batch_alter_table("items") as batch_op:',
+        '    batch_op.create_check_constraint("ck_items_count", "count > 0")',
+    )
+    shop.declare(items(CHECK))
+    said = shop.new_migration()
+    assert "Compare the constraint ck_items_count of items yourself" in said
+    assert "No migration is needed" in said
+
+
+def state(*members: str, column: str = "state") -> str:
+    return f'sa.Column("{column}", sa.Enum(enum.Enum("State", {" ".join(members)!r})))'
+
+
+def test_a_new_member_of_an_enum_is_named(shop):
+    begin(shop, items(state("OPEN", "DONE")))
+    shop.declare(items(state("NEW", "OPEN", "PAID", "SENT", "DONE", "GONE")))
+    said = shop.new_migration()
+    assert "the enum type state" in said
+    assert "`Choice`" in said
+    shop.follow_advice(said)
+    shop.migrate()
+    assert catalogue(shop.urls[1])["state"] == "NEW,OPEN,PAID,SENT,DONE,GONE"
+    assert shop.new_migration() == NOTHING
+
+
+def test_the_type_of_a_new_enum_column_is_named(shop):
+    begin(shop, items())
+    shop.declare(items(state("OPEN", "DONE")))
+    said = shop.new_migration()
+    assert "seem to lack the enum type state" in said
+    assert "Next: complete the migration." in said
+    shop.prepend("".join(f"{line}\n" for line in said.splitlines() if "op." in line[:15]))
+    shop.migrate()
+    assert shop.new_migration() == NOTHING
+
+
+def test_a_second_table_with_an_enum_is_named(shop):
+    begin(shop, items(state("OPEN", "DONE")))
+    key = 'sa.Column("id", sa.Integer, primary_key=True)'
+    shelves = f'sa.Table("shelves", metadata, {key}, {state("OPEN", "DONE")})'
+    shop.declare(items(state("OPEN", "DONE")) + shelves)
+    said = shop.new_migration()
+    assert "creates the enum type state again" in said
+    assert "`Choice`" in said
+    advised = said.partition("` by `")[2].partition("`")[0]
+    edit(shop.newest, r"sa\.Enum\(.*?\)", advised)
+    shop.migrate()
+    assert shop.new_migration() == NOTHING
+
+
+def test_the_decisions_of_a_migration_are_counted(shop):
+    begin(shop, items('sa.Column("old", sa.Text)', 'sa.Column("day", sa.Text)'))
+    shop.declare(items('sa.Column("new", sa.Text, nullable=False)', 'sa.Column("day", sa.Date)'))
+    assert "complete the migration. It can stop for 3 decisions" in shop.new_migration()
+
+
+# The choices for each part of a table. None leaves the part out.
+CHOICES = [
+    [None, CHECK, CHECK.replace("> 0", ">= 0"), CHECK.replace('"count")', '"other")')],
+    [
+        None,
+        r"""sa.CheckConstraint(r"(count > 1 OR id > 2) AND mail LIKE '%\:a%'", "mix")""",
+        'sa.CheckConstraint("count > 1 OR (id > 2 AND mail = \'a, b\')", "mix")',
+        'sa.CheckConstraint("count > 1 OR (id > 2 AND mail = \'A, b\')", "mix")',
+        'sa.CheckConstraint(sa.column("count").in_([1, 2]), "mix")',
+    ],
+    [
+        'sa.Column("size", sa.Integer)',
+        'sa.Column("size", sa.Integer, sa.CheckConstraint("size < 9", name="size"))',
+        'sa.Column("size", sa.Integer, unique=True)',
+        'sa.Column("size", sa.Integer, index=True)',
+    ],
+    [
+        'sa.PrimaryKeyConstraint("id")',
+        'sa.PrimaryKeyConstraint("id", "shelf")',
+        'sa.PrimaryKeyConstraint("shelf", "id")',
+    ],
+    [
+        None,
+        'sa.ForeignKeyConstraint(["shelf"], ["shelves.id"])',
+        'sa.ForeignKeyConstraint(["shelf"], ["shelves.id"], ondelete="CASCADE")',
+        'sa.ForeignKeyConstraint(["shelf"], ["shelves.id"], deferrable=True)',
+        'sa.ForeignKeyConstraint(["shelf"], ["shelves.id"], match="FULL")',
+    ],
+    [
+        None,
+        'sa.UniqueConstraint("mail", "count", name="pair")',
+        'sa.UniqueConstraint("count", "mail", name="pair")',
+        'sa.UniqueConstraint("mail", "count", name="pair", deferrable=True)',
+    ],
+    [None, on_mail(), on_mail("unique=True"), on_mail().replace("lower", "upper")],
+    [
+        None,
+        'sa.Index("ix_count", "count")',
+        'sa.Index("ix_count", "count", unique=True)',
+        'sa.Index("ix_count", sa.text("count DESC"))',
+        'sa.Index("ix_count", "count", postgresql_using="hash")',
+        'sa.Index("ix_count", "count", postgresql_include=["mail"])',
+        'sa.Index("ix_count", "count", postgresql_where=sa.text("count > 1"))',
+        'sa.Index("ix_count", "count", postgresql_where=sa.column("count") > 2)',
+    ],
+    [state("OPEN", "DONE"), state("OPEN", "PAID", "DONE"), state("DONE", "OPEN"), state("OPEN")],
+]
+
+
+def random_table(parts: list[str | None]) -> str:
+    columns = [
+        'sa.Column("id", sa.Integer, nullable=False, autoincrement=False)',
+        'sa.Column("shelf", sa.Integer, nullable=False)',
+        'sa.Column("count", sa.Integer)',
+        'sa.Column("mail", sa.Text)',
+    ]
+    return (
+        'sa.Table("shelves", metadata, sa.Column("id", sa.Integer, primary_key=True))\n'
+        f'sa.Table("items", metadata, {", ".join([*columns, *filter(None, parts)])})\n'
+    )
+
+
+SEEDS = [*range(3), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 60))]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_random_change_reaches_postgresql_or_is_named(
+    new_shop, tmp_path, postgresql_server, postgresql_database, seed
+):
+    random = Random(seed)
+    shop = TableShop(new_shop, tmp_path, postgresql_database)
+    shop.settings["PYTHONWARNINGS"] = WARNINGS
+    parts = [random.choice(each) for each in CHOICES]
+    for _ in range(2):
+        shop.declare(random_table(parts))
+        said = shop.new_migration()
+        shop.migrate()
+        with postgresql_server.database() as url:
+            shop.create_all(url)
+            wanted = catalogue(url)
+        differing = {name for name, _ in wanted.items() ^ catalogue(shop.urls[0]).items()}
+        unwritten = [line for line in said.splitlines() if line[:12].strip() in ("to do", "note")]
+        for name in differing:
+            assert any(f" {name.split()[0]}" in line for line in unwritten), (name, said)
+        assert bool(unwritten) == bool(differing), said
+        for index in random.sample(range(len(CHOICES)), 4):
+            parts[index] = random.choice(CHOICES[index])
+    if "to do" in said:
+        shop.follow_advice(shop.new_migration())
+        shop.migrate()
+        assert "to do" not in shop.new_migration()
