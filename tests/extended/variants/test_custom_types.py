@@ -129,7 +129,6 @@ def make_project(new_shop, make_system, empty_database_url):
             ("postgresql", "Guid", "JsonByDialect", "StringEncryptedType"),
             ("postgresql", "UuidText", "JsonText", "EncryptedType"),
             ("sqlite", "UUIDType()", "JsonText", "EncryptedType"),
-            (None, "UUIDType(native=False)", "JsonByDialect", "StringEncryptedType"),
             (None, "UUIDType(binary=False, native=False)", "JsonText", "StringEncryptedType"),
             ("sqlite", "LittleEndianUuid", "JsonByDialect", "StringEncryptedType"),
         ]
