@@ -170,19 +170,14 @@ def _find_changed_conditions(
         for index in sorted(table.indexes, key=lambda index: str(index.name)):
             if index.name not in migrated:
                 continue
-            condition = index.dialect_options["sqlite"]["where"]
-            if (
-                _sql_of(condition, scratch)
-                != normalize(migrated[index.name]).partition(" where ")[2]
-            ):
+            declared = str(sa.schema.CreateIndex(index).compile(scratch))
+            if _condition_of(declared) != _condition_of(migrated[index.name]):
                 yield index
 
 
-def _sql_of(condition: Any, connection: sa.Connection) -> str:
-    if condition is None:
-        return ""
-    options = {"include_table": False, "literal_binds": True}
-    return normalize(str(condition.compile(connection, compile_kwargs=options)))
+def _condition_of(create_index: str) -> str:
+    _, _, condition = normalize(create_index).partition(" where ")
+    return condition
 
 
 def alembic_comparison_options() -> dict[str, Any]:

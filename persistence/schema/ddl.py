@@ -1,4 +1,4 @@
-"""Reads from an SQL script which constraints, indexes and enum types exist at its end.
+"""Reads from an SQL script which tables, constraints, indexes and enum types exist at its end.
 
 It knows the statements that SQLAlchemy and Alembic write, and their usual spellings by hand.
 """
@@ -67,13 +67,13 @@ class Definitions:
 
     Attributes:
         all: The definitions, the oldest first.
-        tables: The names of the tables.
+        tables: The names of the columns, by the name of their table.
         blocks: The `DO` statements, whose effect is unknown.
     """
 
     def __init__(self, schemas: Collection[str] = ()) -> None:
         self.all: list[Definition] = []
-        self.tables: set[str] = set()
+        self.tables: dict[str, set[str]] = {}
         self.blocks: list[str] = []
         self._schemas = schemas
 
@@ -95,7 +95,7 @@ class Definitions:
             _read_first_match(statement, readers)
 
     def _create_table(self, table: str, rest: str) -> None:
-        self.tables.add(table)
+        self.tables.setdefault(table, set())
         for item in _split(_first_parenthesis(rest), ","):
             self._add_item(table, item)
 
@@ -116,6 +116,7 @@ class Definitions:
         if match := re.fullmatch(_CONSTRAINT, item, re.DOTALL):
             self._add(Kind.CONSTRAINT, table, match[1], match[2])
             return
+        self.tables.get(table, set()).add(item.partition(" ")[0])
         for name, text in _constraints_of_column(item):
             self._add(Kind.CONSTRAINT, table, name, text)
 
@@ -160,7 +161,8 @@ class Definitions:
             self._replace(constraint, name=new)
 
     def _rename_table(self, old: str, new: str) -> None:
-        self.tables = self.tables - {old} | {new}
+        if old in self.tables:
+            self.tables[new] = self.tables.pop(old)
         for each in self.all:
             table = new if each.table == old else each.table
             text = each.text.replace(f" references {old} ", f" references {new} ")
@@ -168,6 +170,8 @@ class Definitions:
                 self._replace(each, table=table, text=text, has_old_name=True)
 
     def _rename_column(self, table: str, old: str, new: str) -> None:
+        if table in self.tables:
+            self.tables[table] = self.tables[table] - {old} | {new}
         for each in self.all:
             own, keyword, referred = each.text.partition(" references ")
             if each.table == table:
@@ -189,11 +193,12 @@ class Definitions:
             self.all.remove(constraint)
 
     def _drop_table(self, table: str) -> None:
-        self.tables.discard(table)
+        self.tables.pop(table, None)
         self.all = [each for each in self.all if each.table != table]
 
     def _drop_column(self, table: str, column: str) -> None:
         """Remove all that uses the column, as PostgreSQL does."""
+        self.tables.get(table, set()).discard(column)
         for each in list(self.all):
             own, _, _ = each.text.partition(" references ")
             if each.table == table and _replace_word(own, column, "") != own:
@@ -213,6 +218,11 @@ def normalize(sql: str, schemas: Collection[str] = ()) -> str:
             token = f"{qualifier}.{token}" if qualifier in schemas else token
         tokens.append(token)
     return _NEEDLESS_WORDS_PATTERN.sub(r"\1", " ".join(tokens))
+
+
+def unquote(name: str) -> str:
+    """Return the name that a normalized identifier stands for."""
+    return name[1:-1].replace('""', '"') if name.startswith('"') else name
 
 
 def _normalize_token(token: str) -> str:

@@ -5,7 +5,6 @@ That is right for a newer release, but not after migrations were squashed or del
 """
 
 import logging
-import re
 
 import sqlalchemy as sa
 from alembic.script import Script
@@ -13,17 +12,20 @@ from alembic.script import Script
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.schema.history import MigrationHistory, MigrationState, histories, upgrade_source
+from persistence.schema.ddl import Definitions, unquote
+from persistence.schema.history import (
+    MigrationHistory,
+    MigrationState,
+    histories,
+    is_builtin_migration,
+)
 from persistence.schema.inspection import has_table, missing_tables_and_columns
+from persistence.schema.offline import record_sql
 from persistence.schema.table_check import created_tables_and_columns, missing_migration_error
 from persistence.tables import remembered_migrations
 
 SQUASH_PAGE = "docs/how-to/change-a-class.md#squash-migrations"
 
-# A call outside a comment that gives a table or a column a new name.
-_RENAME_PATTERN = re.compile(
-    r"""^[^#\n]*(?:new_column_name=|rename_table\(\s*["']\w+["'],\s*)["'](\w+)""", re.MULTILINE
-)
 
 _log = logging.getLogger(__name__)
 
@@ -75,30 +77,43 @@ def require_nothing_skipped(state: MigrationState) -> None:
     """Raise `UnsuitableDatabase` if a migration counts as applied against the evidence."""
     if not state.is_newer:
         return
-    history = state.history
-    certain = _read_certain(history, state.connection)
-    is_remembered = bool(state.unknown & certain)
-    if not (is_remembered or history.project_package):
+    certain = _read_certain(state.history, state.connection)
+    assumed = (state.applied & state.history.project_revisions) - certain
+    if state.unknown.isdisjoint(certain):
+        _require_columns_of_assumed(state, assumed)
+    elif assumed:
+        raise _skipped_error(state, f"It has not had {', '.join(sorted(assumed))}")
+
+
+def _require_columns_of_assumed(state: MigrationState, assumed: set[str]) -> None:
+    """Judge by its tables a database that has not got its newest migration from `migrate`."""
+    if not state.history.project_package:
         state.require_tables()  # Other programs use this version table too.
-    assumed = (state.applied & history.project_revisions) - certain
-    if not is_remembered:
-        creators = created_tables_and_columns(history.oldest_first)
-        assumed &= {creators[name].revision for name in state.absent if name in creators}
-    if assumed:
-        position = ", ".join(sorted(state.unknown))
-        raise UnsuitableDatabase(
-            f"The database is at {position}, which this program does not know. It has not had"
-            f" {', '.join(sorted(assumed))}, which would be skipped.",
-            "If you have squashed migrations, give the squashed one the id of the last one that it"
-            " replaces, and the later ones higher numbers. If a file was deleted, or is on another"
-            f" branch, bring it back. See {SQUASH_PAGE}.",
-        )
+    creators = created_tables_and_columns(state.history.oldest_first)
+    for name in state.absent:
+        if name in creators and (revision := creators[name].revision) in assumed:
+            evidence = f"Unless a newer release has dropped {name}, it has not had {revision}"
+            raise _skipped_error(state, evidence)
+
+
+def _skipped_error(state: MigrationState, evidence: str) -> UnsuitableDatabase:
+    return UnsuitableDatabase(
+        f"{_describe_position(state)} {evidence}, which would be skipped.",
+        "If you have squashed migrations, give the squashed one the id of the last one that it"
+        " replaces, and the later ones higher numbers. If a file was deleted, or is on another"
+        f" branch, bring it back. See {SQUASH_PAGE}.",
+    )
+
+
+def _describe_position(state: MigrationState) -> str:
+    revisions = ", ".join(sorted(state.unknown))
+    return f"The database is at {revisions}, which this program does not know."
 
 
 def advise_on_unknown_revision(state: MigrationState) -> str:
     """Return what to do if a migration has failed because it repeats those that it replaces."""
     return (
-        f"The database is at {', '.join(sorted(state.unknown))}, which this program does not know."
+        f"{_describe_position(state)}"
         " If a squash has replaced that migration, first migrate with the last release before the"
         " squash. If it was deleted or has another id now, bring it back, or create the database"
         f" anew if its data may go. See {SQUASH_PAGE}."
@@ -121,14 +136,7 @@ def check_newer_database_has_tables(database: Database) -> None:
         for history in histories():
             doubtful = history.project_revisions - _read_certain(history, connection)
             applied += [each for each in history.oldest_first if each.revision not in doubtful]
-    once_created = created_tables_and_columns(applied)
-    new_names = {name for each in applied for name in _find_new_names(each)}
-    never_created = [
-        name
-        for name in missing
-        if name not in once_created and name.rpartition(".")[2] not in new_names
-    ]
-    if never_created:
+    if never_created := _find_never_created(missing, applied):
         raise missing_migration_error(never_created)
     _log.warning(
         "The database lacks %s, which a newer release seems to have dropped. What needs them fails."
@@ -137,5 +145,17 @@ def check_newer_database_has_tables(database: Database) -> None:
     )
 
 
-def _find_new_names(migration: Script) -> list[str]:
-    return _RENAME_PATTERN.findall(upgrade_source(migration))
+def _find_never_created(names: list[str], migrations: list[Script]) -> list[str]:
+    """Return those of the tables and columns that these migrations do not leave behind."""
+    created = set(created_tables_and_columns(migrations))
+    if created.issuperset(names):
+        return []
+    # Only their SQL shows renames, and what was written by hand.
+    definitions = Definitions()
+    for migration in migrations:
+        if not is_builtin_migration(migration.revision):
+            definitions.read(record_sql(migration.module.upgrade).sql)
+    for table, columns in definitions.tables.items():
+        created.add(unquote(table))
+        created.update(f"{unquote(table)}.{unquote(column)}" for column in columns)
+    return [name for name in names if name not in created]

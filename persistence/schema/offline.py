@@ -2,29 +2,69 @@
 
 from collections.abc import Callable, Iterable
 from io import StringIO
-from typing import NamedTuple
+from threading import RLock
+from typing import Any, NamedTuple
 
 import sqlalchemy as sa
 from alembic import op
 from alembic.config import Config
 from alembic.operations import Operations
 from alembic.runtime.environment import EnvironmentContext
+from sqlalchemy.engine.mock import MockConnection
+from sqlalchemy.engine.result import IteratorResult, SimpleResultMetaData
 
 from persistence.columns import metadata
 from persistence.schema.history import MigrationHistory
-from persistence.schema.scratch import alembic_lock
-from persistence.schema.steps.rows import SKIP_STEPS_OPTION
+
+# An option of Alembic's context, which tells our steps to do nothing.
+SKIP_STEPS_OPTION = "skip_steps"
+_MAX_QUERIES = 10_000  # A loop may wait for a result that never comes.
+
+alembic_lock = RLock()  # Alembic's `op` is a global.
 
 
 class OfflineScript(NamedTuple):
     """The statements that a function has sent, and the error that has ended it early, if any."""
 
     sql: str
-    error: Exception | None
+    error: BaseException | None
+
+
+class _TooManyQueries(BaseException):
+    """Ends a loop, even one that tries again after each `Exception`."""
+
+
+class _NoRows(IteratorResult[Any]):
+    rowcount = 0
+
+
+class _EmptyConnection(MockConnection):
+    """Records each statement and returns no rows, so that a migration of data goes on."""
+
+    def __init__(self, dialect: sa.Dialect, record: Callable[[Any], object]) -> None:
+        super().__init__(dialect, record)
+        self._record = record
+        self._query_count = 0
+
+    def execute(self, statement: Any, *_arguments: Any, **_options: Any) -> _NoRows:
+        self._query_count += 1
+        if self._query_count > _MAX_QUERIES:
+            raise _TooManyQueries
+        self._record(statement)
+        return _NoRows(SimpleResultMetaData(["nothing"]), iter([]))
+
+    def exec_driver_sql(self, sql: str, *_arguments: Any, **_options: Any) -> _NoRows:
+        return self.execute(sa.text(sql.replace(":", r"\:")))
+
+    def scalars(self, statement: Any, *_arguments: Any, **_options: Any) -> sa.ScalarResult[Any]:
+        return self.execute(statement).scalars()
+
+    def scalar(self, statement: Any, *_arguments: Any, **_options: Any) -> None:
+        self.execute(statement)
 
 
 def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
-    """Run a migration's function as `alembic upgrade --sql` does, but pass over our steps."""
+    """Run a migration's function without a database, and pass over our steps."""
     output = StringIO()
     environment = EnvironmentContext(Config(), MigrationHistory().script, as_sql=True)
     with alembic_lock, environment:
@@ -34,10 +74,13 @@ def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
             output_buffer=output,
             **{SKIP_STEPS_OPTION: True},  # type: ignore[arg-type]  # It takes any further option.
         )
-        with Operations.context(environment.get_context()):
+        context: Any = environment.get_context()
+        context.connection = _EmptyConnection(context.dialect, context.impl.execute)
+        context.impl.connection = context.connection
+        with Operations.context(context):
             try:
                 upgrade()
-            except Exception as error:  # It needs rows, for example. The caller reports that.
+            except (Exception, SystemExit, _TooManyQueries) as error:  # The caller reports it.
                 return OfflineScript(output.getvalue(), error)
     return OfflineScript(output.getvalue(), None)
 

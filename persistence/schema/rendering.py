@@ -1,5 +1,6 @@
 """Functions that render column types and Alembic operations as source for a migration file."""
 
+import re
 from collections.abc import Callable
 from textwrap import wrap
 from typing import Any, Literal
@@ -11,6 +12,7 @@ from alembic.autogenerate.render import _repr_type
 from alembic.operations import ops
 from alembic.runtime.migration import MigrationContext
 from sqlalchemy.dialects import postgresql
+from sqlalchemy.engine.default import DefaultDialect
 
 from persistence.columns import ExactDecimal
 from persistence.columns.custom_types import chooses_type_by_dialect, type_in_database
@@ -28,12 +30,19 @@ from persistence.schema.defaults import ConstantDefault
 AlembicOperations = ops.UpgradeOps | ops.DowngradeOps
 
 _COMMENT_WIDTH = 92
+_PARAMETER_COLON_PATTERN = re.compile(r"(?<![:\w\\]):(?=\w)")
 _POSTGRESQL_TYPES_WITH_INNER_TYPE = (postgresql.ARRAY, postgresql.HSTORE, postgresql.JSON)
 
 # Everything that a migration may use. The imports that it does not use are removed afterwards.
 MIGRATION_FILE_IMPORTS = """\
 from sqlalchemy.dialects import postgresql, sqlite
 from persistence import Duration, ExactDecimal, steps"""
+
+
+class _PortableDialect(DefaultDialect):
+    """Writes `true` and `false`, which both databases know, instead of 1 and 0."""
+
+    supports_native_boolean = True
 
 
 class DialectSpecificColumnDefault(sa.DefaultClause):
@@ -127,11 +136,38 @@ def render_alembic_operations(operations: AlembicOperations) -> list[str]:
     # SQLite can only do these by rebuilding the table, for which Alembic needs a batch.
     rebuilding = ops.AlterColumnOp, ops.AddConstraintOp, ops.DropConstraintOp
     is_batch = any(isinstance(one, rebuilding) for one in flatten_alembic_operations(operations))
+    for operation in flatten_alembic_operations(operations):
+        if isinstance(operation, ops.CreateIndexOp):
+            _keep_spelling_of_sqlite(operation)
     code = render_python_code(
-        operations, render_as_batch=is_batch, render_item=_render_item_with_text_of_type
+        operations,
+        render_as_batch=is_batch,
+        render_item=_render_item_with_text_of_type,
+        migration_context=MigrationContext.configure(dialect=_PortableDialect()),
     )
     lines = (line.removeprefix("    ") for line in code.splitlines())
     return [line for line in lines if not line.startswith("# ###")]
+
+
+def _keep_spelling_of_sqlite(operation: ops.CreateIndexOp) -> None:
+    """Spell an index's condition as queries do on SQLite, which would not use it otherwise."""
+    condition = operation.kw.get("sqlite_where")
+    if isinstance(condition, sa.ColumnElement):
+        operation.kw["sqlite_where"] = sa.text(compile_condition(condition, "sqlite"))
+
+
+def compile_condition(condition: sa.ClauseElement, dialect_name: str) -> str:
+    """Return the SQL of a check's or an index's condition, escaped for `sa.text`."""
+    dialect = MigrationContext.configure(
+        dialect_name=dialect_name, dialect_opts={"paramstyle": "named"}
+    ).dialect
+    options = {"include_table": False, "literal_binds": True}
+    return escape_colons(str(condition.compile(dialect=dialect, compile_kwargs=options)))
+
+
+def escape_colons(sql: str) -> str:
+    """Keep `sa.text` from taking a word after a colon for a parameter."""
+    return _PARAMETER_COLON_PATTERN.sub(r"\\:", sql)
 
 
 def format_comment_lines(text: str, *code: str) -> list[str]:

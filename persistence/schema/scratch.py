@@ -9,7 +9,6 @@ into the type object that the migration wrote.
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
-from threading import RLock
 from typing import Any
 
 import sqlalchemy as sa
@@ -19,8 +18,7 @@ from persistence.engine.own_schema import schema_of
 from persistence.schema.column_types import ColumnType
 from persistence.schema.history import MigrationState, histories
 from persistence.schema.migrating import apply_migration
-
-alembic_lock = RLock()  # Alembic's `op` is a global.
+from persistence.schema.offline import alembic_lock
 
 
 class _TypeRecordingCompiler(SQLiteTypeCompiler):

@@ -54,6 +54,7 @@ def check_tables_and_columns_exist(database: Database) -> None:
 
 
 def missing_migration_error(names: Iterable[str]) -> MigrationMissing:
+    """Return the error for tables and columns that a migration must still create."""
     return MigrationMissing(
         f"The program has tables or columns that no migration makes: {', '.join(names)}.",
         _advise_new_migration(),

@@ -47,6 +47,7 @@ _DROP_COLUMN_OR_TABLE_WARNING = (
     " or apply this migration one release later."
 )
 
+_IMPORT_BY_PREFIX = {"op.": "from alembic import op", "sa.": "import sqlalchemy as sa"}
 # A step that stops a migration, at least if there are rows, until a person has edited the file.
 _DECISION_PATTERN = re.compile(r"^\s*(?:steps\.stop_|# The next step stops)|convert=None")
 
@@ -82,6 +83,11 @@ class SchemaDifferences:
         """Return the path and source code of a migration that makes the schema match the code."""
         migration = NextMigration(text)
         source = migration.source(text, self._upgrade, self._downgrade, self._record)
+        # Unused imports are removed later, but the advised lines may need these.
+        advice = " ".join(line for each in self.unwritten for line in each.lines)
+        for prefix, statement in _IMPORT_BY_PREFIX.items():
+            if prefix in advice and prefix not in " ".join(self._upgrade):
+                source = source.replace(statement, f"{statement}  # noqa: F401", 1)
         return {migration.path: source}
 
 

@@ -12,14 +12,12 @@ from persistence.schema.column_types import (
     is_value_loaded_unchanged,
     require_python_type,
 )
+from persistence.schema.offline import SKIP_STEPS_OPTION
 
 PAGE_ROWS = 1000
 
 PrimaryKeyValues = tuple[Any, ...]  # The primary key of a row.
 
-
-# An option of Alembic's context, which is set while migrations are only read for their DDL.
-SKIP_STEPS_OPTION = "skip_steps"
 
 P = ParamSpec("P")
 

@@ -199,6 +199,19 @@ def test_a_rollback_past_a_drop_is_only_warned_of(releases, make_database, tmp_p
     assert f"The database lacks {name}, which a newer release seems to have dropped" in said
 
 
+def test_a_rollback_past_a_column_of_hand_written_sql(releases, make_database, tmp_path):
+    project = releases["third"].release(tmp_path)
+    project.define(COLOUR, SIZE, NOTE)
+    project.change_data("0004_note", "0003_size")
+    project.change_data("0005_drop", "0004_note")
+    edit(project.migrations / "0004_note.py", 'UPDATE[^"]*', "ALTER TABLE orders ADD note text")
+    edit(project.migrations / "0005_drop.py", "execute.*", "drop_column('orders', 'note')")
+    production = make_database()
+    project.stops(production)  # after both migrations, since its class has the field
+    (project.migrations / "0005_drop.py").unlink()
+    assert "The database lacks orders.note" in project.migrates(production)
+
+
 def test_a_database_that_alembic_migrates_counts_as_newer(releases, make_database):
     production = make_database(releases["first"])
     releases["third"].run(production, "alembic", "upgrade", "heads")

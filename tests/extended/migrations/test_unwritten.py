@@ -122,17 +122,76 @@ def test_constraints_made_by_hand_stay_and_count_if_they_are_declared(shop):
     assert shop.newest == newest
 
 
-def test_what_follows_a_query_in_a_migration_is_not_called_missing(shop):
+@pytest.mark.parametrize(
+    ("query", "is_read"),
+    [
+        ('op.get_bind().execute(sa.text("SELECT 1")).all()', True),
+        ("sa.inspect(op.get_bind()).get_table_names()", False),
+        ('while op.get_bind().scalar(sa.text("SELECT 0")) != 0: pass', False),
+    ],
+    ids=["rows", "inspection", "loop"],
+)
+def test_what_follows_a_query_in_a_migration_needs_no_migration(shop, query, is_read):
     begin(shop, items())
     shop.write_by_hand(
-        'op.get_bind().execute(sa.text("SELECT 1")).all()',
+        query,
         'with op.batch_alter_table("items") as batch_op:',
         '    batch_op.create_check_constraint("ck_items_count", "count > 0")',
     )
     shop.declare(items(CHECK))
     said = shop.new_migration()
-    assert "Compare the constraint ck_items_count of items yourself" in said
     assert "No migration is needed" in said
+    assert ("a part of 0003_by_hand could not be read" in said) != is_read
+
+
+def flag_index(condition: str) -> str:
+    conditions = f"postgresql_where={condition}, sqlite_where={condition}"
+    return f'sa.Column("ok", sa.Boolean), sa.Index("ix_ok", "mail", unique=True, {conditions})'
+
+
+def checked_enum(*labels: str) -> str:
+    options = 'name="size", native_enum=False, create_constraint=True'
+    return f'sa.Column("size", sa.Enum(*{labels}, {options}))'
+
+
+LONG_CHECK = CHECK.replace('"count")', f'"{"long_" * 14}")')
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "row"),
+    [
+        (checked_enum("s", "m"), checked_enum("s", "m", "l"), "(id, size) VALUES (1, 'l')"),
+        (LONG_CHECK, LONG_CHECK.replace("> 0", ">= 0"), "(id, count) VALUES (1, 0)"),
+        (
+            flag_index('sa.column("ok").is_(True)'),
+            flag_index('~sa.column("ok", sa.Boolean)'),
+            "(id, mail, ok) VALUES (1, 'a', true), (2, 'a', true)",
+        ),
+        (
+            'sa.Column("size", sa.Enum("s", name="group"))',
+            'sa.Column("size", sa.Enum("s", "l", name="group"))',
+            "(id, size) VALUES (1, 'l')",
+        ),
+    ],
+    ids=["check of an enum", "long name", "boolean", "reserved word"],
+)
+def test_the_advice_loosens_a_rule_on_both_databases(shop, before, after, row):
+    begin(shop, items(before))
+    shop.declare(items(after))
+    shop.follow_advice(shop.new_migration())
+    shop.migrate()
+    for url in shop.urls:
+        with connect(url) as connection:
+            connection.execute(text(f"INSERT INTO items {row}"))
+    assert shop.new_migration() == NOTHING
+
+
+def test_the_advice_runs_in_a_migration_that_has_only_steps(shop):
+    begin(shop, items('sa.Column("size", sa.Text)'))
+    shop.declare(items('sa.Column("size", sa.Text, nullable=False)', CHECK))
+    shop.follow_advice(shop.new_migration())
+    shop.migrate()
+    assert shop.new_migration() == NOTHING
 
 
 def state(*members: str, column: str = "state") -> str:
