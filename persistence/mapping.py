@@ -48,10 +48,10 @@ class Mapping:
         column gives another type than its field has, the start warns, and `verify` fails.
     - SQLAlchemy's `composite` works. So does a `TypeDecorator` of your own, which is fast if it
         decorates a plain type of SQLAlchemy. The values of such a type, or of a `JSON` column, are
-        not checked. If it gives a column without a zone a time with an offset, PostgreSQL may get
-        the time without that offset, and a warning says so.
-    - Only a UUID id can have a type of your own. If that type stores ids in another order than
-        they have, each page of a snapshot reads all of them.
+        not checked. If it gives a column without a zone a time with an offset, PostgreSQL drops
+        the offset in a bulk write, and converts the time in any other statement.
+    - Only a UUID id can have a type of your own. If that type stores it as text, or in another
+        order than UUIDs have, each page of a snapshot reads all ids.
     - A trigger may change the row of an aggregate. If it suppresses the row or moves it to another
         table, the command fails.
 

@@ -31,7 +31,7 @@ from persistence.aggregates.unknown_parts import (
 from persistence.columns import ExactDecimal
 from persistence.columns.copies import copy_value_object, unshared
 from persistence.columns.value_objects import recording_original_json_on_load
-from persistence.engine import bulk
+from persistence.engine import bulk, casts
 from persistence.engine.errors import SavepointsRequired
 from persistence.engine.queries import ColumnInListCondition, ColumnIsOnlyItem
 from persistence.engine.statements import Operation
@@ -253,6 +253,8 @@ class ColumnsMap(IdentityMap[D]):
         checked = check_rows_before_storing(
             self._table, values, self._transaction.database.engine.name
         )
+        if casts.needs_casts(self._table, checked):
+            return None
         self._mark_written(changed)
         return bulk.TableRows(self._table, checked, key)
 

@@ -86,6 +86,8 @@ class AggregateLoader(Generic[T]):
 
     def load(self, ids: Sequence[AggregateId]) -> LoadedAggregates[T]:
         """Load aggregates by id; return them and the unreadable ones. Raise database errors."""
+        if not ids:
+            return LoadedAggregates({}, {})
         try:
             return LoadedAggregates(self.load_all(ids), {})
         except BaseException as error:

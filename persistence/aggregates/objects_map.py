@@ -267,6 +267,8 @@ def load_dtos_with_child_objects(
     session: Session, dto_class: type[D], ids: Sequence[AggregateId]
 ) -> dict[AggregateId, D]:
     """Load DTOs by id through the ORM session, each with all its child objects."""
+    if not ids:  # SQLAlchemy writes invalid SQL for an empty list if the type wraps its values.
+        return {}
     dtos = session.scalars(
         _build_select_with_child_objects(inspect(dto_class)), {"ids": ids}
     ).unique()

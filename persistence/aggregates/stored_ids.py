@@ -50,10 +50,7 @@ def read_lowest_ids(
     if not is_custom(key.type):
         return read_ids_in_stored_order(connection, dto_class, after, limit).ids
     if _keeps_order(key, connection.dialect.name):
-        ids = _read_lowest_converted_ids(connection, key, after, limit)
-        # A row that its id does not find has another spelling, and may be out of order.
-        if not find_unreachable(connection, dto_class, ids):
-            return ids
+        return _read_lowest_converted_ids(connection, key, after, limit)
     all_ids = connection.scalars(sa.select(key))
     return nsmallest(limit, (each for each in all_ids if after is None or each > after))
 
@@ -73,18 +70,26 @@ def _keeps_order(key: sa.Column[Any], dialect_name: str) -> bool:
 
 
 def _comparable(sent: Any) -> Any:
+    if isinstance(sent, str):
+        return sent.lower().replace("-", "")
     return getattr(sent, "obj", sent)  # Both drivers wrap bytes.
 
 
 def _read_lowest_converted_ids(
     connection: sa.Connection, key: sa.Column[Any], after: AggregateId | None, limit: int
 ) -> list[AggregateId]:
-    ordered: sa.ColumnElement[Any] = key
-    if isinstance(type_in_database(key.type, connection.dialect.name), sa.String):
-        ordered = in_id_order(sa.type_coerce(key, sa.Text))
-    query = sa.select(key).order_by(ordered).limit(limit)
+    is_text = isinstance(type_in_database(key.type, connection.dialect.name), sa.String)
+
+    def in_order(value: sa.ColumnElement[Any]) -> sa.ColumnElement[Any]:
+        if not is_text:
+            return value
+        # Another writer's spelling must not move a row to a page that has passed.
+        lower_case = sa.func.lower(sa.cast(value, sa.Text))
+        return in_id_order(sa.func.replace(lower_case, "-", "", type_=sa.Text))
+
+    query = sa.select(key).order_by(in_order(key)).limit(limit)
     if after is not None:
-        query = query.where(ordered > sa.literal(after, key.type))
+        query = query.where(in_order(key) > in_order(sa.literal(after, key.type)))
     return list(connection.scalars(query))
 
 

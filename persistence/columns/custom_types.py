@@ -23,6 +23,8 @@ def _has_custom_class(column_type: TypeEngine[Any]) -> bool:
 
 def chooses_type_by_dialect(column_type: TypeEngine[Any]) -> bool:
     """Tell whether a custom `TypeDecorator` may ask a database for another type than its `impl`."""
+    if any(map(chooses_type_by_dialect, column_type._variant_mapping.values())):
+        return True
     if not (isinstance(column_type, TypeDecorator) and _has_custom_class(column_type)):
         return False
     has_own_choice = type(column_type).load_dialect_impl is not TypeDecorator.load_dialect_impl

@@ -96,11 +96,6 @@ def _build_insert_of_one_row(table: sa.Table, column_keys: tuple[str, ...]) -> s
     return table.insert().values({key: casts.ordinary_parameter(table, key) for key in custom_keys})
 
 
-def _suits_json(transaction: Transaction, table: sa.Table, rows: Sequence[RowValues]) -> bool:
-    can_send = transaction.is_postgresql and row_encoding.can_send_rows_as_json(table)
-    return can_send and not casts.needs_casts(table, rows)
-
-
 def update_rows(
     transaction: Transaction, table: sa.Table, key: Sequence[str], rows: Sequence[RowValues]
 ) -> None:
@@ -113,7 +108,8 @@ def update_rows(
         ConcurrentWrite: A row no longer has its `was_` values.
         StatementRefused: A value cannot be stored, or the database skipped a row.
     """
-    if not _suits_json(transaction, table, rows):
+    can_send_in_bulk = transaction.is_postgresql and not casts.needs_casts(table, rows)
+    if not (can_send_in_bulk and row_encoding.can_send_rows_as_json(table)):
         update_rows_singly(transaction, table, key, rows)
         return
     rows = check_rows_before_storing(table, rows, transaction.database.engine.name)
@@ -213,7 +209,7 @@ def plan_writes(
 
     Args:
         transaction: The transaction to write in.
-        writes: The statements and rows to write.
+        writes: The statements and rows to write. No row may need a cast.
         notifications: What to send on PostgreSQL.
     """
     small_writes: list[WriteStatement | TableRows] = []
@@ -223,8 +219,10 @@ def plan_writes(
             small_writes.append(write)
         elif not write.rows:
             continue
-        elif len(write.rows) < MIN_ROWS_FOR_COPY and _suits_json(
-            transaction, write.table, write.rows
+        elif (
+            len(write.rows) < MIN_ROWS_FOR_COPY
+            and transaction.is_postgresql
+            and row_encoding.can_send_rows_as_json(write.table)
         ):
             small_writes.append(write)
         elif write.key:

@@ -43,22 +43,24 @@ def custom_column_keys(table: sa.Table) -> tuple[str, ...]:
 
 
 def needs_casts(table: sa.Table, rows: Sequence[dict[str, Any]]) -> bool:
-    """Tell whether a custom type may send PostgreSQL a value that it has to cast.
+    """Check what custom types would send to PostgreSQL, and tell whether it may have to cast that.
 
     Raises:
-        StatementRefused: The type does not accept a value, or the cast would round it.
+        StatementRefused: A type does not accept a value, or a cast in place of a bulk write would
+            round it.
     """
-    keys = [key for key in custom_column_keys(table) if key in rows[0]]
-    if not keys:
-        return False
-    if not row_encoding.can_send_rows_as_json(table):
-        return True
     is_needed = False
-    for key in keys:
+    for key in custom_column_keys(table):
+        if key not in rows[0]:
+            continue
         sql_type = _sql_type(table, key)
         values = [each for each in row_encoding.driver_values(table, key, rows) if each is not None]
-        _check_values(table.c[key], sql_type, values)
-        if not set(map(type, values)).issubset(_classes_without_cast(sql_type)):
+        if _has_no_zone(sql_type) and any(map(_has_offset, values)):
+            _warn_of_offset(table.c[key])
+        if not row_encoding.can_send_rows_as_json(table):
+            is_needed = True
+        elif not set(map(type, values)).issubset(_classes_without_cast(sql_type)):
+            _refuse_rounding(table.c[key], sql_type, values)
             is_needed = True
     return is_needed
 
@@ -75,13 +77,11 @@ def _classes_without_cast(sql_type: TypeEngine[Any]) -> tuple[type, ...]:
     return ()
 
 
-def _check_values(column: sa.Column[Any], sql_type: TypeEngine[Any], values: list[Any]) -> None:
+def _refuse_rounding(column: sa.Column[Any], sql_type: TypeEngine[Any], values: list[Any]) -> None:
     if isinstance(sql_type, sa.Integer) and any(map(_has_fraction, values)):
         raise StatementRefused(
             f"Column {column} cannot take a value: its type gives a number that is not whole."
         )
-    if _is_naive_timestamp(sql_type) and any(map(_has_offset, values)):
-        _warn_of_dropped_offset(column)
 
 
 def _has_fraction(value: object) -> bool:
@@ -90,8 +90,9 @@ def _has_fraction(value: object) -> bool:
     return Decimal(value) != Decimal(value).to_integral_value()
 
 
-def _is_naive_timestamp(sql_type: TypeEngine[Any]) -> bool:
-    return isinstance(sql_type, sa.DateTime) and not sql_type.timezone
+def _has_no_zone(sql_type: TypeEngine[Any]) -> bool:
+    is_naive_time = isinstance(sql_type, sa.DateTime) and not sql_type.timezone
+    return is_naive_time or isinstance(sql_type, sa.Date)
 
 
 def _has_offset(value: object) -> bool:
@@ -99,11 +100,11 @@ def _has_offset(value: object) -> bool:
 
 
 @cache
-def _warn_of_dropped_offset(column: sa.Column[Any]) -> None:
+def _warn_of_offset(column: sa.Column[Any]) -> None:
     _log.warning(
-        "%s has no time zone, but its type passes on a time with an offset, which is dropped:"
-        " 12:00+02:00 is stored as 12:00. SQLAlchemy's own statements convert it to the zone of"
-        " the session. Let the type return a time without a zone.",
+        "%s has no time zone, but its type passes on a time with an offset. A bulk write stores"
+        " 12:00+02:00 as 12:00, and an ordinary statement converts it to the zone of the session."
+        " Let the type return a value without a zone.",
         column,
     )
 
@@ -112,13 +113,11 @@ def ordinary_parameter(table: sa.Table, key: str) -> sa.BindParameter[Any]:
     """Return a column's parameter for an ordinary statement that stands in for a bulk write."""
     column_type = table.c[key].type
     has_bulk_writes = key in custom_column_keys(table) and row_encoding.can_send_rows_as_json(table)
-    if has_bulk_writes and _is_naive_timestamp(_sql_type(table, key)):
-        return sa.bindparam(key, type_=_WithoutOffset(column_type))
-    return sa.bindparam(key)
+    return sa.bindparam(key, type_=_TimesAsText(column_type) if has_bulk_writes else None)
 
 
-class _WithoutOffset(sa.TypeDecorator[Any]):
-    """Drops the offset of the time that another type sends, as a bulk write does.
+class _TimesAsText(sa.TypeDecorator[Any]):
+    """Sends another type's times to PostgreSQL as a bulk write does, so that none is converted.
 
     If that type adds an offset when it loads, a converted time would move with each save.
     """
@@ -132,9 +131,11 @@ class _WithoutOffset(sa.TypeDecorator[Any]):
 
     def bind_processor(self, dialect: sa.Dialect) -> Any:
         convert = super().bind_processor(dialect)
+        if dialect.name != "postgresql":
+            return convert
 
-        def convert_and_drop_offset(value: Any) -> Any:
+        def convert_times_to_text(value: Any) -> Any:
             sent = convert(value) if convert else value
-            return sent.replace(tzinfo=None) if isinstance(sent, datetime) else sent
+            return sent.isoformat() if isinstance(sent, datetime) else sent
 
-        return convert_and_drop_offset
+        return convert_times_to_text

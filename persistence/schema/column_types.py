@@ -137,7 +137,7 @@ def column_types_differ(declared: ColumnType, wanted: ColumnType) -> bool:
     """Tell whether the type that a migration declared differs from the one that a class needs."""
     if chooses_type_by_dialect(wanted):
         chosen = type_in_database(wanted, "postgresql")
-        # A migration of 0.8 or earlier has declared the decorator's `impl`.
+        # Of a number, an existing migration may have the decorator's `impl`, and needs no step.
         return all(_types_differ(declared, each) for each in (wanted, chosen))
     return _types_differ(declared, wanted)
 

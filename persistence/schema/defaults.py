@@ -3,7 +3,7 @@
 import sys
 from collections.abc import Callable
 from dataclasses import MISSING, dataclass
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import sqlalchemy as sa
@@ -100,17 +100,37 @@ def default_for_old_rows(column: sa.Column[Any]) -> Default | None:
         ) from error
     if all(sample is None for sample in samples):
         return None
-    if reads_clock or len(texts) > 1 or not _has_literal(column.type):
+    if reads_clock or not _has_literal(column.type):
         return ComputedDefault(value)
-    if is_custom(column.type) and texts != {str(value)}:
+    is_converted = is_custom(column.type) and texts != {str(value)}
+    if is_converted and all(sample == value for sample in samples):
         return ConvertedDefault()
+    if len(texts) > 1:
+        return ComputedDefault(value)
     return ConstantDefault(
         on_sqlite=stored_value_as_text(column.type, value, sqlite.dialect()),
         on_postgresql=stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
     )
 
 
+def is_stored_unchanged(column_type: ColumnType, sample: object) -> bool:
+    """Tell whether PostgreSQL gets a value as it is, or a time as the same one in UTC."""
+    spellings = {str(sample)}
+    if isinstance(sample, datetime):
+        in_utc = sample.astimezone(UTC)
+        spellings |= {str(in_utc), str(in_utc.replace(tzinfo=None))}
+    stored = stored_value_as_text(column_type, sample, DIALECTS["postgresql"])
+    return stored in spellings and not _wraps_values_in_sql(column_type)
+
+
+def _wraps_values_in_sql(column_type: ColumnType) -> bool:
+    types = (column_type.dialect_impl(dialect) for dialect in DIALECTS.values())
+    return any(each.bind_expression(sa.bindparam(None)) is not None for each in types)
+
+
 def _has_literal(column_type: ColumnType) -> bool:
+    if is_custom(column_type) and _wraps_values_in_sql(column_type):
+        return False
     stored_types = [
         unwrap_type_decorators(type_in_database(column_type, each)) for each in DIALECTS
     ]

@@ -1,6 +1,7 @@
 """Gives the SQL that migrations and declared tables would send to PostgreSQL."""
 
 from collections.abc import Callable, Iterable
+from contextvars import ContextVar, copy_context
 from io import StringIO
 from threading import RLock
 from typing import Any, NamedTuple
@@ -16,11 +17,10 @@ from sqlalchemy.engine.result import IteratorResult, SimpleResultMetaData
 from persistence.columns import metadata
 from persistence.schema.history import MigrationHistory
 
-# An option of Alembic's context, which tells our steps to do nothing.
-SKIP_STEPS_OPTION = "skip_steps"
 _MAX_QUERIES = 10_000  # A loop may wait for a result that never comes.
 
 alembic_lock = RLock()  # Alembic's `op` is a global.
+is_recording = ContextVar("is_recording", default=False)  # Our steps do nothing then.
 
 
 class OfflineScript(NamedTuple):
@@ -46,7 +46,7 @@ class _EmptyConnection(MockConnection):
         self._record = record
         self._query_count = 0
 
-    def execute(self, statement: Any, *_arguments: Any, **_options: Any) -> _NoRows:
+    def execute(self, statement: Any, *_arguments: Any, **_options: Any) -> _NoRows:  # type: ignore[override]  # as a `Connection` names it
         self._query_count += 1
         if self._query_count > _MAX_QUERIES:
             raise _TooManyQueries
@@ -72,14 +72,15 @@ def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
             url="postgresql+psycopg://",
             dialect_opts={"paramstyle": "named"},
             output_buffer=output,
-            **{SKIP_STEPS_OPTION: True},  # type: ignore[arg-type]  # It takes any further option.
         )
         context: Any = environment.get_context()
         context.connection = _EmptyConnection(context.dialect, context.impl.execute)
         context.impl.connection = context.connection
+        variables = copy_context()
+        variables.run(is_recording.set, True)
         with Operations.context(context):
             try:
-                upgrade()
+                variables.run(upgrade)
             except (Exception, SystemExit, _TooManyQueries) as error:  # The caller reports it.
                 return OfflineScript(output.getvalue(), error)
     return OfflineScript(output.getvalue(), None)

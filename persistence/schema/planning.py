@@ -22,6 +22,7 @@ from persistence.schema.defaults import (
     ConstantDefault,
     ConvertedDefault,
     default_for_old_rows,
+    is_stored_unchanged,
 )
 from persistence.schema.other_schemas import other_schema_error
 from persistence.schema.part_planning import PartsPlan
@@ -90,6 +91,11 @@ def _plan_new_column(operation: ops.AddColumnOp, up: _MigrationFunctionBody) -> 
         arguments = f"{names}, {render_column_type(column.type)}, nullable={column.nullable}"
         if sql_default := _choose_sql_default(default, column.type):
             arguments += f", sql_default=steps.SqlDefault.{sql_default}"
+        elif is_custom(column.type):
+            up.after += format_comment_lines(
+                "SQL cannot compute the default for this column's type, so an older release's rows"
+                " get NULL. If the column is required, such a release cannot create any."
+            )
         up.after.append(f"steps.fill_with_class_default({arguments})")
     else:
         up.after += _render_set_not_null_step(names, column.type)
@@ -108,9 +114,9 @@ def _choose_sql_default(
     """Name the member of `SqlDefault` that gives what the field's default does, if there is one."""
     if isinstance(default, ConvertedDefault):
         return "FROM_CLASS"
-    if is_custom(column_type):
-        return None  # The database would not convert its value as the type does.
     sample = default.sample
+    if is_custom(column_type) and not is_stored_unchanged(column_type, sample):
+        return None  # The database would not convert its value as the type does.
     if isinstance(sample, UUID) and sample.version == 4:
         return "RANDOM_UUID"
     if isinstance(sample, datetime):

@@ -12,6 +12,7 @@ from alembic.util import template_to_file
 from sqlalchemy import Index, Table
 
 from persistence.columns import metadata
+from persistence.columns.custom_types import is_custom, type_in_database
 from persistence.config import project
 from persistence.engine.database import Database
 from persistence.mapping import Mapping
@@ -191,12 +192,20 @@ class NextMigration:
                 down_revision=self.down_revision,
                 branch_labels=None,
                 depends_on=None,
-                imports=MIGRATION_FILE_IMPORTS,
+                imports="\n".join([MIGRATION_FILE_IMPORTS, *_imports_of_custom_types()]),
                 stored_parts=stored_parts,
                 upgrades=_function_body(upgrade),
                 downgrades=_function_body(downgrade),
             )
             return Path(draft.name).read_text()
+
+
+def _imports_of_custom_types() -> list[str]:
+    """Import the modules of those column types that a migration can name only by their class."""
+    types = (column.type for table in metadata.tables.values() for column in table.columns)
+    stored = (type_in_database(each, name) for each in types for name in ("postgresql", "sqlite"))
+    modules = {type(each).__module__ for each in stored if is_custom(each)}
+    return [f"import {module}" for module in sorted(modules)]
 
 
 def _function_body(lines: list[str]) -> str:

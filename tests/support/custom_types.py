@@ -1,7 +1,7 @@
 """Column types as teams write them."""
 
 import json
-from datetime import timedelta, timezone
+from datetime import datetime, time, timedelta, timezone
 from decimal import Decimal
 from uuid import UUID
 
@@ -95,3 +95,41 @@ class LocalTime(sa.TypeDecorator):
 
     def process_result_value(self, value, dialect):
         return value and value.replace(tzinfo=PRAGUE_SUMMER)
+
+
+class LocalDay(sa.TypeDecorator):
+    """Gives a date column the midnight of a zone."""
+
+    impl = sa.Date
+    cache_ok = True
+
+    def process_result_value(self, value, dialect):
+        return value and datetime.combine(value, time(), PRAGUE_SUMMER)
+
+
+class CastUuid(sa.TypeDecorator):
+    impl = sa.Uuid
+    cache_ok = True
+
+    def bind_expression(self, value):
+        return sa.cast(value, sa.Uuid)
+
+
+class Underscored(sa.TypeDecorator):
+    """Converts its values in SQL."""
+
+    impl = sa.Text
+    cache_ok = True
+
+    def bind_expression(self, value):
+        return sa.func.replace(value, " ", "_")
+
+    def column_expression(self, column):
+        return sa.func.replace(column, "_", " ")
+
+
+class Code(sa.types.UserDefinedType):
+    cache_ok = True
+
+    def get_col_spec(self):
+        return "VARCHAR(8)"

@@ -58,7 +58,8 @@ def fill_with_class_default(
 
     This is for factories whose results differ, such as `uuid4` or `date.today`. A factory that
     reads the clock gives the rows the time of the migration. The class is looked up when the
-    migration runs, and is needed only if the table has rows.
+    migration runs, and is needed only if the table has rows. For `SqlDefault.FROM_CLASS`, its
+    column's type always converts the default, and so needs its settings, such as a key.
 
     Args:
         table: The name of the table.

@@ -12,7 +12,7 @@ from persistence.schema.column_types import (
     is_value_loaded_unchanged,
     require_python_type,
 )
-from persistence.schema.offline import SKIP_STEPS_OPTION
+from persistence.schema.offline import is_recording
 
 PAGE_ROWS = 1000
 
@@ -27,7 +27,7 @@ def step(function: Callable[P, None]) -> Callable[P, None]:
 
     @wraps(function)
     def run_unless_skipped(*arguments: P.args, **options: P.kwargs) -> None:
-        if not op.get_context().opts.get(SKIP_STEPS_OPTION):
+        if not is_recording.get():
             function(*arguments, **options)
 
     return run_unless_skipped

@@ -130,6 +130,7 @@ def make_project(new_shop, make_system, empty_database_url):
             ("postgresql", "UuidText", "JsonText", "EncryptedType"),
             ("sqlite", "UUIDType()", "JsonText", "EncryptedType"),
             (None, "UUIDType(binary=False, native=False)", "JsonText", "StringEncryptedType"),
+            ("postgresql", "CastUuid", "JsonText", "StringEncryptedType"),
             ("sqlite", "LittleEndianUuid", "JsonByDialect", "StringEncryptedType"),
         ]
         for database in ("sqlite", "postgresql")
@@ -183,9 +184,9 @@ def test_each_database_gets_the_type_that_it_is_asked_for(make_project):
 def test_an_id_that_does_not_find_its_row_is_reported(make_project):
     project = make_project("UuidText")
     project.add({})
-    ids = new_ids(3)
+    ids = new_ids(450)  # so that the row is not on the first page
     project.apply([command("Create", each) for each in ids])
-    other = str(UUID(int=0xABC))
+    other = str(UUID(int=0xF << 124))
     project.system.execute(f"INSERT INTO orders (id, version) VALUES ('{other.upper()}', 1)")
 
     with pytest.raises(CalledProcessError) as refusal:
@@ -193,9 +194,30 @@ def test_an_id_that_does_not_find_its_row_is_reported(make_project):
     states, end = project.snapshot()
 
     assert other in refusal.value.stdout
-    assert "Checked 4 aggregates: problems in 1." in refusal.value.stderr
+    assert "Checked 451 aggregates: problems in 1." in refusal.value.stderr
     assert [state["id"] for state in states] == ids
     assert end["skipped"] == {"order": 1}
+
+
+@pytest.mark.parametrize("empty_database_url", ["postgresql"], indirect=True)
+def test_new_columns_get_their_defaults_as_their_types_store_them(make_project):
+    project = make_project("sa.Uuid")
+    project.add({})
+    project.apply([command("Create", each) for each in new_ids(1)])
+    variant = 'sa.JSON().with_variant(JsonByDialect(), "postgresql")'
+    project.add(
+        {
+            'name: str = "a b"': "Underscored",
+            'code: str = "x"': "Code",
+            "token: UUID = field(default_factory=uuid4)": "Guid",
+            "tags: list[str] = field(default_factory=list)": "JsonText",
+            "more: list[str] | None = None": variant,
+        }
+    )
+    # The previous release creates an order.
+    project.system.execute(f"INSERT INTO orders (id, version) VALUES ('{uuid4()}', 1)")
+    stored = "SELECT name, code, token IS NOT NULL, tags FROM orders ORDER BY name"
+    assert project.system.query(stored) == [("a_b", "x", True, "[]"), (None, "x", True, "[]")]
 
 
 @pytest.mark.parametrize("empty_database_url", ["postgresql"], indirect=True)
@@ -204,8 +226,13 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
     price = "price: Annotated[Decimal, Meta(digits=9, places=3)] | None = None"
     noon = 'datetime.fromisoformat("2030-06-01T12:00+02:00")'
     project.add(
-        {price: "Cents", "due: datetime | None = None": "LocalTime"},
-        f"dto.price = Decimal(value) if value else None; dto.due = dto.due or {noon}",
+        {
+            price: "Cents",
+            "due: datetime | None = None": "LocalTime",
+            "day: datetime | None = None": "LocalDay",
+        },
+        f"dto.price = Decimal(value) if value else None; dto.due = dto.due or {noon};"
+        " dto.day = dto.day or dto.due.replace(hour=0)",
     )
     one, half, none, *many = ids = new_ids(150)
     project.apply([command("Create", each) for each in ids[:3]])
@@ -224,5 +251,6 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
         (None, "2030-06-01 12:00:00", 1),
         (None, None, 1),
     ]
+    assert project.system.count("orders", "day = '2030-06-01'") == 149
     assert consumer.log().count("orders.due has no time zone") == 1
     assert project.system.count("retries", "error LIKE '%orders.price cannot take a value%'") == 1

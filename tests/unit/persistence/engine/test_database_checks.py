@@ -78,11 +78,12 @@ def test_what_a_newer_release_has_added_is_nobody_s_fault(database):
     check_tables_and_columns_exist(database)
 
 
-def test_a_newer_release_answers_for_its_own_tables(database, forgotten):
+def test_only_migrate_checks_the_columns_of_a_newer_database(database, forgotten):
     with database.engine.begin() as connection:
         connection.execute(text("CREATE TABLE forgotten (other INTEGER)"))
         connection.execute(text("INSERT INTO alembic_version VALUES ('9999')"))
-    assert migrate(database) is False
+    with pytest.raises(MigrationMissing, match=r"forgotten\.id"):
+        migrate(database)
     require_schema(database)
 
 
