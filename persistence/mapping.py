@@ -50,8 +50,9 @@ class Mapping:
         decorates a plain type of SQLAlchemy. The values of such a type, or of a `JSON` column, are
         not checked. If it gives a column without a zone a time with an offset, PostgreSQL drops
         the offset in a bulk write, and converts the time in any other statement.
-    - Only a UUID id can have a type of your own. If that type stores it as text, or in another
-        order than UUIDs have, each page of a snapshot reads all ids.
+    - Only a UUID id can have a type of your own. Stored as text, it needs the collation `C`
+        too. If it is stored in another order than UUIDs have, each page of a snapshot reads all
+        ids.
     - A trigger may change the row of an aggregate. If it suppresses the row or moves it to another
         table, the command fails.
 

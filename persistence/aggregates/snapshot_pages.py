@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -15,7 +16,7 @@ from persistence.aggregates.load_errors import (
     AggregateLoadFailure,
     LoadedAggregates,
 )
-from persistence.aggregates.stored_ids import find_unreachable, read_lowest_ids
+from persistence.aggregates.stored_ids import SortedIdReader, find_unreachable
 from persistence.aggregates.text_fields import as_declared
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
@@ -58,6 +59,11 @@ class SnapshotPageReader:
     mapping: Mapping
     view: type[Any]
 
+    @cached_property
+    def _ids(self) -> SortedIdReader:
+        self.mapping.apply()
+        return SortedIdReader(self.mapping.dto)
+
     def read(self, after: AggregateId | None, limit: int) -> SnapshotPage:
         """Read the next page of a snapshot: the stored and removed aggregates after a given id.
 
@@ -65,7 +71,7 @@ class SnapshotPageReader:
             PersistenceError: The database fails, or one of the two tables is locked.
         """
         with translate_driver_errors(), self._consistent_read_transaction() as connection:
-            stored_ids = set(read_lowest_ids(connection, self.mapping.dto, after, limit))
+            stored_ids = set(self._ids.read(connection, after, limit))
             versions = self._versions_of_removed_aggregates(connection, after, limit)
             ids = sorted(stored_ids | versions.keys())[:limit]
             loaded = self._load_aggregates(connection, [id for id in ids if id in stored_ids])

@@ -19,6 +19,7 @@ from persistence.engine.value_checks import DIALECTS
 
 # Only a UUID id can have a custom type.
 _SORTED_SAMPLE_IDS = sorted(uuid5(NAMESPACE_OID, str(number)) for number in range(1000))
+_ID_OF_LETTERS = UUID("f" * 32)
 
 
 class IdPage(NamedTuple):
@@ -42,17 +43,32 @@ def read_ids_in_stored_order(
     return IdPage([row[0] for row in rows], rows[-1][1] if rows else start)
 
 
-def read_lowest_ids(
-    connection: sa.Connection, dto_class: type[Any], after: AggregateId | None, limit: int
-) -> list[AggregateId]:
-    """Read the lowest ids above `after`, by Python's order."""
-    key = aggregate_id_column(dto_class)
-    if not is_custom(key.type):
-        return read_ids_in_stored_order(connection, dto_class, after, limit).ids
-    if _keeps_order(key, connection.dialect.name):
-        return _read_lowest_converted_ids(connection, key, after, limit)
-    all_ids = connection.scalars(sa.select(key))
-    return nsmallest(limit, (each for each in all_ids if after is None or each > after))
+class SortedIdReader:
+    """Reads the ids of one kind of aggregate in Python's order, for one pass over its table."""
+
+    def __init__(self, dto_class: type[Any]) -> None:
+        self._dto_class = dto_class
+        self._key = aggregate_id_column(dto_class)
+        self._can_database_sort: bool | None = None  # The first page finds that out.
+
+    def read(
+        self, connection: sa.Connection, after: AggregateId | None, limit: int
+    ) -> list[AggregateId]:
+        """Read the lowest ids above `after`."""
+        key = self._key
+        if not is_custom(key.type):
+            return read_ids_in_stored_order(connection, self._dto_class, after, limit).ids
+        if self._can_database_sort is None:
+            keeps_order = _keeps_order(key, connection.dialect.name)
+            self._can_database_sort = keeps_order and not _has_other_spelling(connection, key)
+        if not self._can_database_sort:
+            all_ids = connection.scalars(sa.select(key))
+            return nsmallest(limit, (each for each in all_ids if after is None or each > after))
+        ordered = in_id_order(sa.type_coerce(key, sa.Text)) if _is_text(connection, key) else key
+        query = sa.select(key).order_by(ordered).limit(limit)
+        if after is not None:
+            query = query.where(ordered > sa.literal(after, key.type))
+        return list(connection.scalars(query))
 
 
 @cache
@@ -64,33 +80,24 @@ def _keeps_order(key: sa.Column[Any], dialect_name: str) -> bool:
         return False
     convert = column_type.bind_processor(dialect)
     sent = map(convert, _SORTED_SAMPLE_IDS) if convert else _SORTED_SAMPLE_IDS
-    values = [_comparable(each) for each in sent]
+    values: list[Any] = [getattr(each, "obj", each) for each in sent]  # Both drivers wrap bytes.
     is_ordered_alike = all(isinstance(each, UUID | str | bytes) for each in values)
     return is_ordered_alike and all(low < high for low, high in pairwise(values))
 
 
-def _comparable(sent: Any) -> Any:
-    if isinstance(sent, str):
-        return sent.lower().replace("-", "")
-    return getattr(sent, "obj", sent)  # Both drivers wrap bytes.
+def _is_text(connection: sa.Connection, key: sa.Column[Any]) -> bool:
+    return isinstance(type_in_database(key.type, connection.dialect.name), sa.String)
 
 
-def _read_lowest_converted_ids(
-    connection: sa.Connection, key: sa.Column[Any], after: AggregateId | None, limit: int
-) -> list[AggregateId]:
-    is_text = isinstance(type_in_database(key.type, connection.dialect.name), sa.String)
-
-    def in_order(value: sa.ColumnElement[Any]) -> sa.ColumnElement[Any]:
-        if not is_text:
-            return value
-        # Another writer's spelling must not move a row to a page that has passed.
-        lower_case = sa.func.lower(sa.cast(value, sa.Text))
-        return in_id_order(sa.func.replace(lower_case, "-", "", type_=sa.Text))
-
-    query = sa.select(key).order_by(in_order(key)).limit(limit)
-    if after is not None:
-        query = query.where(in_order(key) > in_order(sa.literal(after, key.type)))
-    return list(connection.scalars(query))
+def _has_other_spelling(connection: sa.Connection, key: sa.Column[Any]) -> bool:
+    """Tell whether a row has its id in another case or length, which sorts it elsewhere."""
+    if not _is_text(connection, key):
+        return False
+    sample = connection.scalar(sa.select(sa.cast(sa.literal(_ID_OF_LETTERS, key.type), sa.Text)))
+    text = sa.cast(key, sa.Text)
+    in_usual_case = sa.func.upper(text) if str(sample).isupper() else sa.func.lower(text)
+    differs = sa.or_(text != in_usual_case, sa.func.length(text) != len(str(sample)))
+    return bool(connection.scalar(sa.select(sa.exists().where(differs))))
 
 
 def find_unreachable(

@@ -43,7 +43,7 @@ def custom_column_keys(table: sa.Table) -> tuple[str, ...]:
 
 
 def needs_casts(table: sa.Table, rows: Sequence[dict[str, Any]]) -> bool:
-    """Check what custom types would send to PostgreSQL, and tell whether it may have to cast that.
+    """Check the values that custom types would send to PostgreSQL, and tell if one needs a cast.
 
     Raises:
         StatementRefused: A type does not accept a value, or a cast in place of a bulk write would
@@ -128,6 +128,10 @@ class _TimesAsText(sa.TypeDecorator[Any]):
     def __init__(self, wrapped: TypeEngine[Any]) -> None:
         super().__init__()
         self.impl = self.impl_instance = self.wrapped = wrapped  # type: ignore[assignment]  # of this instance
+
+    def _unwrapped_dialect_impl(self, dialect: sa.Dialect) -> TypeEngine[Any]:
+        # SQLAlchemy unwraps only one decorator, and would leave out the parameter's cast.
+        return self.wrapped._unwrapped_dialect_impl(dialect)
 
     def bind_processor(self, dialect: sa.Dialect) -> Any:
         convert = super().bind_processor(dialect)

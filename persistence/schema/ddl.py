@@ -1,4 +1,4 @@
-"""Reads from an SQL script which tables, constraints, indexes and enum types exist at its end.
+"""Reads from an SQL script which constraints, indexes and enum types exist at its end.
 
 It knows the statements that SQLAlchemy and Alembic write, and their usual spellings by hand.
 """
@@ -60,20 +60,20 @@ class Definition:
 
 
 class Definitions:
-    """What the statements that were read so far have left.
+    """The constraints, indexes and enum types after the statements that were read so far.
 
     Args:
         schemas: The schemas that stay a part of a table's name. All other qualifiers are dropped.
 
     Attributes:
         all: The definitions, the oldest first.
-        tables: The names of the columns, by the name of their table.
+        tables: The names of the tables.
         blocks: The `DO` statements, whose effect is unknown.
     """
 
     def __init__(self, schemas: Collection[str] = ()) -> None:
         self.all: list[Definition] = []
-        self.tables: dict[str, set[str]] = {}
+        self.tables: set[str] = set()
         self.blocks: list[str] = []
         self._schemas = schemas
 
@@ -95,7 +95,7 @@ class Definitions:
             _read_first_match(statement, readers)
 
     def _create_table(self, table: str, rest: str) -> None:
-        self.tables.setdefault(table, set())
+        self.tables.add(table)
         for item in _split(_first_parenthesis(rest), ","):
             self._add_item(table, item)
 
@@ -116,7 +116,6 @@ class Definitions:
         if match := re.fullmatch(_CONSTRAINT, item, re.DOTALL):
             self._add(Kind.CONSTRAINT, table, match[1], match[2])
             return
-        self.tables.get(table, set()).add(item.partition(" ")[0])
         for name, text in _constraints_of_column(item):
             self._add(Kind.CONSTRAINT, table, name, text)
 
@@ -161,8 +160,7 @@ class Definitions:
             self._replace(constraint, name=new)
 
     def _rename_table(self, old: str, new: str) -> None:
-        if old in self.tables:
-            self.tables[new] = self.tables.pop(old)
+        self.tables = self.tables - {old} | {new}
         for each in self.all:
             table = new if each.table == old else each.table
             text = each.text.replace(f" references {old} ", f" references {new} ")
@@ -170,8 +168,6 @@ class Definitions:
                 self._replace(each, table=table, text=text, has_old_name=True)
 
     def _rename_column(self, table: str, old: str, new: str) -> None:
-        if table in self.tables:
-            self.tables[table] = self.tables[table] - {old} | {new}
         for each in self.all:
             own, keyword, referred = each.text.partition(" references ")
             if each.table == table:
@@ -193,12 +189,11 @@ class Definitions:
             self.all.remove(constraint)
 
     def _drop_table(self, table: str) -> None:
-        self.tables.pop(table, None)
+        self.tables.discard(table)
         self.all = [each for each in self.all if each.table != table]
 
     def _drop_column(self, table: str, column: str) -> None:
         """Remove all that uses the column, as PostgreSQL does."""
-        self.tables.get(table, set()).discard(column)
         for each in list(self.all):
             own, _, _ = each.text.partition(" references ")
             if each.table == table and _replace_word(own, column, "") != own:
@@ -278,7 +273,7 @@ def _split(text: str, separator: str) -> list[str]:
 
 
 def _first_parenthesis(text: str) -> str:
-    """Return what stands between the first opening parenthesis and its partner."""
+    """Return the text between the first opening parenthesis and its partner."""
     tokens = _tokens_with_depth(text)
     closing = (token.start() for token, depth in tokens if token[0] == ")" and depth == 0)
     return text[text.index("(") + 1 : next(closing, len(text))].strip()

@@ -5,6 +5,7 @@ That is right for a newer release, but not after migrations were squashed or del
 """
 
 import logging
+import re
 
 import sqlalchemy as sa
 from alembic.script import Script
@@ -12,20 +13,22 @@ from alembic.script import Script
 from persistence.columns import metadata
 from persistence.engine.database import Database
 from persistence.engine.errors import UnsuitableDatabase, translate_driver_errors
-from persistence.schema.ddl import Definitions, unquote
 from persistence.schema.history import (
     MigrationHistory,
     MigrationState,
     histories,
     is_builtin_migration,
+    upgrade_source,
 )
 from persistence.schema.inspection import has_table, missing_tables_and_columns
-from persistence.schema.offline import record_sql
 from persistence.schema.table_check import created_tables_and_columns, missing_migration_error
 from persistence.tables import remembered_migrations
 
 SQUASH_PAGE = "docs/how-to/change-a-class.md#squash-migrations"
 
+
+_COMMENT_PATTERN = re.compile(r"^\s*#.*$", re.MULTILINE)
+_SQL_OR_RENAME_PATTERN = re.compile(r"\b(?:execute|exec_driver_sql|rename_table|new_column_name)\b")
 
 _log = logging.getLogger(__name__)
 
@@ -111,7 +114,7 @@ def _describe_position(state: MigrationState) -> str:
 
 
 def advise_on_unknown_revision(state: MigrationState) -> str:
-    """Return what to do if a migration has failed because it repeats those that it replaces."""
+    """Return the advice for a failed migration, which may repeat steps that a squash has merged."""
     return (
         f"{_describe_position(state)}"
         " If a squash has replaced that migration, first migrate with the last release before the"
@@ -146,16 +149,17 @@ def check_newer_database_has_tables(database: Database) -> None:
 
 
 def _find_never_created(names: list[str], migrations: list[Script]) -> list[str]:
-    """Return those of the tables and columns that these migrations do not leave behind."""
-    created = set(created_tables_and_columns(migrations))
-    if created.issuperset(names):
-        return []
-    # Only their SQL shows renames, and what was written by hand.
-    definitions = Definitions()
-    for migration in migrations:
-        if not is_builtin_migration(migration.revision):
-            definitions.read(record_sql(migration.module.upgrade).sql)
-    for table, columns in definitions.tables.items():
-        created.add(unquote(table))
-        created.update(f"{unquote(table)}.{unquote(column)}" for column in columns)
-    return [name for name in names if name not in created]
+    """Return the tables and columns that these migrations neither create nor may have created."""
+    created = created_tables_and_columns(migrations)
+    own = (each for each in migrations if not is_builtin_migration(each.revision))
+    sources = [_COMMENT_PATTERN.sub("", upgrade_source(each)) for each in own]
+    # What SQL or a rename leaves behind is unknown. In doubt, a rollback must not fail.
+    unclear = " ".join(filter(_SQL_OR_RENAME_PATTERN.search, sources))
+    unclear_words = set(re.findall(r"\w+", unclear))
+    all_words = set(re.findall(r"\w+", " ".join(sources)))
+
+    def may_be_created(name: str) -> bool:
+        table, _, column = name.partition(".")
+        return table in unclear_words and (column or table) in all_words
+
+    return [name for name in names if name not in created and not may_be_created(name)]

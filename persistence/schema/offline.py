@@ -1,6 +1,8 @@
 """Gives the SQL that migrations and declared tables would send to PostgreSQL."""
 
-from collections.abc import Callable, Iterable
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar, copy_context
 from io import StringIO
 from threading import RLock
@@ -17,7 +19,7 @@ from sqlalchemy.engine.result import IteratorResult, SimpleResultMetaData
 from persistence.columns import metadata
 from persistence.schema.history import MigrationHistory
 
-_MAX_QUERIES = 10_000  # A loop may wait for a result that never comes.
+_MAX_REPEATS = 5  # A loop may wait for a result that never comes.
 
 alembic_lock = RLock()  # Alembic's `op` is a global.
 is_recording = ContextVar("is_recording", default=False)  # Our steps do nothing then.
@@ -30,8 +32,8 @@ class OfflineScript(NamedTuple):
     error: BaseException | None
 
 
-class _TooManyQueries(BaseException):
-    """Ends a loop, even one that tries again after each `Exception`."""
+class _NeedsDatabase(BaseException):
+    """Ends a migration's function, even one that tries again after each `Exception`."""
 
 
 class _NoRows(IteratorResult[Any]):
@@ -44,12 +46,13 @@ class _EmptyConnection(MockConnection):
     def __init__(self, dialect: sa.Dialect, record: Callable[[Any], object]) -> None:
         super().__init__(dialect, record)
         self._record = record
-        self._query_count = 0
+        self._counts = Counter[str]()
 
     def execute(self, statement: Any, *_arguments: Any, **_options: Any) -> _NoRows:  # type: ignore[override]  # as a `Connection` names it
-        self._query_count += 1
-        if self._query_count > _MAX_QUERIES:
-            raise _TooManyQueries
+        sql = str(statement.compile(dialect=self.dialect))
+        self._counts[sql] += 1
+        if self._counts[sql] > _MAX_REPEATS:
+            raise _NeedsDatabase("a statement is repeated")
         self._record(statement)
         return _NoRows(SimpleResultMetaData(["nothing"]), iter([]))
 
@@ -78,12 +81,27 @@ def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
         context.impl.connection = context.connection
         variables = copy_context()
         variables.run(is_recording.set, True)
-        with Operations.context(context):
+        with Operations.context(context), _refusing_connections():
             try:
                 variables.run(upgrade)
-            except (Exception, SystemExit, _TooManyQueries) as error:  # The caller reports it.
+            except (Exception, SystemExit, _NeedsDatabase) as error:  # The caller reports it.
                 return OfflineScript(output.getvalue(), error)
     return OfflineScript(output.getvalue(), None)
+
+
+@contextmanager
+def _refusing_connections() -> Iterator[None]:
+    """Keep an applied migration that has an engine of its own from changing a database again."""
+
+    def refuse(_connection: sa.Connection) -> None:
+        if is_recording.get():
+            raise _NeedsDatabase("it opens a connection")
+
+    sa.event.listen(sa.Engine, "engine_connect", refuse)
+    try:
+        yield
+    finally:
+        sa.event.remove(sa.Engine, "engine_connect", refuse)
 
 
 def record_creation(tables: Iterable[sa.Table]) -> OfflineScript:

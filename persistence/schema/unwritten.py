@@ -76,7 +76,7 @@ class MigratedDefinitions:
         self._read("the new migration", script, source)
 
     def differences(self) -> Iterator[Unwritten]:
-        """Yield how they differ from what the project's tables declare."""
+        """Yield each difference between the migrations and the project's tables."""
         tables = [table for table in metadata.tables.values() if table not in WORKER_TABLES]
         script = record_creation(tables)
         if script.error:
@@ -87,7 +87,7 @@ class MigratedDefinitions:
         declared.read(script.sql)
         yield from map(_describe_repeated_enum, self._repeated_enums)
         # If a table is created in another way, its constraints are unknown.
-        uncompared = declared.tables.keys() - self.made.tables.keys()
+        uncompared = declared.tables - self.made.tables
         for table in sorted(uncompared):
             yield Unwritten(f"The constraints and indexes of {table} were not compared.")
         wanted = [each for each in declared.all if each.table not in uncompared]

@@ -93,7 +93,7 @@ class SchemaDifferences:
 
 
 def _spare_existing_objects(operations: ops.UpgradeOps, definitions: MigratedDefinitions) -> None:
-    """Deal with operations that create what PostgreSQL has, but the compared SQLite lacks."""
+    """Keep the operations from creating a table or an index that only SQLite lacks."""
     singles = flatten_alembic_operations(operations)
     dropped = {each.index_name for each in singles if isinstance(each, ops.DropIndexOp)}
     for operation in singles:

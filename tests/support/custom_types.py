@@ -133,3 +133,13 @@ class Code(sa.types.UserDefinedType):
 
     def get_col_spec(self):
         return "VARCHAR(8)"
+
+
+class Flag(sa.TypeDecorator):
+    """Passes a `bool` on to an integer column."""
+
+    impl = sa.Integer
+    cache_ok = True
+
+    def process_result_value(self, value, dialect):
+        return None if value is None else bool(value)

@@ -1,6 +1,7 @@
 """Reads the running snapshots page by page, and stores how far each has been published."""
 
 from collections.abc import Mapping
+from functools import lru_cache
 from time import monotonic
 from typing import Any, NamedTuple
 from uuid import UUID, uuid5
@@ -28,6 +29,7 @@ from worker.runtime.outage import LoggedErrors
 
 _REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()
 
+MAX_KEPT_READERS = 16
 AGGREGATES_PER_SNAPSHOT_PAGE = 200  # Events wait while a page is read and published.
 # The pause after a page, in multiples of its time: commands need the CPU, too.
 SNAPSHOT_PAUSE_TO_WORK_RATIO = 3
@@ -144,6 +146,8 @@ class SnapshotSource:
         # A snapshot that has begun before an aggregate became private stops at that aggregate.
         self._aggregates = {entry.name: entry for entry in component.aggregates if entry.publish}
         self._logged_errors = LoggedErrors()
+        # A reader may examine its table once, so each snapshot keeps its own.
+        self._reader_of = lru_cache(MAX_KEPT_READERS)(self._make_reader)
         self._postponed_until: dict[int, float] = {}  # by the id of the operation
         self.next_read_at = 0.0
         # The snapshot of the last page, and the columns to store after the page is confirmed.
@@ -243,14 +247,18 @@ class SnapshotSource:
         self._columns_after_page["state"] = DONE
         return [builder.last(progress)]
 
+    def _make_reader(self, _operation_id: int, kind: str) -> SnapshotPageReader:
+        aggregate = self._aggregates[kind]
+        name = self._component.settings.component_name
+        return SnapshotPageReader(self._database, name, kind, aggregate.mapping, aggregate.view)
+
     def _read_page(
         self, builder: SnapshotMessageBuilder, progress: SnapshotProgress, limit: int
     ) -> _SnapshotPage:
         """Build a snapshot's next page, skipping aggregates that fail to load or encode."""
         kind = progress.remaining_kinds[0]
         aggregate = self._aggregates[kind]
-        name = self._component.settings.component_name
-        reader = SnapshotPageReader(self._database, name, kind, aggregate.mapping, aggregate.view)
+        reader = self._reader_of(self._operation_id, kind)
         states, removed_versions, failures = reader.read(progress.last_id, limit)
         messages = {}
         for aggregate_id, version in removed_versions.items():

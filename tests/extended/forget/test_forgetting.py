@@ -183,6 +183,7 @@ def test_first_it_says_what_it_would_do_and_whose_tables_it_leaves(database):
         "errors": {"inbox": 1},
         "words": {NAME: shown["words"][NAME], NAME.upper(): 1},
         "aggregates": {"entities": 1, "sample_things": 1},
+        "unsearched": [],
         "waiting": [shown["waiting"][0] | {"aggregate_type": "thing", "commands": 1}],
         "follow_ups": {},
         "forgotten": False,

@@ -144,6 +144,20 @@ def test_what_follows_a_query_in_a_migration_needs_no_migration(shop, query, is_
     assert ("a part of 0003_by_hand could not be read" in said) != is_read
 
 
+def test_a_migration_with_an_engine_of_its_own_does_not_change_the_database_again(shop):
+    url = shop.urls[1]
+    begin(shop, items())
+    shop.write_by_hand(
+        'if op.get_context().dialect.name == "postgresql":',
+        f"    with sa.create_engine({url!r}).begin() as own:",
+        '        own.execute(sa.text("INSERT INTO items DEFAULT VALUES"))',
+    )
+    shop.migrate()
+    assert shop.new_migration() == NOTHING
+    with connect(url) as connection:
+        assert connection.scalar(text("SELECT count(*) FROM items")) == 1
+
+
 def flag_index(condition: str) -> str:
     conditions = f"postgresql_where={condition}, sqlite_where={condition}"
     return f'sa.Column("ok", sa.Boolean), sa.Index("ix_ok", "mail", unique=True, {conditions})'

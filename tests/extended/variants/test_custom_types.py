@@ -230,9 +230,10 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
             price: "Cents",
             "due: datetime | None = None": "LocalTime",
             "day: datetime | None = None": "LocalDay",
+            "is_paid: bool | None = None": "Flag",
         },
         f"dto.price = Decimal(value) if value else None; dto.due = dto.due or {noon};"
-        " dto.day = dto.day or dto.due.replace(hour=0)",
+        " dto.day = dto.day or dto.due.replace(hour=0); dto.is_paid = bool(value) or None",
     )
     one, half, none, *many = ids = new_ids(150)
     project.apply([command("Create", each) for each in ids[:3]])
@@ -252,5 +253,6 @@ def test_a_value_that_needs_a_cast_is_stored_and_a_time_stays(make_project):
         (None, None, 1),
     ]
     assert project.system.count("orders", "day = '2030-06-01'") == 149
+    assert project.system.count("orders", "is_paid = 1") == 148
     assert consumer.log().count("orders.due has no time zone") == 1
     assert project.system.count("retries", "error LIKE '%orders.price cannot take a value%'") == 1
