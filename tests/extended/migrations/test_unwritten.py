@@ -74,6 +74,7 @@ def test_the_advice_for_a_check_keeps_an_index_on_an_expression(shop):
     shop.declare(items(CHECK, on_mail("unique=True")))
     shop.follow_advice(shop.new_migration())
     shop.migrate()
+    assert_refused(shop, "(1, 0, 'a')")
     assert_refused(shop, "(1, 1, 'a'), (2, 1, 'A')")
 
 
@@ -205,7 +206,7 @@ def test_the_advice_runs_in_a_migration_that_has_only_steps(shop):
     shop.declare(items('sa.Column("size", sa.Text, nullable=False)', CHECK))
     shop.follow_advice(shop.new_migration())
     shop.migrate()
-    assert shop.new_migration() == NOTHING
+    assert "ck_items_count" in catalogue(shop.urls[1])
 
 
 def state(*members: str, column: str = "state") -> str:
