@@ -39,7 +39,7 @@ def aggregate_tables(mappings: Iterable[Mapping]) -> list[sa.Table]:
 
 
 def unsearchable_columns(mappings: Iterable[Mapping]) -> list[str]:
-    """Return the columns whose custom type may have encoded a text, so that no search finds it."""
+    """Return the columns with custom types. A search misses a text that such a type encodes."""
     columns = (column for table in aggregate_tables(mappings) for column in table.columns)
     return [str(column) for column in columns if is_custom(column.type)]
 

@@ -102,7 +102,7 @@ class TableFacts:
         return not (has_code or self.keys or self.checked or self.converted)
 
     def differing(self, declared: sa.Table, *differences: Difference) -> list[str]:
-        """Return the columns whose real types differ from a declaration in one of these ways."""
+        """Return the columns that have one of the given differences from their declared type."""
         declared_types = {column.name.lower(): column.type for column in declared.columns}
         return [
             name
@@ -112,7 +112,7 @@ class TableFacts:
         ]
 
     def of_other_kind(self, declared: sa.Table) -> list[str]:
-        """Return the columns whose values the database converts to another kind of type."""
+        """Return the columns with a real type of another kind than the declared one."""
         if declared not in self._of_other_kind:
             # A project may declare the table anew for each command.
             if len(self._of_other_kind) > _MAX_DECLARATIONS:

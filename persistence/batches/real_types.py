@@ -38,7 +38,7 @@ _FAMILIES = (
 )
 _WIDEST_TYPES = (_Type("text"), _Type("character varying"), _Type("bigint"))
 _DECORATION_PATTERN = re.compile(r"\(.*?\)|\[\]| collate .*")
-# SQLite takes the first affinity whose pattern is in the type's name, and else that of numbers.
+# SQLite tries these patterns on a type's name, in order. Without a match, the affinity is numeric.
 _AFFINITY_PATTERNS = {
     "int": "int",
     "text": "char|clob|text",

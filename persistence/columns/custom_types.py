@@ -1,4 +1,4 @@
-"""Custom column types: those of a project or a library, whose code may convert any value."""
+"""Recognizes the column types of a project or a library, which may convert any value."""
 
 from functools import cache
 from typing import Any
@@ -47,8 +47,8 @@ def type_in_database(column_type: TypeEngine[Any], dialect_name: str) -> TypeEng
 
 @cache
 def _dialect_without_own_types(name: str) -> sa.Dialect:
-    """Return a dialect whose `type_descriptor` does not replace a type by a private subclass."""
+    """Return a dialect that keeps declared types, instead of adapting them to its driver."""
     driver = "postgresql+psycopg" if name == "postgresql" else name
     dialect: Any = sa.create_engine(f"{driver}://").dialect
     dialect.colspecs = {}
-    return dialect  # type: ignore[no-any-return]  # It is one.
+    return dialect  # type: ignore[no-any-return]  # `Any` only allows the assignment above

@@ -20,7 +20,7 @@ from persistence.columns.custom_types import is_custom
 from persistence.engine import row_encoding
 from persistence.engine.errors import StatementRefused
 
-# For each SQL type, the exact classes whose text gives the same value as their cast.
+# For each SQL type, the Python classes that PostgreSQL stores alike from text and by a cast.
 _CLASSES_WITHOUT_CAST: dict[type, tuple[type, ...]] = {
     sa.Boolean: (bool,),
     sa.Date: (date,),
@@ -127,7 +127,7 @@ class _TimesAsText(sa.TypeDecorator[Any]):
 
     def __init__(self, wrapped: TypeEngine[Any]) -> None:
         super().__init__()
-        self.impl = self.impl_instance = self.wrapped = wrapped  # type: ignore[assignment]  # of this instance
+        self.impl = self.impl_instance = self.wrapped = wrapped  # type: ignore[assignment]  # `impl` is declared for the class
 
     def _unwrapped_dialect_impl(self, dialect: sa.Dialect) -> TypeEngine[Any]:
         # SQLAlchemy unwraps only one decorator, and would leave out the parameter's cast.

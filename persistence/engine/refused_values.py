@@ -1,4 +1,4 @@
-"""Finds the column whose type has refused a value. SQLAlchemy's error does not tell it."""
+"""Finds the column at fault when a type refuses a value. SQLAlchemy's error names no column."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -109,7 +109,7 @@ def default_for_old_rows(column: sa.Column[Any]) -> Default | None:
         return ComputedDefault(value)
     return ConstantDefault(
         on_sqlite=stored_value_as_text(column.type, value, sqlite.dialect()),
-        on_postgresql=stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's
+        on_postgresql=stored_value_as_text(column.type, value, postgresql.dialect()),  # type: ignore[no-untyped-call]  # SQLAlchemy's has no annotations
     )
 
 

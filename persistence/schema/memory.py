@@ -153,7 +153,7 @@ def _find_never_created(names: list[str], migrations: list[Script]) -> list[str]
     created = created_tables_and_columns(migrations)
     own = (each for each in migrations if not is_builtin_migration(each.revision))
     sources = [_COMMENT_PATTERN.sub("", upgrade_source(each)) for each in own]
-    # What SQL or a rename leaves behind is unknown. In doubt, a rollback must not fail.
+    # Hand-written SQL and renames can make any column. In doubt, a rollback must not fail.
     unclear = " ".join(filter(_SQL_OR_RENAME_PATTERN.search, sources))
     unclear_words = set(re.findall(r"\w+", unclear))
     all_words = set(re.findall(r"\w+", " ".join(sources)))

@@ -111,7 +111,7 @@ def _render_names(operation: ops.AlterTableOp, column: str) -> str:
 def _choose_sql_default(
     default: ComputedDefault | ConvertedDefault, column_type: ColumnType
 ) -> str | None:
-    """Name the member of `SqlDefault` that gives what the field's default does, if there is one."""
+    """Name the member of `SqlDefault` that matches the field's default, or return None."""
     if isinstance(default, ConvertedDefault):
         return "FROM_CLASS"
     sample = default.sample
