@@ -19,6 +19,7 @@ from persistence.engine.value_checks import DIALECTS
 
 # Only a UUID id can have a custom type.
 _SORTED_SAMPLE_IDS = sorted(uuid5(NAMESPACE_OID, str(number)) for number in range(1000))
+_ID_OF_DIGITS = UUID("1" * 32)
 _ID_OF_LETTERS = UUID("f" * 32)
 
 
@@ -49,7 +50,9 @@ class SortedIdReader:
     def __init__(self, dto_class: type[Any]) -> None:
         self._dto_class = dto_class
         self._key = aggregate_id_column(dto_class)
-        self._can_database_sort: bool | None = None  # The first page finds that out.
+        self._is_examined = False
+        self._can_database_sort = False
+        self._has_other_spelling: sa.ColumnElement[bool] = sa.false()
 
     def read(
         self, connection: sa.Connection, after: AggregateId | None, limit: int
@@ -58,17 +61,32 @@ class SortedIdReader:
         key = self._key
         if not is_custom(key.type):
             return read_ids_in_stored_order(connection, self._dto_class, after, limit).ids
-        if self._can_database_sort is None:
-            keeps_order = _keeps_order(key, connection.dialect.name)
-            self._can_database_sort = keeps_order and not _has_other_spelling(connection, key)
-        if not self._can_database_sort:
-            all_ids = connection.scalars(sa.select(key))
-            return nsmallest(limit, (each for each in all_ids if after is None or each > after))
+        if not self._is_examined:
+            self._examine_table(connection)
+        if self._can_database_sort:
+            rows = connection.execute(self._select_page(connection, after, limit)).all()
+            if not any(row.has_other_spelling for row in rows):
+                return [row[0] for row in rows]
+            self._can_database_sort = False  # Another program has added that row meanwhile.
+        all_ids = connection.scalars(sa.select(key))
+        return nsmallest(limit, (each for each in all_ids if after is None or each > after))
+
+    def _examine_table(self, connection: sa.Connection) -> None:
+        if _keeps_order(self._key, connection.dialect.name):
+            self._has_other_spelling = _has_other_spelling(connection, self._key)
+            query = sa.select(self._key).where(self._has_other_spelling)
+            self._can_database_sort = not connection.scalar(sa.select(query.exists()))
+        self._is_examined = True
+
+    def _select_page(
+        self, connection: sa.Connection, after: AggregateId | None, limit: int
+    ) -> sa.Select[Any]:
+        key = self._key
         ordered = in_id_order(sa.type_coerce(key, sa.Text)) if _is_text(connection, key) else key
-        query = sa.select(key).order_by(ordered).limit(limit)
+        query = sa.select(key, self._has_other_spelling.label("has_other_spelling"))
         if after is not None:
             query = query.where(ordered > sa.literal(after, key.type))
-        return list(connection.scalars(query))
+        return query.order_by(ordered).limit(limit)
 
 
 @cache
@@ -89,15 +107,23 @@ def _is_text(connection: sa.Connection, key: sa.Column[Any]) -> bool:
     return isinstance(type_in_database(key.type, connection.dialect.name), sa.String)
 
 
-def _has_other_spelling(connection: sa.Connection, key: sa.Column[Any]) -> bool:
-    """Tell whether a row has its id in another case or length, which sorts it elsewhere."""
+def _has_other_spelling(connection: sa.Connection, key: sa.Column[Any]) -> sa.ColumnElement[bool]:
+    """Build the condition that an id is stored in another case or length, and sorts elsewhere."""
     if not _is_text(connection, key):
-        return False
-    sample = connection.scalar(sa.select(sa.cast(sa.literal(_ID_OF_LETTERS, key.type), sa.Text)))
+        return sa.false()
+    digits = _stored_text(connection, key, _ID_OF_DIGITS)
+    letters = _stored_text(connection, key, _ID_OF_LETTERS)
+    pairs = enumerate(zip(digits, letters, strict=False))
+    prefix_length = next(index for index, (digit, letter) in pairs if digit != letter)
     text = sa.cast(key, sa.Text)
-    in_usual_case = sa.func.upper(text) if str(sample).isupper() else sa.func.lower(text)
-    differs = sa.or_(text != in_usual_case, sa.func.length(text) != len(str(sample)))
-    return bool(connection.scalar(sa.select(sa.exists().where(differs))))
+    rest = sa.func.substr(text, prefix_length + 1)
+    is_upper = letters[prefix_length:].isupper()
+    in_usual_case = sa.func.upper(rest) if is_upper else sa.func.lower(rest)
+    return sa.or_(rest != in_usual_case, sa.func.length(text) != len(letters))
+
+
+def _stored_text(connection: sa.Connection, key: sa.Column[Any], sample_id: UUID) -> str:
+    return str(connection.scalar(sa.select(sa.cast(sa.literal(sample_id, key.type), sa.Text))))
 
 
 def find_unreachable(

@@ -6,6 +6,7 @@ That is right for a newer release, but not after migrations were squashed or del
 
 import logging
 import re
+from pathlib import Path
 
 import sqlalchemy as sa
 from alembic.script import Script
@@ -18,7 +19,6 @@ from persistence.schema.history import (
     MigrationState,
     histories,
     is_builtin_migration,
-    upgrade_source,
 )
 from persistence.schema.inspection import has_table, missing_tables_and_columns
 from persistence.schema.table_check import created_tables_and_columns, missing_migration_error
@@ -27,8 +27,19 @@ from persistence.tables import remembered_migrations
 SQUASH_PAGE = "docs/how-to/change-a-class.md#squash-migrations"
 
 
-_COMMENT_PATTERN = re.compile(r"^\s*#.*$", re.MULTILINE)
-_SQL_OR_RENAME_PATTERN = re.compile(r"\b(?:execute|exec_driver_sql|rename_table|new_column_name)\b")
+# Comments, and the function `downgrade`.
+_IGNORED_PATTERN = re.compile(r"^\s*#.*$|^def downgrade\(.*(?:\n(?!\S).*)*", re.MULTILINE)
+# What can make a table or a column that `created_tables_and_columns` does not see.
+_UNCLEAR_PATTERN = re.compile(
+    r"""
+    (?i:\b(?:create|alter)\s+table\b)
+    | \bnew_column_name\b
+    | ^def\ (?!upgrade\()
+    | (?:create_table|alter_table|add_column|Column)\(\s*+(?!["']|sa\.Column)  # a computed name
+    """,
+    re.MULTILINE | re.VERBOSE,
+)
+_TABLE_RENAME_PATTERN = re.compile(r"\brename(?:_table|\s+to)\b", re.IGNORECASE)
 
 _log = logging.getLogger(__name__)
 
@@ -152,14 +163,20 @@ def _find_never_created(names: list[str], migrations: list[Script]) -> list[str]
     """Return the tables and columns that these migrations neither create nor may have created."""
     created = created_tables_and_columns(migrations)
     own = (each for each in migrations if not is_builtin_migration(each.revision))
-    sources = [_COMMENT_PATTERN.sub("", upgrade_source(each)) for each in own]
-    # Hand-written SQL and renames can make any column. In doubt, a rollback must not fail.
-    unclear = " ".join(filter(_SQL_OR_RENAME_PATTERN.search, sources))
-    unclear_words = set(re.findall(r"\w+", unclear))
-    all_words = set(re.findall(r"\w+", " ".join(sources)))
+    sources = [_IGNORED_PATTERN.sub("", Path(each.path).read_text()) for each in own]
+    # In doubt, a rollback must not fail.
+    unclear = [_words(source) for source in sources if _UNCLEAR_PATTERN.search(source)]
+    beside_renames = _words(" ".join(filter(_TABLE_RENAME_PATTERN.search, sources)))
+    all_words = _words(" ".join(sources))
 
     def may_be_created(name: str) -> bool:
-        table, _, column = name.partition(".")
-        return table in unclear_words and (column or table) in all_words
+        parts = name.split(".")
+        if parts[0] in beside_renames:
+            return all_words.issuperset(parts)
+        return any(words.issuperset(parts) for words in unclear)
 
     return [name for name in names if name not in created and not may_be_created(name)]
+
+
+def _words(source: str) -> set[str]:
+    return set(re.findall(r"\w+", source))

@@ -19,7 +19,9 @@ from sqlalchemy.engine.result import IteratorResult, SimpleResultMetaData
 from persistence.columns import metadata
 from persistence.schema.history import MigrationHistory
 
-_MAX_REPEATS = 5  # A loop may wait for a result that never comes.
+# A loop may wait for a result that never comes, and sleep between its queries.
+_MAX_REPEATS = 5
+_MAX_STATEMENTS = 10_000
 
 alembic_lock = RLock()  # Alembic's `op` is a global.
 is_recording = ContextVar("is_recording", default=False)  # Our steps do nothing then.
@@ -46,24 +48,27 @@ class _EmptyConnection(MockConnection):
     def __init__(self, dialect: sa.Dialect, record: Callable[[Any], object]) -> None:
         super().__init__(dialect, record)
         self._record = record
-        self._counts = Counter[str]()
+        self._counts = Counter[tuple[str, str]]()  # by the SQL and its values
+        self._total_count = 0
 
-    def execute(self, statement: Any, *_arguments: Any, **_options: Any) -> _NoRows:  # type: ignore[override]  # as a `Connection` names it
-        sql = str(statement.compile(dialect=self.dialect))
-        self._counts[sql] += 1
-        if self._counts[sql] > _MAX_REPEATS:
+    def execute(self, statement: Any, *arguments: Any, **options: Any) -> _NoRows:  # type: ignore[override]  # as a `Connection` names it
+        compiled = statement.compile(dialect=self.dialect)
+        key = str(compiled), repr((compiled.params, arguments, options))
+        self._counts[key] += 1
+        self._total_count += 1
+        if self._counts[key] > _MAX_REPEATS or self._total_count > _MAX_STATEMENTS:
             raise _NeedsDatabase("a statement is repeated")
         self._record(statement)
         return _NoRows(SimpleResultMetaData(["nothing"]), iter([]))
 
-    def exec_driver_sql(self, sql: str, *_arguments: Any, **_options: Any) -> _NoRows:
-        return self.execute(sa.text(sql.replace(":", r"\:")))
+    def exec_driver_sql(self, sql: str, *arguments: Any, **options: Any) -> _NoRows:
+        return self.execute(sa.text(sql.replace(":", r"\:")), *arguments, **options)
 
-    def scalars(self, statement: Any, *_arguments: Any, **_options: Any) -> sa.ScalarResult[Any]:
-        return self.execute(statement).scalars()
+    def scalars(self, statement: Any, *arguments: Any, **options: Any) -> sa.ScalarResult[Any]:
+        return self.execute(statement, *arguments, **options).scalars()
 
-    def scalar(self, statement: Any, *_arguments: Any, **_options: Any) -> None:
-        self.execute(statement)
+    def scalar(self, statement: Any, *arguments: Any, **options: Any) -> None:
+        self.execute(statement, *arguments, **options)
 
 
 def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
@@ -93,15 +98,15 @@ def record_sql(upgrade: Callable[[], object]) -> OfflineScript:
 def _refusing_connections() -> Iterator[None]:
     """Keep an applied migration that has an engine of its own from changing a database again."""
 
-    def refuse(_connection: sa.Connection) -> None:
+    def refuse(*_connection: object) -> None:
         if is_recording.get():
             raise _NeedsDatabase("it opens a connection")
 
-    sa.event.listen(sa.Engine, "engine_connect", refuse)
+    sa.event.listen(sa.Pool, "checkout", refuse)
     try:
         yield
     finally:
-        sa.event.remove(sa.Engine, "engine_connect", refuse)
+        sa.event.remove(sa.Pool, "checkout", refuse)
 
 
 def record_creation(tables: Iterable[sa.Table]) -> OfflineScript:
