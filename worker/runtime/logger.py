@@ -14,7 +14,8 @@ from structlog.typing import EventDict, Processor
 
 from persistence.config.masking import mask_secrets
 from worker.runtime import standard_logging
-from worker.runtime.project_processors import NamedLogger, ProjectProcessors, WorkerFields
+from worker.runtime.project_loggers import NamedLogger, choose_wrapper_class
+from worker.runtime.project_processors import ProjectProcessors, WorkerFields
 from worker.runtime.showing import sanitize_log_event
 from worker.runtime.standard_logging import Streams
 
@@ -93,8 +94,9 @@ class _Writer:
 
 
 def _configure_structlog(level: str, writer: _Writer) -> None:
-    configured = structlog.get_config()["processors"]
-    projects = ProjectProcessors(each for each in configured if not isinstance(each, _Writer))
+    configured = structlog.get_config()
+    processors = configured["processors"]
+    projects = ProjectProcessors(each for each in processors if not isinstance(each, _Writer))
     _processors[:] = [projects, writer]
     structlog.configure(
         processors=_processors,
@@ -104,6 +106,7 @@ def _configure_structlog(level: str, writer: _Writer) -> None:
     )
     # This first use caches our logger, so a project's later `configure` does not reach it.
     log.bind()
+    structlog.configure(wrapper_class=choose_wrapper_class(configured["wrapper_class"], level))
 
 
 @cache  # A project may replace them in `ON_START`.

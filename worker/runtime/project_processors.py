@@ -4,13 +4,10 @@ The last line of this module renames it, so that structlog does not take it for 
 """
 
 import logging
-import sys
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from itertools import takewhile
 from typing import Any, Self
 
-from structlog import ReturnLogger
 from structlog.contextvars import merge_contextvars
 from structlog.dev import ConsoleRenderer
 from structlog.processors import (
@@ -24,8 +21,6 @@ from structlog.processors import (
 from structlog.stdlib import filter_by_level, render_to_log_kwargs
 from structlog.typing import EventDict, Processor
 
-from persistence.config.masking import mask_secrets
-
 _add_caller = CallsiteParameterAdder([CallsiteParameter.PATHNAME, CallsiteParameter.LINENO])
 
 
@@ -34,25 +29,6 @@ class WorkerFields(dict[str, Any]):
 
     def copy(self) -> Self:
         return type(self)(self)
-
-
-class NamedLogger(ReturnLogger):
-    """Keeps the name that `get_logger` was given, or else its caller's."""
-
-    def __init__(self, name: object = None, *_others: object) -> None:
-        frame = sys._getframe()
-        while frame.f_back and frame.f_globals.get("__name__", "").startswith("structlog"):
-            frame = frame.f_back
-        self.name = str(name or frame.f_globals.get("__name__"))
-
-    def msg(self, *lines: object, **fields: object) -> None:
-        """Write a line that a project has rendered, after its `configure` in `ON_START`."""
-        line = lines[0] if lines else fields  # Without a renderer, there are only fields.
-        with suppress(OSError, ValueError):  # A closed stream must not fail the caller.
-            text = line.decode(errors="replace") if isinstance(line, bytes) else str(line)
-            sys.stderr.write(f"{mask_secrets(text)}\n")
-
-    debug = info = warning = error = critical = exception = msg
 
 
 class ProjectProcessors:

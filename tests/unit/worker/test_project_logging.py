@@ -1,5 +1,6 @@
 """A project's configuration of structlog and of `logging` works beside the worker's log."""
 
+import asyncio
 import io
 import json
 import logging
@@ -231,3 +232,64 @@ def test_a_root_handler_that_django_switches_off_still_replaces_ours(start, caps
     start(lambda: logging.root.addHandler(handler))
     logging.getLogger("shop").error(CARD)
     assert lines(capsys) == []
+
+
+class Audited(stdlib.BoundLogger):
+    def audit(self, event):
+        self.warning("audit: %s", event)
+
+    def error(self, event=None, *arguments, **fields):
+        return super().error(event, *arguments, team="shop", **fields)
+
+
+class Semantic(structlog.BoundLoggerBase):
+    def audit(self, event):
+        self._proxy_to_logger("warning", f"audit: {event}")
+
+
+class Quiet(structlog.make_filtering_bound_logger("error")):
+    def audit(self, event):
+        self.warning("audit: %s", event)
+
+
+def log_in_every_way(logger):
+    logger.debug("too low")
+    logger.log(5, "far too low")
+    logger.log(logging.WARNING, "%d%%", 5)
+    logger.bind(order=1).info("paid by %(name)s", {"name": "Ann"})
+    logger.msg("100%")
+    logger.fatal("down")
+    logger.warn("slow")
+    asyncio.run(logger.ainfo("paid by %s", "Bob"))
+    logger.exception("failed", exc_info=KeyError("size"))
+    assert [logger.is_enabled_for(level) for level in (10, 20)] == [False, True]
+
+
+@pytest.mark.parametrize("wrapper_class", [stdlib.BoundLogger, Audited, Semantic, Quiet])
+def test_a_logger_keeps_its_class_and_gives_the_same_lines(start, capsys, wrapper_class):
+    def note_method(logger, method_name, event):
+        return event | {"method": method_name}
+
+    def lines_with(configured):
+        add_caller = processors.CallsiteParameterAdder([processors.CallsiteParameter.FUNC_NAME])
+        start(lambda: configure([note_method, add_caller], wrapper_class=configured))
+        log_in_every_way(structlog.get_logger())
+        return [line | {"timestamp": None} for line in lines(capsys)]
+
+    expected = lines_with(structlog.make_filtering_bound_logger("debug"))
+    assert len(expected) == 7
+    assert lines_with(wrapper_class) == expected
+    logger = structlog.get_logger("shop").bind()
+    assert isinstance(logger, wrapper_class)
+    assert [logger.isEnabledFor(level) for level in (10, 20)] == [False, True]
+    assert (logger.name, logger.getChild("mail").name) == ("shop", "shop.mail")
+
+
+@pytest.mark.parametrize("wrapper_class", [Audited, Semantic, Quiet])
+def test_the_methods_of_a_project_s_class_run(start, capsys, wrapper_class):
+    start(lambda: configure(wrapper_class=wrapper_class))
+    structlog.get_logger().audit("sold")
+    structlog.get_logger().error("failed")
+    audit, error = lines(capsys)
+    assert (audit["event"], audit["level"]) == ("audit: sold", "warning")
+    assert ("team" in error) == (wrapper_class is Audited)
