@@ -204,7 +204,7 @@ class Consumer:
     ) -> None:
         """Wait for commands and run them in batches, in a loop, until a stop is requested."""
         self._health.set_serving(True)
-        log.info("consuming", queue=self._settings.command_queue)
+        is_announced = self._announce_if_bound()
         while not self._stop:
             listener.read()
             self._wait_for_work(broker, intake, batcher)
@@ -214,7 +214,18 @@ class Consumer:
                 self._run_batch(self._subscriptions)
             self._run_batch(self._dead_letter_queue)
             self._set_not_ready_if_tables_locked(batcher)
+            is_announced = is_announced or self._announce_if_bound()
         self._health.set_serving(False)
+
+    def _announce_if_bound(self) -> bool:
+        """Log that this consumer works, unless its bindings are still being made. Tell which.
+
+        Publishers may begin at this line, and an event that finds no binding is lost.
+        """
+        if self._subscriptions and self._subscriptions.awaits_bindings:
+            return False
+        log.info("consuming", queue=self._settings.command_queue)
+        return True
 
     def _run_batch(self, source: BatchSource) -> bool:
         """Run the next batch of commands, events or dead letters; tell whether any was settled.

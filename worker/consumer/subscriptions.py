@@ -41,6 +41,9 @@ class Subscriptions:
         main: The connection of the command queue. Its I/O loop serves the second one too.
         connect: Begins to open a second connection beside the given one, without waiting.
         create_batcher: Returns the batcher that applies the events of one connection.
+
+    Attributes:
+        awaits_bindings: True until the first round of bindings has ended, or its connection has.
     """
 
     batch_for_dry_run: MessageBatch = ()  # No event may keep the process from taking commands.
@@ -65,10 +68,12 @@ class Subscriptions:
             loss_event="cannot read the queue of subscriptions",
             on_loss=self.close,
         )
-        # These three last as long as one connection.
+        self.awaits_bindings = component.settings.declare
+        # These four last as long as one connection.
         self._setup: _QueueSetup | None = None
         self._intake: EventIntake | None = None
         self._batcher: Batcher | None = None
+        self._is_announced = False
         self._retry_batch_at = 0.0
         self._batch_backoff = Backoff(0.1, MAX_DATABASE_RETRY_DELAY_SECONDS)
         self._logged_refusals = LoggedErrors()
@@ -133,6 +138,8 @@ class Subscriptions:
         self._setup = None
         self._intake = None
         self._batcher = None
+        self._is_announced = False
+        self.awaits_bindings = False
         self._connection.drop()
 
     def _connect_and_read(self) -> None:
@@ -147,10 +154,17 @@ class Subscriptions:
             self._subscribe(broker)
         if self._intake is not None:
             self._intake.read_arrived(self._settings.batch_size)
+        if not self._setup.awaits_bindings:
+            self.awaits_bindings = False
+            self._announce_reading_once()
+
+    def _announce_reading_once(self) -> None:
+        if self._intake is not None and not self._is_announced:
+            self._is_announced = True
+            log.info("reading subscribed events", queue=self._queue.name)
 
     def _subscribe(self, broker: Broker) -> None:
         self._intake = EventIntake(broker, self._queue.name, self._settings.prefetch_count)
-        log.info("reading subscribed events", queue=self._queue.name)
         self._batcher = self._create_batcher(self._intake)
         self._connection.forget_losses()
 
@@ -188,6 +202,10 @@ class _QueueSetup:
     @property
     def refused_bindings(self) -> set[Binding]:
         return set(self._renewer.refusals)
+
+    @property
+    def awaits_bindings(self) -> bool:
+        return self._settings.declare and not self._renewer.has_tried_all
 
     def renew_bindings_if_due(self) -> None:
         if self._settings.declare and monotonic() >= self._renew_at:

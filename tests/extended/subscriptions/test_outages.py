@@ -7,8 +7,9 @@ from urllib.parse import quote, urlsplit
 
 import pytest
 
+from benchmarks.delay import delay_to
 from tests.sample.with_events_and_commands import JOURNEY
-from tests.support.journeys import journeys_of
+from tests.support.journeys import READING, journeys_of
 from tests.support.system import running_system
 from tests.support.waiting import hold, wait_for
 
@@ -35,6 +36,16 @@ def sample(system):
 def with_short_lock_waits(amqp_url):
     """Shorten the heartbeat, of which a batch waits a sixth for a lock."""
     return f"{amqp_url}{'&' if '?' in amqp_url else '?'}heartbeat=10"
+
+
+@pytest.mark.parametrize("line", ['"consuming"', READING])
+def test_an_event_after_the_line_in_the_log_finds_its_binding(sample, line):
+    url = sample.system.amqp_url
+    with delay_to("127.0.0.1", urlsplit(url).port, 0.04) as delay:
+        consumer = sample.consume(AMQP_URL=delay.reroute(url))
+        wait_for(lambda: line in consumer.log(), "the line", every=0.005)
+        assert sample.arrive("first", kind="topic", key="trip.Departed")  # It is bound last.
+        assert consumer.stop() == 0
 
 
 def test_commands_go_on_while_the_exchange_or_the_queue_is_missing(sample):
