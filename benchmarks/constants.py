@@ -18,3 +18,18 @@ class CoroutineKind(StrEnum):
 
     ON_ONE_LOOP = "AsyncTaskHandler"
     IN_THREADS = "coroutines in threads"
+
+
+class HandlerBase(StrEnum):
+    """The base class of a task handler."""
+
+    THREADS = "TaskHandler"
+    COROUTINES = "AsyncTaskHandler"
+
+
+class Garbage(StrEnum):
+    """What each task does that leaves about a megabyte in a reference cycle."""
+
+    DOWNLOAD = "fetches 1 MB by a shared client"
+    NEW_CLIENT = "calls httpx.post"
+    FAILURE = "holds 1 MB, and fails once"

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from itertools import product
 
 from benchmarks.backlog import backlog
-from benchmarks.constants import CoroutineKind
+from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
 from benchmarks.grown import grown_inbox
 from benchmarks.growth import Case, cases, further_cases
 from benchmarks.handlers import measure as handlers
@@ -14,6 +14,7 @@ from benchmarks.handlers.measure import Comparison
 from benchmarks.handlers.project import SMALL_PROJECT, large_project
 from benchmarks.handlers.workload import command_count
 from benchmarks.latency import LOADS, latency
+from benchmarks.memory import measure_memory
 from benchmarks.orders.measure import OrderMeasurement, measure_backlog, measure_latency
 from benchmarks.orders.systems import ORDER_SYSTEMS, OrderSystem
 from benchmarks.results import Results
@@ -151,6 +152,17 @@ class Parts:
         microseconds = measured.cpu_seconds * 1e6
         self.screen.say(f"{label}: {measured.rate:,.0f} tasks/s, {microseconds:,.0f} µs of CPU")
         self.results.coroutines.setdefault(kind, []).append(measured)
+
+    def memory(self) -> None:
+        """Measure the size of a task process whose tasks leave large garbage, in one round."""
+        cases = list(product(HandlerBase, Garbage))
+        entities = self.settings.entities
+        with self.screen.part("memory", len(cases)):
+            for base, garbage in cases:
+                with self.screen.run(f"{base} {garbage}") as progress:
+                    measured = measure_memory(base, garbage, entities, self.servers, progress)
+                self.screen.say(f"{base} {garbage}: {measured.peak_bytes / 1e6:,.0f} MB")
+                self.results.task_memory[base, garbage] = measured
 
     def orders(self) -> None:
         """Compare a whole order, with its deadline, task and payment, with that of job queues."""

@@ -17,6 +17,7 @@ from benchmarks.handlers.cases import PLAIN_CASE
 from benchmarks.handlers.measure import Comparison
 from benchmarks.handlers.project import FURTHER_TABLE_COUNT
 from benchmarks.latency import LOADS
+from benchmarks.memory import EARLY_TASK_COUNT, TASK_COUNT
 from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.orders.systems import PGQUEUER
 from benchmarks.results import Results
@@ -46,6 +47,30 @@ class Sheet:
 
 def sheets(results: Results) -> Iterator[Sheet]:
     """Return what was measured."""
+    yield from _throughputs(results)
+    for delay_ms, comparison in results.handlers.items():
+        yield _handlers(delay_ms, comparison)
+    if results.handler_cpu:
+        yield _handler_cpu(results)
+    if results.tasks:
+        yield _tasks(results)
+    if results.coroutines:
+        yield _coroutines(results)
+    if results.task_memory:
+        yield _memory(results)
+    if results.orders:
+        yield _orders(results)
+    if results.scaling:
+        yield _scaling(results)
+    if results.latency:
+        yield _latency(results)
+    if results.growth:
+        yield _growth(results)
+    if results.startup:
+        yield _startup(results)
+
+
+def _throughputs(results: Results) -> Iterator[Sheet]:
     in_own_tables = (*ON_SQLITE, *DEADLINE_SYSTEMS)
     on_postgresql = [name for name in results.throughput if name not in in_own_tables]
     if on_postgresql:
@@ -57,24 +82,6 @@ def sheets(results: Results) -> Iterator[Sheet]:
     if measured := [name for name in DEADLINE_SYSTEMS if name in results.throughput]:
         title = "Commands that each set a deadline; ratios to the same without one"
         yield _throughput(results, title, measured, DEADLINE_SYSTEMS[1])
-    for delay_ms, comparison in results.handlers.items():
-        yield _handlers(delay_ms, comparison)
-    if results.handler_cpu:
-        yield _handler_cpu(results)
-    if results.tasks:
-        yield _tasks(results)
-    if results.coroutines:
-        yield _coroutines(results)
-    if results.orders:
-        yield _orders(results)
-    if results.scaling:
-        yield _scaling(results)
-    if results.latency:
-        yield _latency(results)
-    if results.growth:
-        yield _growth(results)
-    if results.startup:
-        yield _startup(results)
 
 
 def _throughput(results: Results, title: str, names: list[str], base: str | None) -> Sheet:
@@ -159,6 +166,15 @@ def _coroutines(results: Results) -> Sheet:
     share = f"share of {MAX_COROUTINES_PER_SECOND:,.0f}/s"
     header = ["class", "tasks/s", "spread", share, "CPU µs a task", "peak MB", "peak descriptors"]
     return Sheet(title, header, lines)
+
+
+def _memory(results: Results) -> Sheet:
+    lines = [
+        [base, garbage, f"{each.early_peak_bytes / 1e6:,.0f}", f"{each.peak_bytes / 1e6:,.0f}"]
+        for (base, garbage), each in results.task_memory.items()
+    ]
+    header = ["class", "each task", f"{EARLY_TASK_COUNT:,} tasks", f"{TASK_COUNT:,} tasks"]
+    return Sheet("Peak MB of one task process", header, lines)
 
 
 def _orders(results: Results) -> Sheet:

@@ -3,11 +3,12 @@
 from dataclasses import dataclass, field
 from statistics import median
 
-from benchmarks.constants import CoroutineKind
+from benchmarks.constants import CoroutineKind, Garbage, HandlerBase
 from benchmarks.growth import Case
 from benchmarks.handlers.cases import HandlerCase
 from benchmarks.handlers.measure import Comparison
 from benchmarks.latency import Latency
+from benchmarks.memory import MemoryMeasurement
 from benchmarks.orders.measure import OrderMeasurement
 from benchmarks.systems import PEERS
 from benchmarks.tasks import CoroutineMeasurement, TaskMeasurement
@@ -29,6 +30,7 @@ class Results:
     handler_cpu: dict[HandlerCase, list[tuple[float, float]]] = field(default_factory=dict)
     tasks: list[TaskMeasurement] = field(default_factory=list)
     coroutines: dict[CoroutineKind, list[CoroutineMeasurement]] = field(default_factory=dict)
+    task_memory: dict[tuple[HandlerBase, Garbage], MemoryMeasurement] = field(default_factory=dict)
     orders: dict[str, list[OrderMeasurement]] = field(default_factory=dict)
     scaling: dict[tuple[str, int], list[float]] = field(default_factory=dict)
     growth: list[Case] = field(default_factory=list)

@@ -14,7 +14,7 @@ DEFAULT_PARTS = (
     "orders",
     "scaling",
 )
-PARTS = (*DEFAULT_PARTS, "latency", "growth", "startup")
+PARTS = (*DEFAULT_PARTS, "memory", "latency", "growth", "startup")
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -3,7 +3,7 @@
 import sys
 from dataclasses import dataclass, field
 
-from benchmarks.constants import THREAD_COUNT, CoroutineKind
+from benchmarks.constants import THREAD_COUNT, CoroutineKind, Garbage, HandlerBase
 from benchmarks.peers.environment import programs
 
 
@@ -150,6 +150,18 @@ def system_with_coroutines(kind: CoroutineKind) -> System:
     """Return a relay, a consumer and a task process, where each task awaits a random sleep."""
     environment = {"AGGREGATES": "benchmarks.task_aggregate", "BENCH_COROUTINE_KIND": kind}
     return System(name=kind, programs=(RELAY, TASK_PROCESS, CONSUMER), environment=environment)
+
+
+def system_with_garbage(base: HandlerBase, garbage: Garbage, provider_url: str) -> System:
+    """Return a relay, a consumer and a task process, where each task leaves large garbage."""
+    environment = {
+        "AGGREGATES": "benchmarks.garbage_aggregate",
+        "BENCH_HANDLER_BASE": base,
+        "BENCH_GARBAGE": garbage,
+        "BENCH_PROVIDER_URL": provider_url,
+        "no_proxy": "127.0.0.1",
+    }
+    return System(name=base, programs=(RELAY, TASK_PROCESS, CONSUMER), environment=environment)
 
 
 def system_that_waits(consumers: int, **settings: str) -> System:

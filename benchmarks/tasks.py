@@ -27,6 +27,7 @@ from benchmarks.systems import (
     CONSUMER,
     RELAY,
     TASK_PROCESS,
+    System,
     system_with_coroutines,
     system_with_tasks,
 )
@@ -129,21 +130,28 @@ def measure_task_latency(seconds: float, entities: int, servers: Servers) -> flo
 def measure_coroutines(
     kind: CoroutineKind, seconds: float, entities: int, servers: Servers, progress: Progress
 ) -> CoroutineMeasurement:
-    """Measure one task process that works off a backlog of stored tasks.
-
-    It runs alone with PostgreSQL, since on two cores the consumer and the relay would slow it down.
-    They store the tasks before, and apply the results afterwards. At the rate that the concurrency
-    allows, the steady state lasts for `seconds`.
-    """
+    """Measure a backlog whose steady state lasts `seconds`, at the rate that is allowed."""
     steady_count = round(MAX_COROUTINES_PER_SECOND * seconds)
     workload = Workload(RAMP_UP_TASK_COUNT + steady_count + TAIL_TASK_COUNT, entities)
-    with stage(system_with_coroutines(kind), workload, servers) as here:
+    samples = sample_backlog(system_with_coroutines(kind), workload, servers, progress)
+    return summarize(samples, len(workload))
+
+
+def sample_backlog(
+    system: System, workload: Workload, servers: Servers, progress: Progress
+) -> list[Sample]:
+    """Watch one task process that works off a backlog of stored tasks.
+
+    It runs alone with PostgreSQL, since on two cores the consumer and the relay would slow it down.
+    They store the tasks before, and apply the results afterwards.
+    """
+    with stage(system, workload, servers) as here:
         here.preload()
         _consume_and_relay(here, len(workload), progress)
         samples = _run_stored_tasks(here, progress)
         _consume_and_relay(here, EVENTS_PER_UPDATE * len(workload), progress)
         verify_tasks(here)
-    return summarize(samples, len(workload))
+    return samples
 
 
 def _consume_and_relay(here: Stage, event_count: int, progress: Progress) -> None:

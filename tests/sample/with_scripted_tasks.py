@@ -8,10 +8,12 @@ import decimal
 import io
 import json
 import os
+import resource
 import signal
 import subprocess
 import sys
 import threading
+from contextlib import ExitStack
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
@@ -94,6 +96,8 @@ class ErrandHandler(CommandHandler[Errand]):
     @handles(Request)
     def request(self, command: Request) -> Change:
         errand_id = command.errand_id
+        if command.script == "litter":
+            _leave_garbage()
         self.repository.require_new(errand_id)
         change = self.saved(Errand(ErrandDTO(errand_id)), Errand.Requested())
         if command.script == "mail":
@@ -182,6 +186,10 @@ class Calls(TaskHandler):
             TENANT.set(CUSTOMER)
             decimal.getcontext().prec = 2
             raise ConnectionError(ERROR_TEXT)
+        if action == "litter":
+            _leave_garbage()
+        if action == "hoard":
+            _use_up_descriptors()
         if action == "globals":
             os.chdir(self._folder / "elsewhere")
             sys.stderr.close()
@@ -214,6 +222,22 @@ class Calls(TaskHandler):
 
     def _stored_result(self, errand_id: int) -> str:
         return str(self.queries("errand").get(errand_id).result)
+
+
+def _leave_garbage() -> None:
+    """Leave two megabytes in a reference cycle of a single object."""
+    cycle: list[object] = [b"x" * 2 * 2**20]
+    cycle.append(cycle)
+    sleep(0.01)
+
+
+def _use_up_descriptors() -> None:
+    """Raise `OSError`, and keep all descriptors for two more seconds."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (200, 200))
+    files = ExitStack()
+    threading.Timer(2, files.close).start()
+    for _ in range(200):
+        files.enter_context(Path(os.devnull).open())  # noqa: SIM115 - the timer closes it
 
 
 def _compute_until_cpu_timer_restarts() -> None:

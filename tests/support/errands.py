@@ -30,7 +30,7 @@ class Errands:
         }
         with Database(system.database_url) as database:
             with_scripted_tasks.make_table(database.engine)
-        system.start("consume", **self.settings)
+        self.consumer = system.start("consume", **self.settings)
         self._sender = system.sender()
         self._count = 0
 

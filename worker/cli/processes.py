@@ -41,6 +41,7 @@ from worker.runtime.exceptions import (
     TaskThreadsStuck,
     TopologyMismatch,
 )
+from worker.runtime.garbage import start_garbage_collection
 from worker.runtime.health import Health, require_schema
 from worker.runtime.health_server import open_listening_socket, start_health_server
 from worker.runtime.logger import log
@@ -205,7 +206,9 @@ def _run_with_metrics_and_watchdog(
         install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)
     gc.freeze()  # the objects created so far are permanent, so the collector can skip them
-    gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
+    if role != ROLE_TASKS:  # Tasks come in no batches, and their garbage may hold connections.
+        gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
+    start_garbage_collection()
 
     readiness_timeout = min(READINESS_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
     with (

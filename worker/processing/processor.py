@@ -3,7 +3,6 @@
 Begin with `Processor._run_transaction`, which has the five steps of that transaction.
 """
 
-import gc
 from collections import Counter, deque
 from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
@@ -52,7 +51,6 @@ from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import log
 
-BYTES_BETWEEN_COLLECTIONS = 64 * 2**20
 # A longer commit may be the work of deferred triggers, and not a queue of other commits.
 MAX_COMMIT_QUEUE_SECONDS = 1.0
 _NO_SPAN = nullcontext()
@@ -142,7 +140,6 @@ class Processor:
         self._mistakes = mistakes or MistakeReporter()
         self._decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
         self._max_seconds = component.settings.batch_seconds
-        self._bytes_since_collection = 0
         self._planner = Planner()
         dto_classes = {mapping.dto for mapping in component.definition.mappings}
         self._catalogue = Catalogue(dto_classes, component.definition.harmless_triggers)
@@ -178,7 +175,7 @@ class Processor:
         ) -> Decision:
             return decisions.decide_command(item, entry, WaitListState(), context)
 
-        with self._unit_of_work([item]) as unit:
+        with self._unit_of_work() as unit:
             unit.use_savepoints()  # Otherwise the handler might have to run a second time.
             return self._run_transaction(unit, [item], decide, WAIT_FOR_LOCKS, observer=observer)
 
@@ -193,7 +190,7 @@ class Processor:
         ) -> Decision:
             return decisions.decide_deferred(item, entry, wait_list, context, wait)
 
-        with self._counting_crashes(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
@@ -208,7 +205,7 @@ class Processor:
             decision = decisions.decide_command(item, entry, wait_list, context)
             return FailAttempt(error) if isinstance(decision, Run) else decision
 
-        with self._counting_crashes(batch) as decoded, self._unit_of_work(batch) as unit:
+        with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
@@ -221,7 +218,7 @@ class Processor:
                 item, entry, context, self._settings.command_queue
             )
 
-        with self._unit_of_work(batch) as unit:
+        with self._unit_of_work() as unit:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
             return self._run_transaction(unit, batch, decide)
 
@@ -243,7 +240,7 @@ class Processor:
         """Run the transaction with the handlers, as often as `repetition.py` decides."""
 
         def run(plan: Plan) -> BatchResult:
-            with self._unit_of_work(batch) as unit:
+            with self._unit_of_work() as unit:
                 unit.savepoints = plan.savepoints
                 # Before the project's factories are called, since they may take locks.
                 waited_seconds = self._wait_if_busy(unit, batch, lock_policy)
@@ -580,14 +577,5 @@ class Processor:
         self._activity.begin_command(item.command_id)
         return self._decoder.finish_decoding(item)
 
-    def _unit_of_work(self, batch: MessageBatch) -> UnitOfWork:
-        """Begin a unit of work, after running the garbage collector if many bytes have passed.
-
-        The collector counts objects, and a large message has as few as a small one. Reference
-        cycles in exceptions and in a project's classes can keep messages in memory until it runs.
-        """
-        self._bytes_since_collection += sum(item.message.size for item in batch)
-        if self._bytes_since_collection >= BYTES_BETWEEN_COLLECTIONS:
-            self._bytes_since_collection = 0
-            gc.collect()
+    def _unit_of_work(self) -> UnitOfWork:
         return self._component.unit_of_work(self._heartbeat)

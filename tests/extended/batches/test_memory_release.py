@@ -4,16 +4,14 @@ import gc
 import tracemalloc
 from collections.abc import Callable, Iterator
 from typing import Any
-from unittest.mock import Mock
 from uuid import uuid4
 
 import pytest
 
 from persistence.engine.database import Database
-from persistence.engine.errors import DatabaseUnavailable, PersistenceError
+from persistence.engine.errors import PersistenceError
 from tests.support.component import Sabotage, component
 from tests.support.messages import UPDATE, codec, create, message, update
-from worker.processing import processor as memory
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 
@@ -104,29 +102,3 @@ def test_nothing_of_a_large_message_stays_of_a_batch_that_could_not_be_stored(sq
             apply(worker, update(THING, LARGE))
 
     assert memory_after(in_vain) < 2**19
-
-
-def test_what_only_the_collector_frees_is_freed_by_bytes(sqlite, monkeypatch):
-    monkeypatch.setattr(memory, "BYTES_BETWEEN_COLLECTIONS", 100)
-    looks: list[int] = []
-    monkeypatch.setattr(memory.gc, "collect", lambda: looks.append(1))
-    worker = processor(sqlite)
-    for size in (60, 39, 1, 99, 1, 500):
-        worker._unit_of_work([Mock(message=Mock(size=size))])
-    assert len(looks) == 3
-
-
-def test_a_batch_that_cannot_be_stored_counts_each_time(sqlite, monkeypatch):
-    counted: list[int] = []
-    worker = processor(sqlite)
-
-    def away(heartbeat: object) -> None:
-        counted.append(worker._bytes_since_collection - sum(counted))
-        raise DatabaseUnavailable("away")
-
-    monkeypatch.setattr(worker._component, "unit_of_work", away)
-    for _ in range(2):
-        with pytest.raises(DatabaseUnavailable):
-            apply(worker, update(THING, LARGE))
-    assert len(counted) == 2
-    assert all(size > 2**20 for size in counted)

@@ -1,4 +1,4 @@
-"""Memory stays flat: large messages one at a time, large headers while nothing can be stored."""
+"""Memory stays flat: with a project's garbage, with large messages, and with large headers."""
 
 from functools import partial
 from pathlib import Path
@@ -6,6 +6,8 @@ from uuid import uuid4
 
 import pytest
 
+from benchmarks.processes import peak_memory
+from tests.support.errands import Errands
 from tests.support.foreign import Subscriber, create, update
 from tests.support.system import Process, System
 from tests.support.waiting import hold, wait_for
@@ -18,6 +20,20 @@ def resident(process: Process) -> int:
     """Return the megabytes that a process holds in memory."""
     pages = int(Path(f"/proc/{process.pid}/statm").read_text().split()[1])
     return pages * 4096 // 2**20
+
+
+def test_large_garbage_of_handlers_and_tasks_is_collected(system: System) -> None:
+    errands = Errands(system)
+    processes = errands.consumer, errands.start(CALL_THREADS="1")
+    errands.request("litter")
+    errands.wait_for_results(1)
+    peaks = [peak_memory(each.pid) for each in processes]
+
+    errands.request(*["litter"] * 200)
+    errands.wait_for_results(201)
+
+    growths = [peak_memory(each.pid) - peak for each, peak in zip(processes, peaks, strict=True)]
+    assert max(growths) < 200 * 2**20, growths  # Each has left 400 MiB.
 
 
 @pytest.mark.long
