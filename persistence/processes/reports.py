@@ -357,6 +357,13 @@ def read_known_components(database: Database) -> set[str]:
     return {name for (name,) in database.read(query)}
 
 
+def read_task_process_ids(database: Database, component_name: str) -> set[UUID]:
+    """Return the ids of all stored task processes, also of those that have ended long ago."""
+    query = select_filtered_by_component(process_table, _process_table_columns.id)
+    query = query.where(_process_table_columns.role == ROLE_TASKS)
+    return {row.id for row in database.read(query, {"component": component_name})}
+
+
 def list_processes(
     database: Database, component_name: str, within: float = LIST_ENDED_PROCESSES_SECONDS
 ) -> list[ProcessStatus]:

@@ -50,6 +50,7 @@ from persistence.waiting.groups import (
     read_groups,
 )
 from persistence.waiting.kinds import Reason, WaitingCommand
+from persistence.waiting.leases import find_abandoned_leases
 from persistence.waiting.lookups import IS_LISTED_COMMAND, is_row_of
 from persistence.waiting.states import (
     IS_POISON_MESSAGE,
@@ -97,6 +98,7 @@ class WaitingCommandView(NamedTuple):
         has_failed: Whether it has failed, and waits for another attempt.
         wait_state: `due`, `running`, `retrying`, `blocked`, `planned` or `paused`.
         overdue: The seconds since `due_at`, if that has passed and it is not paused; else 0.
+        is_abandoned: Whether it is a `running` task whose process is known to be gone.
     """
 
     id: UUID
@@ -112,6 +114,7 @@ class WaitingCommandView(NamedTuple):
     has_failed: bool = False
     wait_state: WaitState = WaitState.DUE
     overdue: float = 0.0
+    is_abandoned: bool = False
 
     @property
     def is_task(self) -> bool:
@@ -417,6 +420,7 @@ class WaitingCommands:
             case((IS_POISON_MESSAGE, retries.c.starts), else_=0).label("starts"),
             body.label("listed_body"),
             retries.c.properties,
+            retries.c.task_lease,
             has_failed(now).label("has_failed"),
             MAY_HAVE_RUN_CONDITION.label("may_have_run"),
             list_key.label("list_key"),
@@ -427,6 +431,8 @@ class WaitingCommands:
     def _fetch_waiting_commands(self, query: Select[Any]) -> dict[int, WaitingCommandView]:
         rows = self.database.read_by_index(query)
         first_id_by_key = self._first_commands_of({row.list_key for row in rows if row.list_key})
+        lease_ids = {row.task_lease for row in rows if row.state == WaitState.RUNNING}
+        abandoned_lease_ids = find_abandoned_leases(self.database, self.component_name, lease_ids)
         now = self.database.now()
         commands = {}
         for row in rows:
@@ -446,6 +452,7 @@ class WaitingCommands:
                 has_failed=bool(row.has_failed),
                 wait_state=WaitState(row.state),
                 overdue=0.0 if is_paused else overdue_seconds(row.next_at, now),
+                is_abandoned=row.task_lease in abandoned_lease_ids,
             )
         return commands
 

@@ -24,6 +24,7 @@ from persistence.tables import retries
 from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
 from persistence.waiting.encoding import IS_TRIED_TASK, WAITING_COMMAND_COLUMNS, decode_row
 from persistence.waiting.kinds import WaitingCommand
+from persistence.waiting.leases import Lease
 from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
 from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
 from persistence.waiting.task_pauses import TaskPause, is_type_paused, read_pauses
@@ -41,13 +42,6 @@ _ANY_CRASH_COUNT = 2**31 - 1
 UNKNOWN_RESULT_NOTICE = "Its work may have been done."
 # After this time, a process tries again for a rate that another one has locked.
 LOCKED_RATE_RETRY_SECONDS = 0.02
-
-
-class Lease(NamedTuple):
-    """The right to run tasks until `ends_at`. All tasks of one claim share the `id`."""
-
-    id: UUID
-    ends_at: datetime
 
 
 class ClaimedTask(NamedTuple):

@@ -12,7 +12,8 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from persistence.tables import outbox
-from persistence.waiting.task_claims import Lease, TaskClaimer
+from persistence.waiting.leases import Lease
+from persistence.waiting.task_claims import TaskClaimer
 from tests.support.command_line import worker
 from tests.support.messages import message
 from worker.amqp.foreign_events import as_foreign_event

@@ -173,6 +173,11 @@ class CommandView:
         return self.state == WaitState.RUNNING
 
     @property
+    def is_abandoned(self) -> bool:
+        """Whether it is a task that counts as running, although its process is gone."""
+        return self.wait is not None and self.wait.is_abandoned
+
+    @property
     def due_at(self) -> datetime | None:
         """The time of its next attempt, if it has one."""
         return self.wait.due_at if self.wait and not self.is_running else None
@@ -272,7 +277,8 @@ class CommandView:
 def _describe_task(task: WaitingCommandView) -> str:
     if not task.may_have_run:
         return "not started"
-    attempt = "running" if task.wait_state is WaitState.RUNNING else "attempted before"
+    is_running = task.wait_state is WaitState.RUNNING and not task.is_abandoned
+    attempt = "running" if is_running else "attempted before"
     return f"{attempt}, so its work may have been done. Cancelling does not stop or undo that."
 
 

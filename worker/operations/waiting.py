@@ -15,7 +15,7 @@ from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
 from worker.component import Component
 from worker.processing.builtin import BuiltinHandlers
 from worker.processing.recorder import Recorder
-from worker.runtime.units import format_duration, format_estimate
+from worker.runtime.units import format_duration, format_estimate, format_utc_time
 
 MAX_CANCEL_ATTEMPTS = 5  # a cancellation is repeated if it collides with a consumer's attempt
 SHORT_ID_LENGTH = 8
@@ -75,6 +75,8 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
     """Return a phrase that says why a command waits. It never quotes a message or an error."""
     if row.blocked_by:
         return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
+    if row.is_abandoned and row.due_at:
+        return f"its task process is gone; runs again at {format_utc_time(row.due_at)} UTC"
     if row.wait_state is WaitState.RUNNING:
         return "running in a task process"
     if row.wait_state is WaitState.PAUSED:
@@ -106,6 +108,8 @@ def explain_failed_cancel_or_reschedule(row: WaitingCommandView | None) -> str:
         return "is not a waiting command"
     if row.blocked_by:
         return f"is blocked by command {row.blocked_by}"
+    if row.is_abandoned:
+        return "is a task whose lease has not ended, and was not changed"
     if row.wait_state is WaitState.RUNNING:
         return "is a task that is running, and was not changed"
     if row.reason == Reason.LOCK:

@@ -96,7 +96,8 @@ class TaskProcess:
         self._loop_watch = LoopWatch(self._loop, self._loop_pools) if self._loop else None
         self._reporter = TaskReporter(component, health, self._pools)
         self._result_buffer = ResultBuffer(component, self._reporter, health.tick)
-        self._starter = TaskStarter(component, pool_by_type, self._result_buffer)
+        process_id = health.activity.process_id
+        self._starter = TaskStarter(component, pool_by_type, self._result_buffer, process_id)
         self._reporter.export_throttling(self._starter.is_throttled)
 
     def run(self) -> None:

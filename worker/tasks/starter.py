@@ -4,9 +4,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from math import inf
 from time import monotonic
-from uuid import UUID, uuid4
+from uuid import UUID
 
-from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
+from persistence.waiting.leases import Lease, new_lease_id
+from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from persistence.waiting.task_pauses import read_paused_types
 from persistence.waiting.task_rates import Pace
 from worker.component import Component
@@ -40,6 +41,7 @@ class TaskStarter:
         component: The component whose tasks these are.
         pool_by_type: The pool that runs each type of task.
         result_buffer: Takes the failures of tasks that have crashed too often to run.
+        process_id: The key of this process in the table `processes`.
     """
 
     def __init__(
@@ -47,7 +49,9 @@ class TaskStarter:
         component: Component,
         pool_by_type: Mapping[str, TaskPool],
         result_buffer: ResultBuffer,
+        process_id: UUID,
     ) -> None:
+        self._process_id = process_id
         self._database = component.database
         self._component_name = component.settings.component_name
         self._max_attempts = component.settings.max_attempts
@@ -151,7 +155,8 @@ class TaskStarter:
         pool = self._pool_by_type[task_type]
         if not self._can_claim(task_type):  # Another type of its class has been claimed.
             return inf
-        lease = Lease(uuid4(), self._database.now() + pool.timeout + LEASE_MARGIN)
+        lease_ends_at = self._database.now() + pool.timeout + LEASE_MARGIN
+        lease = Lease(new_lease_id(self._process_id), lease_ends_at)
         self._unanswered_lease_ids.add(lease.id)
         tasks = self._claim(task_type, pool.free_places, lease)
         self._unanswered_lease_ids.remove(lease.id)

@@ -66,7 +66,8 @@ class Wakeup:
             return []  # A notification may have been missed, or have come with a query's answer.
         session = self._session
         descriptor = session.fileno() if session else None
-        with selectors.DefaultSelector() as selector:
+        # The default selector needs a descriptor of its own, and tasks may have used up all.
+        with selectors.PollSelector() as selector:
             selector.register(self._read_descriptor, selectors.EVENT_READ)
             if descriptor is not None:
                 selector.register(descriptor, selectors.EVENT_READ)

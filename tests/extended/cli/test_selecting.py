@@ -17,8 +17,9 @@ from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting import rescheduling
 from persistence.waiting.kinds import NewWaitingCommand
+from persistence.waiting.leases import Lease
 from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
+from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from tests.sample import same_ids
 from tests.support.component import rows

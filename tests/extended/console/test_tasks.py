@@ -24,7 +24,8 @@ from persistence.tables import (
     task_pauses,
 )
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
-from persistence.waiting.task_claims import Lease, TaskClaimer
+from persistence.waiting.leases import Lease
+from persistence.waiting.task_claims import TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows

@@ -17,7 +17,8 @@ from persistence.inbox.status import read_last_applied_at
 from persistence.relay_session import RelaySession
 from persistence.tables import retries
 from persistence.waiting.groups import group_of_pending_tasks
-from persistence.waiting.task_claims import Lease, TaskClaimer
+from persistence.waiting.leases import Lease
+from persistence.waiting.task_claims import TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import settings

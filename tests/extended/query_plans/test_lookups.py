@@ -21,8 +21,9 @@ from persistence.inbox.purge import INBOX_PURGE_RULE
 from persistence.outbox.store import DELETE_OUTBOX_ROWS_BY_ID
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
+from persistence.waiting.leases import Lease
 from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.task_claims import Lease, TaskClaimer
+from persistence.waiting.task_claims import TaskClaimer
 from tests.support.notes import Notes
 from tests.support.postgresql import connect
 from tests.support.statement_cache import share_compiled

@@ -10,7 +10,8 @@ from sqlalchemy import event, text
 from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
-from persistence.waiting.task_claims import Lease, TaskClaimer
+from persistence.waiting.leases import Lease
+from persistence.waiting.task_claims import TaskClaimer
 from tests.extended.query_plans.test_deadline_query_plans import explaining_statements
 
 SIZES = [10_000, pytest.param(100_000, marks=pytest.mark.long)]

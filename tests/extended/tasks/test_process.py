@@ -1,15 +1,17 @@
 """The process `worker tasks`, its stops, locks and monitoring, with real processes."""
 
+import json
 import os
 import signal
 from contextlib import closing
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 
 from persistence.engine.database import Database
 from tests.sample.with_scripted_tasks import CUSTOMER
-from tests.support.errands import Errands, log_lines
+from tests.support.errands import LONG_AGO, Errands, log_lines
 from tests.support.health import get, metric
 from tests.support.processes import alive
 from tests.support.proxy import Proxy
@@ -57,6 +59,52 @@ def test_a_task_may_change_the_working_folder_and_the_streams(
 
 
 @pytest.mark.new_processes
+def test_attempts_are_retried_while_tasks_hold_all_descriptors(errands):
+    errands.request("hoard succeed")
+    tasks = errands.start()
+
+    wait_for(lambda: errands.results() or tasks.code is not None, "the result")
+
+    assert errands.results() == {1: "attempt 2"}
+    assert log_lines(tasks, "task attempt failed")[0]["error"] == "OSError"
+    assert tasks.stop() == 0
+
+
+def test_the_list_tells_whose_process_is_gone_and_when_they_run_again(errands):
+    def explanations():
+        listed = json.loads(errands.call("waiting", "list", "--json"))
+        assert all(each["wait_state"] == "running" for each in listed)
+        assert all(each["is_abandoned"] == ("gone" in each["explanation"]) for each in listed)
+        return [each["explanation"] for each in listed], listed[0]["due_at"]
+
+    def kill(process):
+        process.signal(signal.SIGKILL)
+        process.wait()
+        errands.system.execute(
+            f"UPDATE processes SET seen_at = {LONG_AGO} WHERE pid = {process.pid}"
+        )
+
+    processes = []
+    for number in (1, 2):
+        errands.request("wait+succeed")
+        processes.append(errands.start(CALL_THREADS="1", CALL_TIMEOUT="21600"))
+        errands.wait_for_attempt(number)
+    wait_for(lambda: errands.system.count("processes", "role = 'tasks'") == 2, "both reports")
+    assert explanations()[0] == ["running in a task process"] * 2
+
+    kill(processes[0])
+    (first, second), due_at = explanations()
+    time = due_at[:19].replace("T", " ")
+    assert first == f"its task process is gone; runs again at {time} UTC"
+    assert second == "running in a task process"
+
+    # The lease of an older release does not name its process.
+    errands.system.execute(f"UPDATE retries SET task_lease = '{uuid4().hex}'")
+    assert explanations()[0] == ["running in a task process"] * 2
+    kill(processes[1])
+    assert all("is gone" in each for each in explanations()[0])
+
+
 def test_a_forked_child_ends_when_it_returns_from_the_task(errands):
     errands.request("fork")
     tasks = errands.start(PYTHONWARNINGS="ignore")

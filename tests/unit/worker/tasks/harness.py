@@ -8,7 +8,8 @@ from uuid import uuid4
 
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, retries
-from persistence.waiting.task_claims import ClaimedTask, Lease, TaskClaimer
+from persistence.waiting.leases import Lease
+from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
 from tests.sample import with_tasks
 from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message

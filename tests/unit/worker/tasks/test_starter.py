@@ -39,7 +39,9 @@ def test_a_busy_class_does_not_disturb_the_order_of_another(database, monkeypatc
     clock = SimpleNamespace(now=0.0)
     monkeypatch.setattr(starter, "monotonic", lambda: clock.now)
     fast, slow = Threads(1), Threads(1)
-    tasks = TaskStarter(parts, {"fast": fast, "a": slow, "b": slow}, SimpleNamespace(tasks=[]))
+    tasks = TaskStarter(
+        parts, {"fast": fast, "a": slow, "b": slow}, SimpleNamespace(tasks=[]), uuid4()
+    )
 
     tasks.start_due_tasks(inf)
     for _ in range(5):
@@ -56,7 +58,9 @@ def test_announced_tasks_put_off_the_look_for_others_only_until_it_is_due(databa
     clock = SimpleNamespace(now=0.0)
     monkeypatch.setattr(starter, "monotonic", lambda: clock.now)
     pool = Threads(4)
-    tasks = TaskStarter(parts, {"announced": pool, "silent": pool}, SimpleNamespace(tasks=[]))
+    tasks = TaskStarter(
+        parts, {"announced": pool, "silent": pool}, SimpleNamespace(tasks=[]), uuid4()
+    )
     tasks.start_due_tasks(inf)
 
     def store(task_type):
