@@ -35,6 +35,7 @@ x-component: &component
   logging: *logging
   init: true
   read_only: true
+  tmpfs: ["/tmp:size=256m,mode=1777,exec"] # its files count as memory
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 

@@ -40,7 +40,10 @@ spec:
           volumeMounts:
             - {name: urls, mountPath: /run/secrets/component, readOnly: true}
             - {name: console, mountPath: /run/secrets/console, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {sizeLimit: 1Gi} # beyond that, the pod is evicted
         - name: urls
           secret: {secretName: component-urls, defaultMode: 0440}
         - name: console

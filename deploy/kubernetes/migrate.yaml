@@ -38,6 +38,9 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: url, mountPath: /run/secrets/owner, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {sizeLimit: 1Gi} # beyond that, the pod is evicted
         - name: url
           secret: {secretName: component-owner-url, defaultMode: 0440}

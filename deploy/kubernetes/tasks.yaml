@@ -67,7 +67,10 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: urls, mountPath: /run/secrets/component, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {sizeLimit: 1Gi} # beyond that, the pod is evicted
         - name: urls
           secret:
             secretName: component-urls

@@ -115,6 +115,36 @@ def test_no_pod_runs_as_root_or_writes_to_its_image() -> None:
             assert limits["capabilities"] == {"drop": ["ALL"]}
 
 
+def test_each_pod_has_a_folder_for_temporary_files() -> None:
+    for each in pods():
+        (container,) = each["containers"]
+        (name,) = (m["name"] for m in container["volumeMounts"] if m["mountPath"] == "/tmp")
+        (volume,) = (volume for volume in each["volumes"] if volume["name"] == name)
+        assert volume["emptyDir"]["sizeLimit"]
+
+
+@pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
+def test_each_read_only_service_has_a_folder_for_temporary_files(folder: str) -> None:
+    services = yaml.safe_load((ROOT / folder / "docker-compose.yml").read_text())["services"]
+    read_only = [service for service in services.values() if service.get("read_only")]
+    assert read_only
+    assert all(service["tmpfs"][0].startswith("/tmp:size=") for service in read_only)
+
+
+@pytest.mark.parametrize("folder", [".", "worker/tooling/scaffold/project"])
+def test_the_image_has_an_init_and_the_changelog_tells_how_to_add_it(folder: str) -> None:
+    last_stage = (ROOT / folder / "Dockerfile").read_text().rpartition("\nFROM ")[2]
+    (installation,) = re.findall(r"^RUN apt-get .* tini .*", last_stage, re.MULTILINE)
+    assert '\nENTRYPOINT ["tini", "-s", "--", ' in last_stage
+    assert installation in (ROOT / "CHANGELOG.md").read_text()
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_unit_allows_many_connections(role: str) -> None:
+    (unit,) = SYSTEMD.glob(f"component-{role}*.service")
+    assert "\nLimitNOFILE=65536\n" in unit.read_text()
+
+
 def test_the_user_of_the_pods_is_the_one_of_the_image() -> None:
     made = re.findall(r"--([ug]id) (\d+)", (ROOT / "Dockerfile").read_text())
     for each in pods():
@@ -230,7 +260,9 @@ def test_compose_starts_a_task_process_on_request_and_without_the_broker(folder:
 
 
 def test_a_task_process_has_no_secret_of_the_broker() -> None:
-    (volume,) = pod("Deployment", "component-tasks")["volumes"]
+    (volume,) = (
+        each for each in pod("Deployment", "component-tasks")["volumes"] if "secret" in each
+    )
     assert volume["secret"]["items"] == [{"key": "database-url", "path": "database-url"}]
     unit = (SYSTEMD / "component-tasks@.service").read_text()
     assert "amqp" not in re.sub(r"(?m)^#.*", "", unit).lower()
@@ -271,7 +303,7 @@ def test_a_pod_without_the_broker_reads_its_settings_with_only_the_secret_of_the
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, role: str
 ) -> None:
     (container,) = pod(kind, f"component-{role}")["containers"]
-    (mount,) = container["volumeMounts"]
+    (mount,) = (each for each in container["volumeMounts"] if each.get("readOnly"))
     database_url = f"sqlite:///{tmp_path}/component.db"
     (tmp_path / "database-url").write_text(database_url)
     for name in ("AMQP_URL", "DATABASE_URL", "READ_DATABASE_URL"):

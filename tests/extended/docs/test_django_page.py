@@ -114,6 +114,10 @@ class Selling(TestCase):
     def test_the_first_sale(self):
         self.assertEqual(GiftCard.objects.get().email, "ann@example.com")
 """
+WITHOUT_FORK = """
+import multiprocessing
+multiprocessing.set_start_method("spawn", force=True)
+"""
 TESTS_OF_MISTAKES = """
 import pytest
 from django.db import connection, transaction
@@ -264,3 +268,7 @@ def check_tests_with_manage_py(reader: Reader) -> None:
     append(reader, "mysite/runner.py", pages.example(TESTING_PAGE, "runner"))
     append(reader, "mysite/settings.py", 'TEST_RUNNER = "mysite.runner.RecordingRunner"\n')
     assert "Ran 2 tests" in reader.call(*command).stderr
+    # Two classes, so that Django starts two processes. It does not fork them.
+    append(reader, "cards/test_earlier.py", "class Again(Selling):\n    pass\n")
+    append(reader, "mysite/settings.py", WITHOUT_FORK)
+    assert "Ran 4 tests" in reader.call(*command, "--parallel=2").stderr

@@ -19,6 +19,7 @@ RUN --mount=type=secret,id=netrc,target=/login/.netrc \
 
 # This base has tzdata and ca-certificates. Another one needs them too, for schedules and for tasks.
 FROM python:3.13.15-slim-bookworm
+RUN apt-get update && apt-get install --yes --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 RUN groupadd --system --gid 10001 component \
     && useradd --system --uid 10001 --gid component --no-create-home --shell /usr/sbin/nologin component
 COPY --from=build /venv /venv
@@ -27,5 +28,6 @@ USER component
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["python", "-c", "\
 import os, urllib.request as r; \
 r.build_opener(r.ProxyHandler({})).open(f'http://127.0.0.1:{os.environ[\"HTTP_PORT\"]}/readyz', timeout=4)"]
-ENTRYPOINT ["shop"]
+# tini reaps the processes that outlive their parents. With -s, it also works under another init.
+ENTRYPOINT ["tini", "-s", "--", "shop"]
 CMD ["run"]
