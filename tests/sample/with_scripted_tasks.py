@@ -232,12 +232,16 @@ def _leave_garbage() -> None:
 
 
 def _use_up_descriptors() -> None:
-    """Raise `OSError`, and keep all descriptors for two more seconds."""
+    """Take each descriptor that is or becomes free within two seconds. Then raise `OSError`."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (200, 200))
-    files = ExitStack()
-    threading.Timer(2, files.close).start()
-    for _ in range(200):
-        files.enter_context(Path(os.devnull).open())  # noqa: SIM115 - the timer closes it
+    deadline = monotonic() + 2
+    with ExitStack() as descriptors:
+        while True:
+            try:
+                descriptors.callback(os.close, os.open(os.devnull, os.O_RDONLY))
+            except OSError:
+                if monotonic() > deadline:
+                    raise
 
 
 def _compute_until_cpu_timer_restarts() -> None:

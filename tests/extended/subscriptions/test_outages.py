@@ -42,7 +42,8 @@ def with_short_lock_waits(amqp_url):
 def test_an_event_after_the_line_in_the_log_finds_its_binding(sample, line):
     url = sample.system.amqp_url
     with delay_to("127.0.0.1", urlsplit(url).port, 0.04) as delay:
-        consumer = sample.consume(AMQP_URL=delay.reroute(url))
+        # A parallel consumer waits for no predecessor, which would give the bindings time.
+        consumer = sample.consume(AMQP_URL=delay.reroute(url), SINGLE_ACTIVE_CONSUMER="false")
         wait_for(lambda: line in consumer.log(), "the line", every=0.005)
         assert sample.arrive("first", kind="topic", key="trip.Departed")  # It is bound last.
         assert consumer.stop() == 0
