@@ -65,7 +65,9 @@ from worker.tooling.dev.processes import HAS_TASK_HANDLERS_LINE
 MAX_PORT_NUMBER = 65535
 READINESS_QUERY_TIMEOUT_SECONDS = 5.0
 # The objects of a batch are freed when it ends. A high threshold avoids scanning them before.
-GC_THRESHOLD_ALLOCATIONS = 200_000
+GC_THRESHOLD = 200_000  # new objects
+# The garbage of tasks may hold connections, so it should not wait as long.
+TASK_GC_THRESHOLD = 10_000
 
 
 def run_supervisor(consumer_count: int) -> None:
@@ -206,8 +208,7 @@ def _run_with_metrics_and_watchdog(
         install_number_column_check(component.database)
     component.tracing = configure_tracing(component_name)
     gc.freeze()  # the objects created so far are permanent, so the collector can skip them
-    if role != ROLE_TASKS:  # Tasks come in no batches, and their garbage may hold connections.
-        gc.set_threshold(GC_THRESHOLD_ALLOCATIONS)
+    gc.set_threshold(TASK_GC_THRESHOLD if role == ROLE_TASKS else GC_THRESHOLD)
     start_garbage_collection()
 
     readiness_timeout = min(READINESS_QUERY_TIMEOUT_SECONDS, settings.database_deadline)
