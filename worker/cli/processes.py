@@ -66,8 +66,8 @@ MAX_PORT_NUMBER = 65535
 READINESS_QUERY_TIMEOUT_SECONDS = 5.0
 # The objects of a batch are freed when it ends. A high threshold avoids scanning them before.
 GC_THRESHOLD = 200_000  # new objects
-# The garbage of tasks may hold connections, so it should not wait as long.
-TASK_GC_THRESHOLD = 10_000
+# Lower, because many busy threads can delay the one that collects when the memory grows.
+TASK_GC_THRESHOLD = 50_000
 
 
 def run_supervisor(consumer_count: int) -> None:

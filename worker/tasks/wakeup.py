@@ -30,6 +30,8 @@ class Wakeup:
         self._channel = due_task_notify_channel(component_name)
         self._read_descriptor, self._write_descriptor = os.pipe()
         os.set_blocking(self._write_descriptor, False)
+        # It is kept, because it needs a descriptor, and tasks may use up all.
+        self._selector = selectors.DefaultSelector()
         self._session: LockSession | None = None
         self._next_check_at = 0.0
         self._is_signalled = False
@@ -66,16 +68,21 @@ class Wakeup:
             return []  # A notification may have been missed, or have come with a query's answer.
         session = self._session
         descriptor = session.fileno() if session else None
-        # The default selector needs a descriptor of its own, and tasks may have used up all.
-        with selectors.PollSelector() as selector:
-            selector.register(self._read_descriptor, selectors.EVENT_READ)
-            if descriptor is not None:
-                selector.register(descriptor, selectors.EVENT_READ)
-            readable = {key.fd for key, _ in selector.select(seconds)}
+        descriptors = [each for each in (self._read_descriptor, descriptor) if each is not None]
+        readable = self._select(descriptors, seconds)
         if self._read_descriptor in readable:
             os.read(self._read_descriptor, _PIPE_READ_BYTES)
             self._is_signalled = False
         return session.notifications() if session and descriptor in readable else []
+
+    def _select(self, descriptors: list[int], seconds: float) -> set[int]:
+        for descriptor in descriptors:
+            self._selector.register(descriptor, selectors.EVENT_READ)
+        try:
+            return {key.fd for key, _ in self._selector.select(seconds)}
+        finally:
+            for descriptor in descriptors:
+                self._selector.unregister(descriptor)
 
     def _check_or_open_session(self) -> None:
         if self._session is None:
