@@ -125,6 +125,8 @@ class Database(AbstractContextManager["Database"]):
 
     def __exit__(self, *error: object) -> None:
         self.dispose()
+        # SQLAlchemy's own caches keep over a hundred old engines alive, with their statements.
+        self.engine.clear_compiled_cache()
 
     def autocommit_connection(self) -> sa.Connection:
         """Return a connection that commits each statement at once."""

@@ -275,6 +275,7 @@ def run_console() -> None:
     with open_read_only_database(settings) as (database, _):
         check_columns_keep_numbers_exact(database)
     pin_migrations()
+    start_garbage_collection()
     print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
     with _bind_error_as_settings_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)

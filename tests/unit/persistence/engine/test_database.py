@@ -1,8 +1,10 @@
+import gc
+import weakref
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
-from sqlalchemy import text
+from sqlalchemy import Column, MetaData, Table, Text, text
 
 from persistence.columns import Timestamp
 from persistence.config.environment import ReloadableUrl, check_database_url
@@ -211,3 +213,13 @@ def test_a_commit_that_is_refused_leaves_no_transaction_open(database):
         with pytest.raises(StatementRefused), translate_driver_errors():
             transaction.commit()
     assert database.read(text("SELECT * FROM parts")) == []
+
+
+def test_a_closed_database_keeps_no_statement(database):
+    table = Table("inbox", MetaData(), Column("status", Text))
+    with Database(database.configured_url) as closed:
+        closed.read(table.select())
+    reference = weakref.ref(table)
+    del table
+    gc.collect()
+    assert reference() is None
