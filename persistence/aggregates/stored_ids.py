@@ -119,7 +119,8 @@ def _has_other_spelling(connection: sa.Connection, key: sa.Column[Any]) -> sa.Co
     rest = sa.func.substr(text, prefix_length + 1)
     is_upper = letters[prefix_length:].isupper()
     in_usual_case = sa.func.upper(rest) if is_upper else sa.func.lower(rest)
-    return sa.or_(rest != in_usual_case, sa.func.length(text) != len(letters))
+    has_other_prefix = sa.func.substr(text, 1, prefix_length) != letters[:prefix_length]
+    return sa.or_(has_other_prefix, rest != in_usual_case, sa.func.length(text) != len(letters))
 
 
 def _stored_text(connection: sa.Connection, key: sa.Column[Any], sample_id: UUID) -> str:

@@ -32,14 +32,17 @@ _IGNORED_PATTERN = re.compile(r"^\s*#.*$|^def downgrade\(.*(?:\n(?!\S).*)*", re.
 # What can make a table or a column that `created_tables_and_columns` does not see.
 _UNCLEAR_PATTERN = re.compile(
     r"""
-    (?i:\b(?:create|alter)\s+table\b)
+    (?i:(?:create|alter)\s+(?:\w+\s+){0,3}(?:table|view)\b)
     | \bnew_column_name\b
     | ^def\ (?!upgrade\()
     | (?:create_table|alter_table|add_column|Column)\(\s*+(?!["']|sa\.Column)  # a computed name
     """,
     re.MULTILINE | re.VERBOSE,
 )
-_TABLE_RENAME_PATTERN = re.compile(r"\brename(?:_table|\s+to)\b", re.IGNORECASE)
+# What can give a table the columns of another.
+_TAKEOVER_PATTERN = re.compile(
+    r"rename(?:_table|\s+to)\b|\(\s*like\b|\bas\s+(?:select|table)\b|\binherits\b", re.IGNORECASE
+)
 
 _log = logging.getLogger(__name__)
 
@@ -166,12 +169,12 @@ def _find_never_created(names: list[str], migrations: list[Script]) -> list[str]
     sources = [_IGNORED_PATTERN.sub("", Path(each.path).read_text()) for each in own]
     # In doubt, a rollback must not fail.
     unclear = [_words(source) for source in sources if _UNCLEAR_PATTERN.search(source)]
-    beside_renames = _words(" ".join(filter(_TABLE_RENAME_PATTERN.search, sources)))
+    beside_takeovers = _words(" ".join(filter(_TAKEOVER_PATTERN.search, sources)))
     all_words = _words(" ".join(sources))
 
     def may_be_created(name: str) -> bool:
         parts = name.split(".")
-        if parts[0] in beside_renames:
+        if parts[0] in beside_takeovers:
             return all_words.issuperset(parts)
         return any(words.issuperset(parts) for words in unclear)
 

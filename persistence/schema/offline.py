@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar, copy_context
 from io import StringIO
 from threading import RLock
+from time import monotonic
 from typing import Any, NamedTuple
 
 import sqlalchemy as sa
@@ -21,7 +22,7 @@ from persistence.schema.history import MigrationHistory
 
 # A loop may wait for a result that never comes, and sleep between its queries.
 _MAX_REPEATS = 5
-_MAX_STATEMENTS = 10_000
+_MAX_SECONDS = 10.0  # for a loop whose statements differ
 
 alembic_lock = RLock()  # Alembic's `op` is a global.
 is_recording = ContextVar("is_recording", default=False)  # Our steps do nothing then.
@@ -49,14 +50,13 @@ class _EmptyConnection(MockConnection):
         super().__init__(dialect, record)
         self._record = record
         self._counts = Counter[tuple[str, str]]()  # by the SQL and its values
-        self._total_count = 0
+        self._deadline = monotonic() + _MAX_SECONDS
 
     def execute(self, statement: Any, *arguments: Any, **options: Any) -> _NoRows:  # type: ignore[override]  # as a `Connection` names it
         compiled = statement.compile(dialect=self.dialect)
         key = str(compiled), repr((compiled.params, arguments, options))
         self._counts[key] += 1
-        self._total_count += 1
-        if self._counts[key] > _MAX_REPEATS or self._total_count > _MAX_STATEMENTS:
+        if self._counts[key] > _MAX_REPEATS or monotonic() > self._deadline:
             raise _NeedsDatabase("a statement is repeated")
         self._record(statement)
         return _NoRows(SimpleResultMetaData(["nothing"]), iter([]))

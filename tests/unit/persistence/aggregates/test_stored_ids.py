@@ -12,6 +12,7 @@ from tests.support.custom_types import UuidText
 
 CHANCE = Random(1)
 IDS = sorted(UUID(int=CHANCE.getrandbits(128)) for _ in range(100))
+LAST_ID = UUID("f" * 32)
 
 
 class Prefixed(sa.TypeDecorator):
@@ -19,7 +20,7 @@ class Prefixed(sa.TypeDecorator):
     cache_ok = True
 
     def process_bind_param(self, value, dialect):
-        return f"ORD-{value}"
+        return f"Ord-{value}"
 
     def process_result_value(self, value, dialect):
         return UUID(value[4:])
@@ -43,11 +44,10 @@ def reader_of(connection, id_type):
 def test_a_row_of_another_spelling_that_comes_later_hides_no_others(connection):
     reader = reader_of(connection, UuidText)
     found = reader.read(connection, None, 1)
-    other = UUID("f" * 32)
-    connection.exec_driver_sql(f"INSERT INTO sorted_ids VALUES ('{str(other).upper()}')")
+    connection.exec_driver_sql(f"INSERT INTO sorted_ids VALUES ('{str(LAST_ID).upper()}')")
     for _ in IDS:
         found += reader.read(connection, found[-1], 1)
-    assert found == [*IDS, other]
+    assert found == [*IDS, LAST_ID]
 
 
 def test_a_page_of_ids_with_a_prefix_does_not_read_all(connection):
@@ -58,3 +58,9 @@ def test_a_page_of_ids_with_a_prefix_does_not_read_all(connection):
     assert reader.read(connection, IDS[9], 10) == IDS[10:20]
     (statement,) = statements
     assert "LIMIT" in statement
+
+
+def test_a_row_with_another_prefix_hides_no_others(connection):
+    reader = reader_of(connection, Prefixed)
+    connection.exec_driver_sql(f"INSERT INTO sorted_ids VALUES ('ORD-{LAST_ID}')")
+    assert reader.read(connection, None, 10) == IDS[:10]

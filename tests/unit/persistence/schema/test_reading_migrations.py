@@ -1,11 +1,13 @@
 """What is learned from hand-written migrations without a database."""
 
+from itertools import count
 from types import SimpleNamespace
 
 import pytest
 import sqlalchemy as sa
 from alembic import op
 
+from persistence.schema import offline
 from persistence.schema.memory import _find_never_created
 from persistence.schema.offline import record_sql
 
@@ -24,6 +26,9 @@ COLUMN = 'sa.Column("note", sa.Text)'
         (f'def upgrade():\n    add()\ndef add():\n    op.add_column("orders", {COLUMN})', True),
         (f'def upgrade():\n    for t in ["orders"]:\n        op.add_column(t, {COLUMN})', True),
         ('def upgrade():\n    op.rename_table("users", "orders")', True),
+        ('def upgrade():\n    op.execute("CREATE TABLE orders (LIKE users)")', True),
+        ('def upgrade():\n    op.execute("CREATE VIEW orders AS SELECT * FROM users")', True),
+        ('def upgrade():\n    op.execute(";\\nCREATE UNLOGGED TABLE orders (note text)")', True),
         ('def upgrade():\n    op.execute("UPDATE orders SET id = id")', False),
         ('def upgrade():\n    op.execute("ALTER TABLE orders ADD size int")', False),
         (f"def upgrade():\n    pass\ndef downgrade():\n\n    op.execute({ADD})", False),
@@ -51,9 +56,11 @@ def test_a_loop_that_adds_rows_is_read_to_its_end():
     assert "CHECK" in script.sql
 
 
-def test_a_loop_whose_statements_differ_is_ended():
+def test_a_loop_whose_statements_differ_is_ended(monkeypatch):
+    monkeypatch.setattr(offline, "monotonic", count().__next__)  # Each statement takes a second.
+
     def upgrade():
-        for number in range(11_000):
+        for number in range(20):
             op.get_bind().scalar(sa.text(f"SELECT {number}"))
 
     assert record_sql(upgrade).error is not None
