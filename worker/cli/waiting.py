@@ -111,12 +111,14 @@ def _waiting_command_for_terminal(command: CommandView) -> dict[str, Any]:
     aggregate_id = command.aggregate_id
     # As text, because a table omits a column that has only zeros.
     id_text = None if aggregate_id is None else str(aggregate_id)
-    needs_explanation = command.due_label == WaitState.BLOCKED or command.is_abandoned
-    due = command.summary if needs_explanation else command.due_label
+    due = command.summary if command.due_label == WaitState.BLOCKED else command.due_label
     # A UUID would leave no room for the error, so it is among the last columns.
     id_column = "aggregate_id" if isinstance(aggregate_id, UUID) else "aggregate"
     id_cells = {"aggregate": None, "aggregate_id": None, id_column: id_text}
-    return {**waiting_json(command), "due_at": due, **id_cells}
+    item = waiting_json(command) | id_cells
+    if command.is_abandoned:  # Its due time is the end of the lease.
+        return item | {"error": "; ".join(filter(None, ["process is gone", command.error]))}
+    return item | {"due_at": due}
 
 
 def list_waiting_causes(

@@ -76,7 +76,8 @@ def explain_wait(row: WaitingCommandView) -> str:  # noqa: PLR0911 - one return 
     if row.blocked_by:
         return f"blocked by command {str(row.blocked_by)[:SHORT_ID_LENGTH]}"
     if row.is_abandoned and row.due_at:
-        return f"its task process is gone; runs again at {format_utc_time(row.due_at)} UTC"
+        time = format_utc_time(row.due_at)
+        return f"its task process is gone; runs again at {time} UTC at the earliest"
     if row.wait_state is WaitState.RUNNING:
         return "running in a task process"
     if row.wait_state is WaitState.PAUSED:

@@ -34,16 +34,15 @@ def start_garbage_collection() -> None:
 
 
 def _collect_after_growth(statm_descriptor: int) -> None:
-    lowest_size = _resident_bytes(statm_descriptor)  # since the last collection
+    # It stays when the process shrinks. Otherwise each large buffer would cause a collection.
+    live_size = _resident_bytes(statm_descriptor)
     while True:
         sleep(MEMORY_POLL_SECONDS)
-        size = _resident_bytes(statm_descriptor)
-        if size - lowest_size > max(MIN_GROWTH_BYTES, GROWTH_SHARE * lowest_size):
+        growth = _resident_bytes(statm_descriptor) - live_size
+        if growth > max(MIN_GROWTH_BYTES, GROWTH_SHARE * live_size):
             gc.collect()
             _release_free_memory()
-            lowest_size = _resident_bytes(statm_descriptor)
-        else:
-            lowest_size = min(lowest_size, size)
+            live_size = _resident_bytes(statm_descriptor)
 
 
 def _collect_at_intervals() -> None:

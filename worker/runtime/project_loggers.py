@@ -60,7 +60,7 @@ class _FilteringLogger(stdlib.BoundLogger):
         return super().log(level, event, *arguments, **fields)
 
     def _proxy_to_logger(
-        self, method_name: str, event: str | None = None, *arguments: Any, **fields: Any
+        self, method_name: str, /, event: str | None = None, *arguments: Any, **fields: Any
     ) -> Any:
         method_name = _METHOD_BY_ALIAS.get(method_name, method_name)
         if method_name.upper() not in _LEVEL_BY_NAME:

@@ -11,6 +11,7 @@ from click.testing import Result
 
 from persistence.aggregates.reference import AggregateReference
 from persistence.engine.database import Database
+from persistence.processes.reports import ProcessStatusReport, store_status_report
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, retries
 from persistence.waiting.due_commands import DueCommands
@@ -147,6 +148,24 @@ def test_a_running_task_is_left_alone(hotel, monkeypatch):
     monkeypatch.setattr(printing, "is_human_output", lambda: True)
     assert "running" in succeed("waiting", "list").stdout
     assert "running" in succeed("command", task_id).stdout
+
+
+@on_sqlite
+def test_a_terminal_shows_that_the_process_of_a_task_is_gone(hotel, monkeypatch):
+    task_id = hotel.book(1)
+    hotel.claim(seconds=6 * 3600)
+    stopped = ProcessStatusReport(
+        uuid4(), "tasks", "tasks", "here", 12, "0.9", False, 0, 0, 0, [], None, has_stopped=True
+    )
+    store_status_report(hotel.database, "tests", stopped)
+    monkeypatch.setattr(printing, "is_human_output", lambda: True)
+
+    listed = succeed("waiting", "list").stdout
+
+    assert "process is gone" in listed
+    lease_ends_at = rows(hotel.database, retries)[0]["task_due_at"]
+    assert printing.format_table_cell(lease_ends_at) in listed
+    assert "lease has not ended" in worker("waiting", "now", task_id).stderr
 
 
 @on_sqlite

@@ -95,7 +95,7 @@ def test_the_list_tells_whose_process_is_gone_and_when_they_run_again(errands):
     kill(processes[0])
     (first, second), due_at = explanations()
     time = due_at[:19].replace("T", " ")
-    assert first == f"its task process is gone; runs again at {time} UTC"
+    assert first == f"its task process is gone; runs again at {time} UTC at the earliest"
     assert second == "running in a task process"
 
     # The lease of an older release does not name its process.

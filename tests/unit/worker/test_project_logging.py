@@ -253,7 +253,7 @@ class Quiet(structlog.make_filtering_bound_logger("error")):
 
 
 def log_in_every_way(logger):
-    logger.debug("too low")
+    logger.debug("too low", method_name="GET")
     logger.log(5, "far too low")
     logger.log(logging.WARNING, "%d%%", 5)
     logger.bind(order=1).info("paid by %(name)s", {"name": "Ann"})
