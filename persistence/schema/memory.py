@@ -32,7 +32,7 @@ _IGNORED_PATTERN = re.compile(r"^\s*#.*$|^def downgrade\(.*(?:\n(?!\S).*)*", re.
 # What can make a table or a column that `created_tables_and_columns` does not see.
 _UNCLEAR_PATTERN = re.compile(
     r"""
-    (?i:(?:create|alter)\s+(?:\w+\s+){0,3}(?:table|view)\b)
+    (?i:(?:create|alter)\s+(?:(?:or\s+replace|unlogged|foreign|materialized)\s+)?(?:table|view)\b)
     | \bnew_column_name\b
     | ^def\ (?!upgrade\()
     | (?:create_table|alter_table|add_column|Column)\(\s*+(?!["']|sa\.Column)  # a computed name

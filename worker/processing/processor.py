@@ -51,6 +51,8 @@ from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.error_records import FailedAttempt
 from worker.runtime.logger import log
 
+# Each keeps its exception until the commit, and with it the local variables of its handler.
+MAX_FAILURES_PER_BATCH = 100
 # A longer commit may be the work of deferred triggers, and not a queue of other commits.
 MAX_COMMIT_QUEUE_SECONDS = 1.0
 _NO_SPAN = nullcontext()
@@ -76,7 +78,7 @@ class BatchResult:
     Attributes:
         settled: The commands that need no further step now, each with its result. They have ended,
             or are stored to wait. Their messages can be acknowledged.
-        unfinished: The commands for which there was no time.
+        unfinished: The commands for which there was no time, or which follow too many failures.
         skipped_rows: The waiting commands that were skipped because others have locked their rows.
         blocked_duplicates: Messages that were skipped because they ask for the outcome of a
             waiting command whose row others have locked.
@@ -301,7 +303,7 @@ class Processor:
         is_logged = observer is None and log.is_enabled_for(DEBUG)
         settled: list[tuple[DecodedMessage, CommandResult]] = []
         with self._activity.running_commands(partial(self._describe_running_command, batch)):
-            for position, item in enumerate(self._until_deadline(batch)):
+            for position, item in enumerate(self._within_limits(batch, settlement.failures.errors)):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
                 with self._command_span(item):
@@ -478,14 +480,19 @@ class Processor:
             foreign_reference_finder(self._component),
         )
 
-    def _until_deadline(self, batch: MessageBatch) -> Iterator[DecodedMessage]:
-        """Yield a batch's commands until its time is up, and show other threads which one runs."""
+    def _within_limits(
+        self, batch: MessageBatch, errors: Sequence[FailedAttempt]
+    ) -> Iterator[DecodedMessage]:
+        """Yield a batch's commands until its time is up, or `errors` has grown too long.
+
+        Other threads are shown which command runs.
+        """
         deadline = monotonic() + self._max_seconds
         for item in batch:
             self._heartbeat()
             self._activity.begin_command(item.command_id)
             yield item
-            if monotonic() > deadline:
+            if monotonic() > deadline or len(errors) >= MAX_FAILURES_PER_BATCH:
                 return
 
     def _batch_span(self, batch: MessageBatch) -> AbstractContextManager[object]:

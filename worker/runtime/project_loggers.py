@@ -59,7 +59,7 @@ class _FilteringLogger(stdlib.BoundLogger):
             return None
         return super().log(level, event, *arguments, **fields)
 
-    def _proxy_to_logger(
+    def _proxy_to_logger(  # type: ignore[override]  # A field may be called `method_name`.
         self, method_name: str, /, event: str | None = None, *arguments: Any, **fields: Any
     ) -> Any:
         method_name = _METHOD_BY_ALIAS.get(method_name, method_name)

@@ -11,7 +11,8 @@ from persistence.schema import offline
 from persistence.schema.memory import _find_never_created
 from persistence.schema.offline import record_sql
 
-FIRST = """def upgrade():
+FIRST = """"Create orders table."
+def upgrade():
     op.create_table("orders", sa.Column("id", sa.Integer))
     op.create_table("users", sa.Column("note", sa.Text))
 """

@@ -2,6 +2,7 @@
 
 import json
 from unittest.mock import patch
+from uuid import uuid4
 
 import pytest
 from structlog.testing import capture_logs
@@ -146,3 +147,15 @@ def test_an_outcome_reveals_no_database_error_text(harness):
     assert [body["reason"] for body in harness.bodies()] == [
         "It could not be applied; attempts: 1."
     ]
+
+
+def test_a_batch_holds_no_more_than_a_hundred_exceptions(harness):
+    batch = [read(CREATE, create(uuid4())) for _ in range(103)]
+
+    def sabotage(command: Command) -> None:
+        raise Bug
+
+    harness.sabotage(sabotage, batch_seconds=3600)
+    result = harness.processor.apply(batch)
+    assert len(harness.processor.unreported_errors) == 100
+    assert list(result.unfinished) == batch[100:]
