@@ -11,15 +11,12 @@ import os
 from collections.abc import Callable
 from functools import partial
 from threading import Thread
-from time import sleep, thread_time
+from time import sleep
 
 MEMORY_POLL_SECONDS = 0.05
 MIN_GROWTH_BYTES = 32 * 2**20
 # A large process may grow by this share instead, because each of its collections takes longer.
 GROWTH_SHARE = 1 / 8
-# A collection that frees less is followed by a pause, so that useless ones take little of the CPU.
-MIN_USEFUL_BYTES = 8 * 2**20
-PAUSE_TO_COLLECTION_RATIO = 10
 UNMEASURED_INTERVAL_SECONDS = 1.0  # between collections, where the size of the process is unknown
 
 
@@ -44,12 +41,9 @@ def _collect_after_growth(statm_descriptor: int) -> None:
         if size - lowest_size <= max(MIN_GROWTH_BYTES, GROWTH_SHARE * lowest_size):
             lowest_size = min(lowest_size, size)
             continue
-        started_at = thread_time()
         gc.collect()
         _release_free_memory()
         lowest_size = _resident_bytes(statm_descriptor)
-        if size - lowest_size < MIN_USEFUL_BYTES:  # The growth was no garbage, but a large buffer.
-            sleep(PAUSE_TO_COLLECTION_RATIO * (thread_time() - started_at))
 
 
 def _collect_at_intervals() -> None:

@@ -149,13 +149,14 @@ def test_an_outcome_reveals_no_database_error_text(harness):
     ]
 
 
-def test_a_batch_holds_no_more_than_a_hundred_exceptions(harness):
+def test_a_batch_holds_no_more_than_a_hundred_exceptions(harness, monkeypatch):
     batch = [read(CREATE, create(uuid4())) for _ in range(103)]
 
     def sabotage(command: Command) -> None:
         raise Bug
 
-    harness.sabotage(sabotage, batch_seconds=3600)
+    harness.sabotage(sabotage)
+    monkeypatch.setattr("worker.processing.processor.monotonic", lambda: 0.0)  # Time is never up.
     result = harness.processor.apply(batch)
     assert len(harness.processor.unreported_errors) == 100
     assert list(result.unfinished) == batch[100:]
