@@ -484,11 +484,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         if self.is_postgresql:
             with translate_driver_errors(), self._session.joining_begin():
                 self.connection.exec_driver_sql(f"SET LOCAL lock_timeout = {int(seconds * 1000)}")
-            self.note_lock_timeout()
-
-    def note_lock_timeout(self) -> None:
-        """Record that a statement has set a lock timeout for the rest of this transaction."""
-        self._session.note_short_lock_timeout()
+            self._session.note_short_lock_timeout()
 
     @property
     def _session(self) -> sessions.PostgresConnection:

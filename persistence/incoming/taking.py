@@ -49,11 +49,6 @@ class IncomingReader:
         self._max_body_bytes = max_body_bytes
         self._mark = LowWaterMark(self._find_open_writers)
 
-    @property
-    def skips_deleted_rows(self) -> bool:
-        """Whether its searches begin at a mark, which a batch's own look does not have."""
-        return self._mark.value > 0
-
     def last_id(self) -> int | None:
         """Return the highest id among the committed rows, or None if there is no row."""
         # That query has no mark, so in an empty table it would pass all deleted rows.
@@ -109,24 +104,12 @@ class IncomingReader:
 
 
 class IncomingStore:
-    """Finds, locks and deletes rows in a transaction. Methods may raise `PersistenceError`."""
+    """Locks and deletes rows in a transaction. Methods may raise `PersistenceError`."""
 
     def __init__(self, transaction: Transaction, component_name: str) -> None:
         self._transaction = transaction
         self._component_name = component_name
         self._locked_ids: set[int] = set()
-
-    def has_rows(self, lock_timeout: float | None) -> bool:
-        """Tell whether the component has any row. The same round trip sets the lock timeout."""
-        parameters = {"own": self._component_name}
-        query = _SELECT_FIRST_ID
-        if lock_timeout and self._transaction.is_postgresql:
-            parameters["milliseconds"] = str(int(lock_timeout * 1000))
-            query = _SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT
-        first_id = self._transaction.begin_and_read(query, parameters)[0][0]
-        if query is _SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT:
-            self._transaction.note_lock_timeout()
-        return first_id is not None
 
     def lock(self, row_ids: Collection[int]) -> set[int]:
         """Lock rows, and return the ids of those that still exist.
@@ -155,13 +138,11 @@ def _build_delivery(max_body_bytes: int, is_postgresql: bool) -> sa.Executable:
     return statement.values(deliveries=_columns.deliveries + 1).returning(*columns)
 
 
-_one_id = sa.select(_columns.id).where(IS_OWN_ROW).limit(sa.literal_column("1", sa.Integer))
-_SELECT_LAST_ID = _one_id.order_by(_columns.component.desc(), _columns.id.desc())
-_SELECT_FIRST_ID = sa.select(_one_id.order_by(_columns.component, _columns.id).scalar_subquery())
-_SELECT_FIRST_ID_AND_SET_LOCK_TIMEOUT = _SELECT_FIRST_ID.add_columns(
-    sa.func.set_config(
-        sa.literal_column("'lock_timeout'"), sa.bindparam("milliseconds", type_=sa.Text), sa.true()
-    )
+_SELECT_LAST_ID = (
+    sa.select(_columns.id)
+    .where(IS_OWN_ROW)
+    .order_by(_columns.component.desc(), _columns.id.desc())
+    .limit(sa.literal_column("1", sa.Integer))
 )
 _LOCK_ROWS = (
     sa.select(_columns.id)

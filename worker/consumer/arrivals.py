@@ -4,8 +4,7 @@ The table is a second queue. A row is decoded and decided like a message, and co
 like one. The transaction that settles the command deletes the row, which is its acknowledgement.
 
 While both have commands, they take turns. But a message with a `reply_to` waits for all rows that
-were committed before it arrived, because its sender may have written them. While the table
-seems unused, the look for such rows is left to the message's batch, where it costs no round trip.
+were committed before it arrived, because its sender may have written them.
 """
 
 from collections.abc import Callable
@@ -14,7 +13,7 @@ from time import monotonic
 
 from worker.amqp.intake import REDELIVERIES_UNTIL_SUSPECTED_POISON, Delivery, Intake
 from worker.component import Component
-from worker.consumer.pending import Deliveries, PendingCommands
+from worker.consumer.pending import Deliveries
 from worker.dispatch import Heartbeat
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch
 from worker.processing.incoming import message_from_row, open_reader, with_row
@@ -25,7 +24,6 @@ POLL_INTERVAL_SECONDS = 0.2
 # A poll passes rows that it cannot see, such as those of an open import. A slow one is rarer.
 MIN_INTERVAL_TO_DURATION_RATIO = 5
 MAX_POLL_INTERVAL_SECONDS = 5.0
-UNUSED_AFTER_SECONDS = 60.0  # without any row
 
 
 class Arrivals(Deliveries):
@@ -56,7 +54,6 @@ class Arrivals(Deliveries):
         # Not at once: messages that a crash has returned to the queue must be stored first.
         self._poll_at = monotonic() + POLL_INTERVAL_SECONDS
         self._last_id: int | None = None  # The table has rows up to this one.
-        self._is_used_until = -inf
         self._unsettled_row_count = 0
         self._is_turn_of_table = False
         self._has_failed = False
@@ -113,8 +110,6 @@ class Arrivals(Deliveries):
             self._is_turn_of_table = True
             if not (is_in_charge and any(item.message.reply_to for item in messages)):
                 return messages
-            if self._may_leave_look_to_batch(messages):
-                return [item._replace(yields_to_incoming=True) for item in messages]
             self._messages_behind_rows = messages
             self._must_look = True
         if self._must_look:
@@ -126,16 +121,6 @@ class Arrivals(Deliveries):
         self._messages_behind_rows = []
         return messages
 
-    def hold_back(self, pending: PendingCommands) -> None:
-        rows = [item for item in pending if item.incoming]
-        messages = [
-            item._replace(yields_to_incoming=False) for item in pending if not item.incoming
-        ]
-        pending.clear()
-        pending.extend(rows)
-        self._messages_behind_rows[:0] = messages
-        self._must_look = True
-
     def acknowledge(self, items: MessageBatch) -> None:
         if not self._unsettled_row_count:
             super().acknowledge(items)
@@ -146,14 +131,6 @@ class Arrivals(Deliveries):
 
     def _find_last_id(self) -> None:
         self._last_id = self._reader.last_id() if self._is_in_charge() else None
-        if self._last_id is not None:
-            self._is_used_until = monotonic() + UNUSED_AFTER_SECONDS
-
-    def _may_leave_look_to_batch(self, messages: MessageBatch) -> bool:
-        # Suspects are stored by another kind of transaction, which does not look.
-        has_suspects = any(item.is_suspected_poison for item in messages)
-        is_used = monotonic() < self._is_used_until or self._reader.skips_deleted_rows
-        return not (is_used or has_suspects)
 
     def _take_rows(self, limit: int, last_id: int) -> list[DecodedMessage]:
         if self._unsettled_row_count:  # They would be read again.

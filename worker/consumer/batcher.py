@@ -33,7 +33,7 @@ from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.headers import read_schema_version
 from worker.processing.lock_policy import LockPolicy, LongLocks
 from worker.processing.locked_commands import BusyRow
-from worker.processing.processor import BatchResult, IncomingFirst, Processor
+from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import DatabaseState
 from worker.processing.scheduler import Scheduler
 from worker.runtime.logger import log
@@ -269,12 +269,6 @@ class Batcher:
                 result = self._defer_suspects(batch)
             else:
                 result = self._processor.apply(batch, policy)
-        except IncomingFirst as reason:
-            pending.put_back(batch)
-            self._deliveries.hold_back(pending)
-            if reason.error:
-                raise reason.error from None
-            return BatchResult()
         except PersistenceError as error:
             return self._recover(pending, batch, policy, error, monotonic() - started_at)
         seconds = monotonic() - started_at

@@ -203,10 +203,6 @@ class Deliveries:
     def poll_if_due(self) -> None:
         """Look for commands that do not come by themselves."""
 
-    def hold_back(self, pending: PendingCommands) -> None:
-        """Take pending messages back, because incoming commands must be applied before them."""
-        raise NotImplementedError("Only `Arrivals` lets a message yield to incoming commands.")
-
     def stop(self) -> None:
         """End the polls, for a shutdown."""
 

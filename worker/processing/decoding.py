@@ -51,7 +51,6 @@ class DecodedMessage(NamedTuple):
         is_suspected_poison: It has returned to the queue twice, so it may crash its consumer.
         row: Its row, if it came from the table of waiting commands.
         incoming: Its row, if an application has sent it in a transaction.
-        yields_to_incoming: Its batch must first check that there is no incoming command.
     """
 
     message: ReceivedMessage
@@ -63,7 +62,6 @@ class DecodedMessage(NamedTuple):
     is_suspected_poison: bool = False
     row: WaitingCommand | None = None
     incoming: IncomingRow | None = None
-    yields_to_incoming: bool = False
 
     @property
     def is_event(self) -> bool:

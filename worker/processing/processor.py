@@ -60,17 +60,6 @@ _NO_SPAN = nullcontext()
 Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
-class IncomingFirst(Exception):
-    """A batch must wait for incoming commands, or could not look for them. Nothing was done.
-
-    Attributes:
-        error: The reason why it could not look.
-    """
-
-    def __init__(self, error: PersistenceError | None = None) -> None:
-        self.error = error
-
-
 @dataclass(frozen=True)
 class BatchResult:
     """What one transaction has done with a batch. It is true if any command was settled.
@@ -151,18 +140,9 @@ class Processor:
     # Operations
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
-        """Run the handlers of a batch of commands and commit. A failing one affects no other.
-
-        Raises:
-            IncomingFirst: A command of the batch has `yields_to_incoming`, and must wait.
-        """
+        """Run the handlers of a batch of commands and commit. A failing one affects no other."""
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            try:
-                return self._run_with_handlers(decoded, lock_policy)
-            except IncomingFirst as reason:
-                if reason.error:
-                    raise
-        raise IncomingFirst  # outside of the span, which would count it as an error
+            return self._run_with_handlers(decoded, lock_policy)
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
@@ -277,9 +257,7 @@ class Processor:
         # 1. Lock and load the aggregates, then lock the rows of waiting and incoming commands.
         locked_by_others: Set[AggregateKindAndId] = frozenset()
         if lock_policy is not None:
-            if not is_dry_run and any(item.yields_to_incoming for item in batch):
-                self._require_no_incoming(unit, lock_policy.timeout)
-            elif lock_policy.timeout:
+            if lock_policy.timeout:
                 unit.set_lock_timeout(lock_policy.timeout)
             locked_by_others = self._lock_aggregates(dispatcher, batch, lock_policy)
         started_at = monotonic()
@@ -359,15 +337,6 @@ class Processor:
     def _watch_holders(self, unit: UnitOfWork, wait_lists: WaitLists, policy: LockPolicy) -> None:
         skipped = wait_lists.watched
         watch_holders(self._component, unit, skipped, policy.locked_kinds, self.locked_commands)
-
-    def _require_no_incoming(self, unit: UnitOfWork, lock_timeout: float | None) -> None:
-        """Raise `IncomingFirst` unless that table is empty, and set the lock timeout."""
-        try:
-            has_rows = unit.incoming.has_rows(lock_timeout)
-        except PersistenceError as error:
-            raise IncomingFirst(error) from None
-        if has_rows:
-            raise IncomingFirst
 
     def _divide(
         self,
