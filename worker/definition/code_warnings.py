@@ -19,7 +19,7 @@ _ONLY_COMMANDS = " Only commands are checked, so give their fields that limit to
 
 
 def code_warnings(definition: ComponentDefinition) -> list[Advice]:
-    """Return the `definition_warnings`, and those of async clients that threads share."""
+    """Return the `definition_warnings`, and those of async clients that threads may share."""
     advices = definition_warnings(definition)
     for handler in definition.task_handlers:
         advices += shared_client_warnings(handler)

@@ -24,11 +24,11 @@ from persistence.engine.database import Database
 from persistence.waiting.task_rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
-from worker.definition.advice import Advice, never_raising
+from worker.definition.advice import Advice
 from worker.definition.async_clients import (
-    describe_shared_clients,
     explaining_shared_clients,
     is_coroutine_method,
+    shared_client_advice,
 )
 from worker.definition.give_up import give_up_methods
 from worker.definition.rate import Rate
@@ -349,18 +349,11 @@ def methods_for_task(handler: TaskHandlerClass, task: type[Task]) -> list[Callab
     return [method for handled, method in methods if issubclass(handled, task)]
 
 
-def has_coroutines_in_threads(handler: TaskHandlerClass) -> bool:
-    """Tell whether a class runs coroutines on an event loop for each thread."""
-    methods = methods_for_task(handler, Task)
-    return issubclass(handler, TaskHandler) and any(map(is_coroutine_method, methods))
-
-
-@never_raising
 def shared_client_warnings(handler: TaskHandlerClass) -> list[Advice]:
-    """Return a warning for each async client that the threads of a class would share."""
-    if handler.concurrency == 1 or not has_coroutines_in_threads(handler):
-        return []
-    return describe_shared_clients(handler, TaskHandler)
+    """Return a warning if a class runs coroutines in several threads."""
+    has_threads = issubclass(handler, TaskHandler) and handler.concurrency > 1
+    has_coroutines = any(map(is_coroutine_method, methods_for_task(handler, Task)))
+    return [shared_client_advice(handler)] if has_threads and has_coroutines else []
 
 
 def sorted_task_classes(handler: TaskHandlerClass) -> list[type[Task]]:

@@ -21,7 +21,7 @@ from persistence.schema.number_check import install_number_column_check
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.definition.async_task_handler import AsyncTaskHandler
-from worker.definition.task_handler import TaskHandlerClass, TaskQueries, has_coroutines_in_threads
+from worker.definition.task_handler import TaskHandlerClass, TaskQueries
 from worker.processing import ownership
 from worker.runtime.exceptions import EventLoopBlocked, StopRequested, TaskThreadsStuck
 from worker.runtime.health import Health, require_schema
@@ -82,7 +82,6 @@ class TaskProcess:
         self._poll_seconds = POSTGRESQL_POLL_SECONDS if is_postgresql else SQLITE_POLL_SECONDS
 
         handlers = component.definition.task_handlers
-        _warn_of_coroutines_in_threads(handlers)
         places = sum(each.concurrency for each in handlers if issubclass(each, AsyncTaskHandler))
         self._loop = SharedLoop(places) if places else None
         self._lifespans: list[Lifespan] = []
@@ -271,13 +270,3 @@ class TaskProcess:
         waits = (pool.next_deadline - monotonic() for pool in self._pools)
         notified_types = self._wakeup.wait(max(0.0, min([max_seconds, *waits])))
         self._starter.expect(notified_types)
-
-
-def _warn_of_coroutines_in_threads(handlers: Iterable[TaskHandlerClass]) -> None:
-    names = [handler.__qualname__ for handler in handlers if has_coroutines_in_threads(handler)]
-    if names:
-        log.warning(
-            f"The coroutines of {', '.join(names)} run on an event loop for each thread. If they"
-            " share a pool of connections, such as an async engine of SQLAlchemy, writes can be"
-            " lost. Derive them from `AsyncTaskHandler`, whose tasks share one loop."
-        )

@@ -13,8 +13,7 @@ from worker.tooling.dev.ports import find_free_port
 
 CARELESS_CODE = """
 from typing import Annotated
-import httpx, pydantic
-http = httpx.AsyncClient()
+import pydantic
 """
 TEST = """
 from careless import Book
@@ -25,7 +24,7 @@ def test_charge(world):
 """
 LIMIT = "careless.Book.amount has a limit that is not enforced: gt=0."
 META = "Add `Meta(min=1)`"
-CLIENT = "careless.http belongs to one event loop"
+CLIENT = "run on an event loop for each thread"
 PROPERTY = "@cached_property def client(self): return AsyncClient(...)"
 
 
@@ -48,7 +47,8 @@ def test_the_start_and_the_doctor_warn(system, variables):
             "doctor", "--json", MANAGEMENT_URL=f"http://127.0.0.1:{find_free_port()}", **variables
         )
     findings = json.loads(failure.value.stdout)["findings"]
-    limit, client = (each for each in findings if "careless" in each["sentence"])
+    (limit,) = (each for each in findings if LIMIT in each["sentence"])
+    (client,) = (each for each in findings if CLIENT in each["sentence"])
     assert (limit["code"], client["code"]) == ("limit-not-enforced", "shared-client")
     assert (limit["state"], limit["sentence"]) == ("warning", LIMIT)
     assert META in limit["way_out"]

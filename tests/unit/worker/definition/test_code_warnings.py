@@ -6,13 +6,10 @@ from concurrent.futures import Future
 from dataclasses import dataclass, make_dataclass
 from datetime import date
 from decimal import Decimal
-from functools import cached_property
 from types import ModuleType
 from typing import Annotated, NewType
-from unittest.mock import MagicMock
 
 import annotated_types
-import httpx
 import msgspec
 import pydantic
 import pytest
@@ -24,7 +21,8 @@ from schemas import CommandSchema
 from schemas.fields import Decimal as DecimalField
 from schemas.fields import Integer
 from tests.sample.with_tasks import Charge
-from worker import RetryLater, TaskHandler
+from worker import AsyncTaskHandler, RetryLater, TaskHandler
+from worker.definition.advice import never_raising
 from worker.definition.code_warnings import code_warnings
 from worker.definition.component import ComponentDefinition, read_definition
 from worker.definition.task_handler import event_loop_of, shared_client_warnings
@@ -131,49 +129,30 @@ async def coroutine(self, task):
     pass
 
 
-def warnings_of(method=coroutine, **attributes):
+def warnings_of(method=coroutine, base=TaskHandler, **attributes):
     attributes |= {"__module__": "shop.payments", "charge": handles(Charge)(method)}
-    return list(map(str, shared_client_warnings(type("Payments", (TaskHandler,), attributes))))
+    return list(map(str, shared_client_warnings(type("Payments", (base,), attributes))))
 
 
-def test_a_client_that_the_class_reaches_in_its_package_is_found(module, monkeypatch):
-    gateway = ModuleType("shop.gateway")
-    monkeypatch.setitem(sys.modules, gateway.__name__, gateway)
-    exec("def charge(): ...\nclass Bank: ...", vars(gateway))
-    module.charge, module.bank = gateway.charge, gateway.Bank()
-    module.http, gateway.http, gateway.Bank.http, module.bank.own = (
-        httpx.AsyncClient(verify=False) for _ in range(4)
-    )
-    warnings = warnings_of(limit=asyncio.Semaphore())
-    by_place = {text.split("object. ")[1].split()[0]: text for text in warnings}
-    assert set(by_place) == {
-        "shop.payments.Payments.limit",
-        "shop.payments.http",
-        "shop.payments.bank.own",
-        "shop.gateway.Bank.http",
-        "shop.gateway.http",
-    }
-    assert "client(self): return AsyncClient(...)" in by_place["shop.payments.http"]
-    assert "`rate_limit`" in by_place["shop.payments.Payments.limit"]
+def test_a_class_with_coroutines_in_several_threads_gets_one_warning():
+    (warning,) = warnings_of()
+    assert "The coroutines of Payments" in warning
+    assert "client(self): return AsyncClient(...)" in warning
 
 
-def test_a_client_that_no_threads_share_is_not_reported(module):
-    module.httpx, module.AsyncClient, module.mock = httpx, httpx.AsyncClient, MagicMock()
-    with httpx.Client(verify=False) as module.blocking:
-        assert warnings_of(client=cached_property(lambda self: httpx.AsyncClient())) == []
-    module.http = httpx.AsyncClient(verify=False)
+def test_a_class_whose_threads_share_no_client_is_not_reported():
     assert warnings_of(concurrency=1) == []
     assert warnings_of(lambda self, task: None) == []
+    assert warnings_of(base=AsyncTaskHandler) == []
 
 
-def test_odd_objects_of_a_project_stop_no_start(module):
-    module.texts = type("Texts", (), {"__module__": "shop.payments"})()
-    vars(module.texts)[404] = "missing"
-    assert warnings_of() == []
-    module.odd = type("Odd", (), {"__module__": "shop.payments"})()
-    vars(module.odd)[type("Key", (), {"__str__": lambda self: 1 / 0})()] = 1
-    (warning,) = warnings_of()
-    assert "was skipped" in warning
+def test_a_check_that_raises_stops_no_start():
+    @never_raising
+    def check(subject):
+        return 1 / subject
+
+    (warning,) = check(0)
+    assert "was skipped" in warning.problem
 
 
 def test_the_loop_goes_on_between_tasks_after_a_leftover_has_exited():
