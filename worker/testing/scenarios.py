@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import timedelta
 from functools import cached_property
 from itertools import count
 from typing import Any, TypeVar, overload
@@ -27,12 +27,12 @@ from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient, ScenarioTransport
 from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, FullSearch
 from worker.testing.facade import Ending, Facade
-from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.recording import Receiver
 from worker.testing.sampling import Sample
 from worker.testing.sequences import open_runner
 from worker.testing.task_results import TaskResults
-from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult, create_query_handler
+from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, create_query_handler
+from worker.testing.timed_scenario import TimedScenario
 from worker.testing.timeline import Timeline
 from worker.testing.wire import Published, to_published
 
@@ -93,7 +93,7 @@ def _example_id(id_type: type[Any], number: int) -> AggregateId:
 
 
 @dataclass(repr=False, eq=False)
-class World:
+class World(TimedScenario):
     """The state of one test scenario: the commands that it has run, and their outcomes.
 
     The fixture `world` provides it. Each command is written as JSON, and then read, applied and
@@ -143,24 +143,6 @@ class World:
         """Show the error and the due follow-ups, which often explain a failed assertion."""
         due = [type(each.command).__name__ for each in self.follow_ups if each.due_at <= self.now]
         return f"World(error={self.error!r}, due={due})"
-
-    @property
-    def now(self) -> datetime:
-        """The time of the scenario, in UTC. It starts at the real time; only the test moves it.
-
-        It does not affect `datetime.now()`, or the default `timestamp` of commands and events.
-        """
-        return self._timeline.now
-
-    @property
-    def follow_ups(self) -> list[WaitingFollowUp]:
-        """The commands and tasks that wait, by due time: the order in which `advance` goes."""
-        return self._timeline.waiting
-
-    @property
-    def tasks(self) -> list[Any]:
-        """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
-        return self._timeline.tasks
 
     @property
     def completed_tasks(self) -> list[Any]:
@@ -429,31 +411,6 @@ class World:
                 return FullSearch(runner, limit, max_steps).run(start)
             return Sample(runner, start, seed, max_steps).run(sample)
 
-    def complete_task(self, task: Task, result: TaskResult = None) -> None:
-        """End a task with a result that the test gives. Its handler is not called.
-
-        The commands of the result wait in `follow_ups` until `advance` applies them.
-
-        Args:
-            task: An entry of `tasks`.
-            result: The value that its method would return: None, a command, or a list of commands.
-
-        Raises:
-            ValueError: The task has ended, or is not due yet.
-            TypeError: The result is something else than commands.
-            InvalidFollowUp: A command of the result has no handler, or cannot be stored.
-
-        Example:
-            ```python
-            world.handle(Place(order_id=world.id))
-            (charge,) = world.tasks
-            world.complete_task(charge, Pay(order_id=world.id))
-            world.advance()
-            assert world.view().state == "paid"
-            ```
-        """
-        self._timeline.complete_task(task, result)
-
     def run_task(self, task: Task, *, settings: TeamSettings | None = None) -> None:
         """Make one attempt of a task, with a new instance of its handler.
 
@@ -550,40 +507,6 @@ class World:
             self._timeline.give_up(task, reason, settings)
         except DomainError as error:
             self.error = error
-
-    def run_schedule(self, name: str, *, at: datetime | None = None) -> None:
-        """Call the function of a schedule for one planned time. The clock does not move.
-
-        Its commands wait in `follow_ups` until `advance` applies them, and its tasks in `tasks`.
-        Their ids are derived as in production, but with the component's name `tests`.
-        A `DomainError` is stored in `error`. Any other exception propagates.
-
-        Args:
-            name: The name of an entry in `SCHEDULES`.
-            at: The planned time, with a time zone. By default, the next one that has not run.
-
-        Raises:
-            KeyError: No schedule has that name.
-            ValueError: `at` is not a planned time, or has had its run.
-
-        Example:
-            ```python
-            world.run_schedule("nightly", at=datetime(2030, 1, 1, 3, tzinfo=UTC))
-            (reconcile,) = world.tasks
-            ```
-        """
-        self._timeline.run_schedule(name, at, self._apply_run)
-
-    def start_schedule(self, name: str) -> None:
-        """Let `advance` run a schedule at each of its planned times from now on.
-
-        Args:
-            name: The name of an entry in `SCHEDULES`.
-
-        Raises:
-            KeyError: No schedule has that name.
-        """
-        self._timeline.start_schedule(name)
 
     def replace(self, handler: type[CommandHandler[Any]], /, **dependencies: Any) -> None:
         """Give a command handler other dependencies, for the rest of the scenario.

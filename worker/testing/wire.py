@@ -3,7 +3,7 @@
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager
-from datetime import datetime, timedelta
+from datetime import timedelta
 from importlib import import_module
 from typing import Any, NamedTuple
 from uuid import uuid4
@@ -22,9 +22,9 @@ from worker.processing.follow_ups import store_follow_up
 from worker.processing.schedule_planner import encode_run
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
-from worker.testing.follow_ups import WaitingFollowUp
 from worker.testing.foreign_events import translation_error
-from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, TaskResult
+from worker.testing.tasks import DEFAULT_GIVE_UP_REASON
+from worker.testing.timed_scenario import TimedScenario
 from worker.testing.timeline import Timeline
 
 
@@ -47,7 +47,7 @@ def to_published(message: OutgoingMessage) -> Published:
     return Published(message.type, json.loads(message.body), message.headers)
 
 
-class Wire:
+class Wire(TimedScenario):
     """Handles JSON commands as a consumer does, but in the test's process and without a broker.
 
     The fixture `wire` provides it, on SQLite and on PostgreSQL.
@@ -74,22 +74,7 @@ class Wire:
         self.component = compose_definition(settings, read_definition(import_module(aggregates)))
         self.component.database.dispose()
         self.component.database = database
-        self._timeline = Timeline(lambda: self.component)
-
-    @property
-    def now(self) -> datetime:
-        """The time of the test, in UTC. It starts at the real time; only `advance` moves it."""
-        return self._timeline.now
-
-    @property
-    def follow_ups(self) -> list[WaitingFollowUp]:
-        """The commands and tasks that wait, by due time. After a failure, that of the retry."""
-        return self._timeline.waiting
-
-    @property
-    def tasks(self) -> list[Any]:
-        """The tasks that are due, oldest first. They wait for `complete_task` or `run_task`."""
-        return self._timeline.tasks
+        self._own_timeline = Timeline(lambda: self.component)
 
     def send(self, type: str, *, version: int = 1, **fields: Any) -> list[Published]:
         """Handle one command, and return the events that it publishes.
@@ -192,30 +177,6 @@ class Wire:
             self._timeline.advance(by, self._apply, self._apply_run)
         return events
 
-    def complete_task(self, task: Task, result: TaskResult = None) -> None:
-        """End a task with a result that the test gives. Its handler is not called.
-
-        The commands of the result wait until `advance` applies them and returns their events.
-
-        Args:
-            task: An entry of `tasks`.
-            result: The value that its method would return: None, a command, or a list of commands.
-
-        Raises:
-            ValueError: The task has ended, or is not due yet.
-            TypeError: The result is something else than commands.
-            InvalidFollowUp: A command of the result has no handler, or cannot be stored.
-
-        Example:
-            ```python
-            wire.send("order.Place", order_id=7)
-            (charge,) = wire.tasks
-            wire.complete_task(charge, Pay(order_id=7))
-            (paid,) = wire.advance()
-            ```
-        """
-        self._timeline.complete_task(task, result)
-
     def run_task(self, task: Task, *, settings: TeamSettings | None = None) -> None:
         """Make one attempt of a task, with a new instance of its handler, as `World` does.
 
@@ -268,32 +229,9 @@ class Wire:
         """
         self._timeline.give_up(task, reason, settings)
 
-    def run_schedule(self, name: str, *, at: datetime | None = None) -> None:
-        """Apply the run of a schedule for one planned time. The clock does not move.
-
-        Its commands wait until `advance` applies them, and its tasks in `tasks`. If the function
-        raises an exception, `advance` makes the further attempts, as for a command.
-
-        Args:
-            name: The name of an entry in `SCHEDULES`.
-            at: The planned time, with a time zone. By default, the next one that has not run.
-
-        Raises:
-            KeyError: No schedule has that name.
-            ValueError: `at` is not a planned time, or has had its run.
-        """
-        self._timeline.run_schedule(name, at, self._apply_run)
-
-    def start_schedule(self, name: str) -> None:
-        """Let `advance` run a schedule at each of its planned times from now on.
-
-        Args:
-            name: The name of an entry in `SCHEDULES`.
-
-        Raises:
-            KeyError: No schedule has that name.
-        """
-        self._timeline.start_schedule(name)
+    @property
+    def _timeline(self) -> Timeline:
+        return self._own_timeline
 
     def _apply(self, item: DecodedMessage) -> None:
         self._timeline.create_processor().apply([item])
