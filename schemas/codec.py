@@ -5,7 +5,6 @@ from difflib import get_close_matches
 from typing import Any
 from uuid import UUID
 
-import orjson
 from marshmallow import ValidationError
 
 from domain.ids import AggregateId, AggregateIdType, why_id_is_invalid
@@ -15,7 +14,7 @@ from schemas.base import CommandSchema
 from schemas.catalogue import SchemaCatalogue
 from schemas.errors import Undecodable, json_nested_too_deeply_error
 from schemas.fields import Uuid
-from schemas.fields.fast_schema import normalize_nulls_and_whole_floats, plain_values
+from schemas.fields.fast_schema import normalize_nulls_and_whole_floats
 from schemas.fields.json_numbers import to_int_if_whole
 
 EncodedEvent = tuple[str, int, str]  # a message's public type, its schema version, and its body
@@ -116,24 +115,6 @@ class MessageCodec:
             arguments = self._catalogue.upcast(
                 schema, normalize_nulls_and_whole_floats(schema, content)
             )
-        return self._create_command(schema, arguments)
-
-    def read_back(
-        self, command: Command, command_id: UUID, body: bytes
-    ) -> tuple[dict[str, Any], Command]:
-        """Parse and decode the body that `encode_with_id` has made of a command.
-
-        It raises what `decode` raises. If all fields are plain, only the class checks their values.
-        """
-        schema = self.newest_schema(command)
-        values = plain_values(schema, command)
-        if values is None:
-            content = json_body.parse_json_body(body)
-            return content, self.decode(schema.type, content, schema.version)
-        values["command_id"] = command_id
-        return orjson.loads(body), self._create_command(schema, values)
-
-    def _create_command(self, schema: CommandSchema, arguments: dict[str, Any]) -> Command:
         command = schema.message(**arguments)
         if self._checked_keys:
             self._check_keys(command, schema)

@@ -2,17 +2,14 @@
 
 from __future__ import annotations  # for `fields.Field[Any]` in marshmallow 3
 
-from datetime import UTC, datetime
 from typing import Any
-from uuid import UUID
 
 from marshmallow import Schema, ValidationError, fields, missing
 
 from schemas.fields.base import Field
 from schemas.fields.containers import ContainerField
 from schemas.fields.json_numbers import to_int_if_whole
-from schemas.fields.numbers import INT64_LIMIT, Boolean, Integer
-from schemas.fields.text import Text, Timestamp, Uuid
+from schemas.fields.numbers import Integer
 
 # The fast path bypasses these methods of marshmallow, so a field that overrides one cannot use it.
 _FIELD_METHODS_SKIPPED_BY_FAST_PATH = (
@@ -22,14 +19,6 @@ _FIELD_METHODS_SKIPPED_BY_FAST_PATH = (
     "_serialize",
     "get_value",
 )
-# These fields read a value of the given type back unchanged, so it need not be parsed.
-_VALUE_TYPE_BY_PLAIN_FIELD: dict[type, type] = {
-    Uuid: UUID,
-    Timestamp: datetime,
-    Text: str,
-    Integer: int,
-    Boolean: bool,
-}
 
 
 class FastSchema(Schema):
@@ -60,10 +49,6 @@ class FastSchema(Schema):
             for key, field in fast_fields
             if isinstance(field, Field)
         ]
-        self._is_plain = self._uses_fast_path and all(
-            type(field) in _VALUE_TYPE_BY_PLAIN_FIELD and not field._has_validators_or_hooks
-            for _, _, field in self._fast_path_fields
-        )
 
     def wire_name(self, attribute: str) -> str:
         """Look up the JSON key of an attribute of the message's class.
@@ -142,35 +127,6 @@ class FastSchema(Schema):
             return written
         result: dict[str, Any] = self.dump(message)
         return result
-
-
-def plain_values(schema: FastSchema, message: object) -> dict[str, Any] | None:
-    """Return the result of `read` for a written message, if that is certain without parsing."""
-    if not schema._is_plain:
-        return None
-    values = {}
-    for name, _, field in schema._fast_path_fields:
-        value = getattr(message, name)
-        if not _is_read_back_unchanged(field, value):
-            return None
-        values[name] = value
-    return values
-
-
-def _is_read_back_unchanged(field: Field[Any], value: Any) -> bool:
-    value_type = type(value)
-    if value_type is not _VALUE_TYPE_BY_PLAIN_FIELD[type(field)]:
-        return False
-    if value_type is datetime:
-        return value.tzinfo is UTC
-    if value_type is int:
-        return bool(-INT64_LIMIT <= value < INT64_LIMIT)
-    if value_type is str:
-        try:
-            field.from_wire(value)  # The limits of a text are not checked when it is written.
-        except ValidationError:
-            return False
-    return True
 
 
 def _field_can_bypass_marshmallow(field: fields.Field[Any]) -> bool:

@@ -29,6 +29,7 @@ from persistence.waiting.kinds import (
 from schemas.base import CommandSchema
 from schemas.defaults import constant_defaults, content_without_defaults
 from schemas.digests import command_digest
+from schemas.json_body import parse_json_body
 from worker.amqp import wire
 from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
@@ -166,14 +167,15 @@ class FollowUpEncoder:
         codec = self._component.codec
         name = _describe(command, "command" if isinstance(origin, FromEvent) else "follow-up")
         try:
-            type_, _, text = codec.encode_with_id(command, command_id)
+            type_, version, text = codec.encode_with_id(command, command_id)
         except Exception as error:  # A project's fields and hooks can raise anything.
             raise InvalidFollowUp(f"{name} cannot be encoded: {plain_error(error)}") from error
         body = text.encode()
         try:
             if len(body) > self._settings.max_message_bytes:
                 raise too_large_error(len(body), self._settings.max_message_bytes)
-            content, read_back = codec.read_back(command, command_id, body)
+            content = parse_json_body(body)
+            read_back = codec.decode(type_, content, version)
             digest = command_digest(type_, content)
         except BaseException as error:  # A project's classes can raise anything, or try to exit.
             failure = as_failure(error)

@@ -237,3 +237,9 @@ def test_a_schema_inside_may_contain_itself():
 )
 def test_other_fields_of_marshmallow_are_fine(fine):
     SchemaCatalogue([schema(Events, owner=OWNER, note=fine)])
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")  # of marshmallow 3
+def test_a_misspelt_limit_is_refused():
+    with pytest.raises(TypeError, match="minimum"):
+        fields.Integer(minimum=0)
