@@ -14,7 +14,7 @@ from typing import Any, cast
 import psycopg
 import sqlalchemy as sa
 
-from persistence.columns.duration_compiler import DurationCompiler
+from persistence.columns.sqlite_compiler import UnitCompiler
 from persistence.config.environment import parse_database_url, reload_url_if_from_file
 from persistence.engine import errors, sessions
 from persistence.engine.errors import translate_driver_errors
@@ -108,7 +108,7 @@ class Database(AbstractContextManager["Database"]):
         if self.is_postgresql:
             sa.event.listen(self.engine, "do_executemany", _execute_if_copy_statement)
         else:
-            self.engine.dialect.statement_compiler = DurationCompiler
+            self.engine.dialect.statement_compiler = UnitCompiler
             sa.event.listen(self.engine, "begin", self._begin_sqlite_transaction)
         for name in ("do_execute", "do_executemany", "do_execute_no_params"):
             sa.event.listen(self.engine, name, partial(_execute_if_intercepted, name))

@@ -1,69 +1,43 @@
 """Keeps SQLite from taking the microseconds of a `Duration` for a plain number.
 
-As for decimals, the compiler converts a parameter that meets a duration, and refuses the rest.
+As for decimals, a parameter that meets a duration is converted, and the rest is refused.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from itertools import chain
 from typing import Any
 
 import sqlalchemy as sa
 from sqlalchemy.sql import operators
 
-from persistence.columns.decimal_compiler import DecimalCompiler, operands_of, sources_of
+from persistence.columns.decimal_units import operands_of, sources_of
 from persistence.columns.durations import Duration, is_duration
 
 _FUNCTIONS_WITH_FRACTIONS = ("avg", "total")
 
 
-def _in_microseconds(visit: Callable[..., str]) -> Callable[..., str]:
-    """Let a method of the compiler check its expression, and pass on the parameters to convert."""
-
-    def visit_checked(compiler: DecimalCompiler, element: Any, **options: Any) -> str:
-        durations = options.pop("durations", set()) | _parameters_to_convert(element)
-        return visit(compiler, element, durations=durations, **options)
-
-    return visit_checked
-
-
-class DurationCompiler(DecimalCompiler):
-    """Compiles statements for SQLite. Raises `TypeError` if a duration would come out wrong."""
-
-    def __init__(self, dialect: sa.Dialect, statement: Any, *args: Any, **options: Any) -> None:
-        super().__init__(dialect, statement, *args, **options)
-        if isinstance(statement, sa.SelectBase | sa.UpdateBase):
-            for column in statement.exported_columns:
-                if _has_duration([column]) and not is_duration(column.type):
-                    raise _refusal(column)
-        if isinstance(statement, sa.Insert | sa.Update):
-            _check_stored_values(statement)
-
-    visit_binary = _in_microseconds(DecimalCompiler.visit_binary)
-    visit_case = _in_microseconds(DecimalCompiler.visit_case)
-    visit_cast = _in_microseconds(DecimalCompiler.visit_cast)
-    visit_expression_clauselist = _in_microseconds(DecimalCompiler.visit_expression_clauselist)
-    visit_extract = _in_microseconds(DecimalCompiler.visit_extract)
-    visit_function = _in_microseconds(DecimalCompiler.visit_function)
-
-    def visit_bindparam(self, bindparam: Any, *args: Any, **options: Any) -> Any:
-        """Compile a parameter, as microseconds if it stands beside a duration."""
-        if bindparam in options.pop("durations", ()):
-            return self.process(sa.type_coerce(bindparam, Duration), **options)
-        return super().visit_bindparam(bindparam, *args, **options)
+def check_statement(statement: Any) -> None:
+    """Refuse a statement that would return or store a wrong duration."""
+    if isinstance(statement, sa.SelectBase | sa.UpdateBase):
+        for column in statement.exported_columns:
+            if _has_duration([column]) and not is_duration(column.type):
+                raise _refusal(column)
+    if isinstance(statement, sa.Insert | sa.Update):
+        _check_stored_values(statement)
 
 
-def _parameters_to_convert(element: Any) -> set[Any]:
-    """Return the `timedelta` parameters beside a duration. Raise if anything else is there."""
+def parameter_types(element: Any) -> dict[Any, sa.TypeDecorator[Any]]:
+    """Return the type of each `timedelta` beside a duration. Raise if anything else is there."""
     if _has_duration(_plain_arguments(element)):
         raise _refusal(element)
-    parameters = set()
+    parameters: dict[Any, sa.TypeDecorator[Any]] = {}
     groups = [peers for peers in _peers_in(element) if _has_duration(peers)]
     for source in sources_of(chain.from_iterable(groups)):
         if operands_of(source) or _has_duration([source]):
             continue
         source_type = getattr(source, "type", sa.types.NULLTYPE)
         if isinstance(source, sa.BindParameter) and isinstance(source_type, sa.Interval):
-            parameters.add(source)
+            parameters[source] = Duration()
         elif isinstance(source, sa.Function) or not isinstance(source_type, sa.types.NullType):
             raise _refusal(element)
     return parameters

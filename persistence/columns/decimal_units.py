@@ -1,16 +1,16 @@
 """Keeps SQLite from taking the cents of an `ExactDecimal` for its value.
 
-The compiler follows the unit of each expression. It converts a parameter that meets cents, and
-refuses all else that would mix units. SQLAlchemy caches what it compiles, so this is done once.
+These functions follow the unit of each expression, for `sqlite_compiler.py`. A parameter that meets
+cents is converted, and all else that would mix units is refused.
 """
 
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 from decimal import Decimal
 from typing import Any
 
 import sqlalchemy as sa
-from sqlalchemy.dialects.sqlite.base import SQLiteCompiler, SQLiteDialect
+from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 from sqlalchemy.sql import operators
 from sqlalchemy.sql.expression import ExpressionClauseList, Grouping
 
@@ -71,58 +71,22 @@ class _CastParameter(_ScaledParameter):
         return super().process_bind_param(number, dialect)
 
 
-def _in_one_unit(visit: Callable[..., str]) -> Callable[..., str]:
-    """Let a method of the compiler check its expression, and pass on the parameters to scale."""
-
-    def visit_checked(compiler: SQLiteCompiler, element: Any, **options: Any) -> str:
-        scaled = options.pop("scaled", {}) | _parameters_to_scale(element)
-        options = _allow_casts(_parts_whose_unit_vanishes(element), options)
-        return visit(compiler, element, scaled=scaled, **options)
-
-    return visit_checked
+def check_statement(statement: Any) -> None:
+    """Refuse a statement that would return or store a wrong decimal."""
+    if isinstance(statement, sa.SelectBase | sa.UpdateBase):
+        _check_results(statement)
+    if isinstance(statement, sa.Insert | sa.Update):
+        _check_stored_values(statement)
 
 
-class DecimalCompiler(SQLiteCompiler):
-    """Compiles statements for SQLite. Raises `TypeError` if a decimal would come out wrong."""
-
-    def __init__(self, dialect: sa.Dialect, statement: Any, *args: Any, **options: Any) -> None:
-        super().__init__(dialect, statement, *args, **options)
-        if isinstance(statement, sa.SelectBase | sa.UpdateBase):
-            _check_results(statement)
-        if isinstance(statement, sa.Insert | sa.Update):
-            _check_stored_values(statement)
-
-    visit_binary = _in_one_unit(SQLiteCompiler.visit_binary)
-    visit_case = _in_one_unit(SQLiteCompiler.visit_case)
-    _visit_checked_cast = _in_one_unit(SQLiteCompiler.visit_cast)
-    visit_expression_clauselist = _in_one_unit(SQLiteCompiler.visit_expression_clauselist)
-    visit_function = _in_one_unit(SQLiteCompiler.visit_function)
-    visit_over = _in_one_unit(SQLiteCompiler.visit_over)
-
-    def order_by_clause(self, select: Any, **options: Any) -> Any:
-        """Compile the keys of a sort, which gives the same order in any unit."""
-        options = _allow_casts(select._order_by_clauses, options)
-        return super().order_by_clause(select, **options)  # type: ignore[no-untyped-call]  # SQLAlchemy's has no annotations
-
-    def visit_cast(self, cast: Any, **options: Any) -> Any:
-        """Compile a cast. That of a parameter gets the unit of the decimal beside it."""
-        if places := options.get("scaled", {}).get(cast):
-            del options["scaled"]
-            scaled_type = _CastParameter(places, _scale_of(cast))
-            return self.process(sa.type_coerce(cast.clause, scaled_type), **options)
-        if _casts_cents_exactly(cast) and cast not in options.get("allowed_casts", ()):
-            raise _refusal(cast)
-        return self._visit_checked_cast(cast, **options)
-
-    def visit_bindparam(self, bindparam: Any, *args: Any, **options: Any) -> Any:
-        """Compile a parameter, in the unit of the decimal beside it."""
-        if places := options.pop("scaled", {}).get(bindparam):
-            return self.process(sa.type_coerce(bindparam, _ScaledParameter(places)), **options)
-        return super().visit_bindparam(bindparam, *args, **options)  # type: ignore[no-untyped-call]  # SQLAlchemy's has no annotations
+def check_cast(cast: Any, allowed_casts: Container[Any]) -> None:
+    """Refuse a cast of cents to a plain number, unless it stands where the unit vanishes."""
+    if _casts_cents_exactly(cast) and cast not in allowed_casts:
+        raise _refusal(cast)
 
 
-def _parameters_to_scale(element: Any) -> dict[Any, int]:
-    """Return the places that an expression's parameters need. Raise if it mixes units otherwise."""
+def parameter_types(element: Any) -> dict[Any, sa.TypeDecorator[Any]]:
+    """Return the types that an expression's parameters need. Raise if it mixes units otherwise."""
     operands = operands_of(element)
     match element:
         case sa.Function() if not operands and element.name.lower() not in _SAME_IN_ANY_UNIT:
@@ -141,16 +105,22 @@ def _parameters_to_scale(element: Any) -> dict[Any, int]:
     if not places:
         return {}
     # Beside a cast to a plain number, an operand of an unknown type is hardly meant as cents.
-    has_cast = bool(list(_casts_in(operands)))
-    parameters = {}
+    has_cast = bool(list(casts_in(operands)))
+    parameters: dict[Any, sa.TypeDecorator[Any]] = {}
     for source in sources_of(operands):
         if _places(source) == places or operands_of(source) or _fits_any_unit(source):
             continue
         if _is_parameter(source):
-            parameters[source] = places
+            parameters[source] = _scaled_type(source, places)
         elif has_cast or _places(source) or _is_plain_number(source):
             raise _refusal(element)
     return parameters
+
+
+def _scaled_type(parameter: Any, places: int) -> _ScaledParameter:
+    if isinstance(parameter, sa.Cast):
+        return _CastParameter(places, _scale_of(parameter))
+    return _ScaledParameter(places)
 
 
 def _is_parameter(element: Any) -> bool:
@@ -192,7 +162,7 @@ def _scale_of(cast: Any) -> int | None:
     return cast.type.scale or 0
 
 
-def _parts_whose_unit_vanishes(element: Any) -> list[Any]:
+def parts_whose_unit_vanishes(element: Any) -> list[Any]:
     """Return the sides of a comparison or a ratio, or the keys of a window."""
     if isinstance(element, sa.Over):
         keys: Any = element.order_by, element.partition_by
@@ -203,18 +173,14 @@ def _parts_whose_unit_vanishes(element: Any) -> list[Any]:
     return list(element.get_children()) if is_ratio else []
 
 
-def _allow_casts(elements: Iterable[Any], options: dict[str, Any]) -> dict[str, Any]:
-    """Extend the compiler's options by the casts from which these values get their unit."""
-    return options | {"allowed_casts": {*options.get("allowed_casts", ()), *_casts_in(elements)}}
-
-
-def _casts_in(elements: Iterable[Any]) -> Iterator[Any]:
+def casts_in(elements: Iterable[Any]) -> Iterator[Any]:
+    """Yield the casts of cents from which these values get their unit."""
     # A key of a sort may be a reference to a label.
     for source in sources_of(getattr(each, "element", each) for each in elements):
         if _casts_cents_exactly(source):
             yield source
         elif _is_scaling(source):
-            yield from _casts_in(source.get_children())
+            yield from casts_in(source.get_children())
 
 
 def _check_results(statement: sa.SelectBase | sa.UpdateBase) -> None:
