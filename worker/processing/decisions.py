@@ -164,6 +164,8 @@ class BatchContext(NamedTuple):
     find_foreign_aggregate: Callable[[Command], str | None] | None = None
 
 
+Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
+
 _RUN_HANDLER_DECISION = Run()
 _WAIT_BEHIND_EARLIER_COMMANDS = Wait(Reason.TURN)
 
@@ -188,6 +190,25 @@ def decide_command(
     return _decide_to_run_or_fail(item, context)
 
 
+def decide_ahead_of_list(
+    item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
+) -> Decision:
+    """Decide as `decide_command` does, but as if no other command waited."""
+    return decide_command(item, entry, WaitListState(), context)
+
+
+def decide_refused(
+    item: DecodedMessage,
+    entry: InboxEntry | None,
+    wait_list: WaitListState,
+    context: BatchContext,
+    error: Exception,
+) -> Decision:
+    """Decide as `decide_command` does, but count a failed attempt instead of running a command."""
+    decision = decide_command(item, entry, wait_list, context)
+    return FailAttempt(error) if isinstance(decision, Run) else decision
+
+
 def decide_deferred(
     item: DecodedMessage,
     entry: InboxEntry | None,
@@ -205,7 +226,11 @@ def decide_deferred(
 
 
 def decide_dead_lettered(
-    item: DecodedMessage, entry: InboxEntry | None, context: BatchContext, command_queue: str
+    item: DecodedMessage,
+    entry: InboxEntry | None,
+    _: WaitListState,
+    context: BatchContext,
+    command_queue: str,
 ) -> Decision:
     """Decide about a message that the broker has moved to the dead-letter queue. It never runs."""
     if decision := _decide_if_duplicate_or_forbidden(item, entry, context):

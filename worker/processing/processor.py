@@ -4,7 +4,7 @@ Begin with `Processor._run_transaction`, which has the five steps of that transa
 """
 
 from collections import Counter, deque
-from collections.abc import Callable, Iterator, Sequence, Set
+from collections.abc import Iterator, Sequence, Set
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -18,7 +18,6 @@ from persistence.batches.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import RETRYING, CommandResult
-from persistence.inbox.store import InboxEntry
 from persistence.unit_of_work import UnitOfWork, batch_of
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
 from persistence.waiting.kinds import WaitingCommand
@@ -30,11 +29,8 @@ from worker.processing.attempts import retry_delay
 from worker.processing.busy_rows import wait_for_busy_row, watch_holders
 from worker.processing.decisions import (
     BatchContext,
-    Decision,
-    FailAttempt,
-    Run,
+    Decide,
     Wait,
-    WaitListState,
 )
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
 from worker.processing.lock_policy import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
@@ -56,8 +52,6 @@ MAX_FAILURES_PER_BATCH = 100
 # A longer commit may be the work of deferred triggers, and not a queue of other commits.
 MAX_COMMIT_QUEUE_SECONDS = 1.0
 _NO_SPAN = nullcontext()
-
-Decide = Callable[[DecodedMessage, InboxEntry | None, WaitListState, BatchContext], Decision]
 
 
 @dataclass(frozen=True)
@@ -151,55 +145,26 @@ class Processor:
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
-
-        def decide(
-            item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
-        ) -> Decision:
-            return decisions.decide_command(item, entry, WaitListState(), context)
-
+        decide = decisions.decide_ahead_of_list
         with self._unit_of_work() as unit:
             unit.use_savepoints()  # Otherwise the handler might have to run a second time.
             return self._run_transaction(unit, [item], decide, WAIT_FOR_LOCKS, observer=observer)
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
-
-        def decide(
-            item: DecodedMessage,
-            entry: InboxEntry | None,
-            wait_list: WaitListState,
-            context: BatchContext,
-        ) -> Decision:
-            return decisions.decide_deferred(item, entry, wait_list, context, wait)
-
+        decide = partial(decisions.decide_deferred, wait=wait)
         with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
-
-        def decide(
-            item: DecodedMessage,
-            entry: InboxEntry | None,
-            wait_list: WaitListState,
-            context: BatchContext,
-        ) -> Decision:
-            decision = decisions.decide_command(item, entry, wait_list, context)
-            return FailAttempt(error) if isinstance(decision, Run) else decision
-
+        decide = partial(decisions.decide_refused, error=error)
         with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
             return self._run_transaction(unit, decoded, decide)
 
     def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
-
-        def decide(
-            item: DecodedMessage, entry: InboxEntry | None, _: WaitListState, context: BatchContext
-        ) -> Decision:
-            return decisions.decide_dead_lettered(
-                item, entry, context, self._settings.command_queue
-            )
-
+        decide = partial(decisions.decide_dead_lettered, command_queue=self._settings.command_queue)
         with self._unit_of_work() as unit:
             unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
             return self._run_transaction(unit, batch, decide)

@@ -235,7 +235,7 @@ def test_a_deferred_command_waits_instead_of_its_attempt(case, wait):
 
 @cases(FROM_INBOX)
 def test_the_inbox_is_considered_first_for_a_dead_lettered_message(item, entry, expected):
-    assert brief(decide_dead_lettered(item, entry, CONTEXT, QUEUE)) == expected
+    assert brief(decide_dead_lettered(item, entry, WaitListState(), CONTEXT, QUEUE)) == expected
 
 
 EXPIRED_HERE = {"queue": QUEUE, "reason": "expired"}
@@ -259,4 +259,4 @@ OVER_LIMIT = {"queue": QUEUE, "reason": "delivery_limit"}
     ],
 )
 def test_a_new_dead_lettered_message_fails_for_the_latest_reason_of_the_broker(item, kind):
-    assert brief(decide_dead_lettered(item, None, CONTEXT, QUEUE)) == kind
+    assert brief(decide_dead_lettered(item, None, WaitListState(), CONTEXT, QUEUE)) == kind
