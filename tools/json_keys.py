@@ -20,8 +20,8 @@ from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
 from persistence.operations.audit import AuditEntry
 from persistence.operations.replays import Operation
-from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.reader import WaitingCommandView
+from persistence.waiting.reports.groups import WaitingCommandGroup
+from persistence.waiting.reports.reader import WaitingCommandView
 from worker.cli import (
     catalog,
     dead_groups,

@@ -19,7 +19,7 @@ from persistence.inbox.store import Inbox
 from persistence.incoming.taking import IncomingStore
 from persistence.outbox.store import Outbox
 from persistence.waiting.store import WaitingCommandStore
-from persistence.waiting.task_claims import TaskRows
+from persistence.waiting.tasks.claims import TaskRows
 
 
 class Batch:

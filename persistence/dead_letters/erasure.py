@@ -20,7 +20,7 @@ from persistence.search.personal_data import (
 )
 from persistence.tables import dead_letters
 from persistence.waiting.encoding import RetryHeaders
-from persistence.waiting.erasure import redact_error_headers
+from persistence.waiting.reports.erasure import redact_error_headers
 
 _KIND_OF_REUSED_ID = "command-id-reused"  # Such a message is not the command that has its id.
 

@@ -47,7 +47,7 @@ from persistence.search.person_search import PersonSearch
 from persistence.search.personal_data import ErasableData, FoundRows, Pages, PersonalData
 from persistence.search.text_search import REDACTION_PLACEHOLDER
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.erasure import (
+from persistence.waiting.reports.erasure import (
     WAITING_PERSONAL_DATA,
     FoundCommand,
     RowsOfAggregate,

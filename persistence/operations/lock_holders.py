@@ -18,7 +18,7 @@ from persistence.engine.errors import (
 from persistence.engine.sessions import APPLICATION_NAME
 from persistence.mapping import id_column_names
 from persistence.tables import WORKER_TABLES
-from persistence.waiting.lock_waits import LockBlockedWaitList
+from persistence.waiting.reports.lock_waits import LockBlockedWaitList
 
 # A reading session is listed only if another one waits for it. A session that waits itself is
 # listed only if it wants an exclusive table lock, because all others queue up behind it. The

@@ -11,7 +11,7 @@ from persistence.engine.errors import translate_driver_errors
 from persistence.incoming.status import select_incoming_of_types
 from persistence.outbox.reader import select_unsent_of_types
 from persistence.schema.inspection import has_table, is_file_or_schema_missing
-from persistence.waiting.reader import select_waiting_of_types
+from persistence.waiting.reports.reader import select_waiting_of_types
 
 
 def describe_remaining_aggregate_data(

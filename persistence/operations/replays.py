@@ -21,7 +21,7 @@ from persistence.operations.snapshot_progress import SnapshotProgress
 from persistence.operations.states import OPERATION_ABANDONED_AFTER
 from persistence.search.personal_data import RedactableData
 from persistence.tables import operation_commands, operations
-from persistence.waiting.reader import task_types_among
+from persistence.waiting.reports.reader import task_types_among
 
 # Replayed commands whose results are counted in one transaction.
 REPLAY_RESULTS_PER_TRANSACTION = 500

@@ -41,7 +41,8 @@ from persistence.processes.reports import (
     read_known_components,
 )
 from persistence.processes.states import ProcessState
-from persistence.waiting.counts import (
+from persistence.waiting.kinds import Reason
+from persistence.waiting.reports.counts import (
     SELECT_AWAITED_DEADLINE_OR_TASK,
     FailingCommands,
     count_waiting_commands,
@@ -49,10 +50,9 @@ from persistence.waiting.counts import (
     read_overdue_seconds,
     total_by_state,
 )
-from persistence.waiting.kinds import Reason
-from persistence.waiting.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
-from persistence.waiting.states import WaitState
-from persistence.waiting.task_status import TaskTypeStatus, read_task_status
+from persistence.waiting.reports.lock_waits import LockBlockedWaitList, find_blocked_wait_lists
+from persistence.waiting.reports.states import WaitState
+from persistence.waiting.reports.task_status import TaskTypeStatus, read_task_status
 
 COMMAND_SERIES = command_series(SELECT_AWAITED_DEADLINE_OR_TASK)
 

@@ -358,6 +358,12 @@ IS_FOLLOW_UP = CAUSE_TEXT.is_not(None)
 # A search for the name is much faster than parsing the JSON, and rules out most rows.
 _MAY_BE_REPLAYED = sa.cast(retries.c.properties, sa.Text).contains(_REPLAY_ORDER)
 IS_REPLAYED = _MAY_BE_REPLAYED & replay_order_in(retries.c.properties).is_not(None)
+# A replay stores a new row, which does not know the earlier claims. So it counts as one.
+MAY_HAVE_RUN_CONDITION = IS_TASK & sa.or_(
+    retries.c.task_began_at.is_not(None),
+    retries.c.attempt > 1,
+    IS_REPLAYED,
+)
 HAS_DUE_TIME = retries.c.due_at != NEVER_DUE_TIMESTAMP
 NEXT_TIME = sa.func.coalesce(retries.c.task_due_at, retries.c.due_at)
 LIST_KEY = sa.func.coalesce(retries.c.line, retries.c.joins)

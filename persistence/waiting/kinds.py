@@ -13,6 +13,9 @@ from uuid import UUID
 
 from persistence.stored_messages import StoredCommand
 
+# The error of a waiting command that was stored because its consumer exited.
+INTERRUPTED_COMMAND_ERROR = "a consumer exited while this command was unacknowledged"
+
 # How a command waits
 
 

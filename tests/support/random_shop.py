@@ -13,7 +13,7 @@ from uuid import UUID, uuid4
 
 from persistence.tables import outbox
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.support.command_line import worker
 from tests.support.messages import message
 from worker.amqp.foreign_events import as_foreign_event

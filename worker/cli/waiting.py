@@ -10,9 +10,9 @@ from uuid import UUID
 import click
 
 from persistence.aggregates.reference import AggregateReference
-from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.states import WaitState
+from persistence.waiting.reports.groups import WaitingCommandGroup
+from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.reports.states import WaitState
 from worker.cli import printing
 from worker.cli.aggregate_report import print_line
 from worker.cli.resources import (

@@ -7,7 +7,7 @@ from threading import Event, Lock, Thread
 
 from domain.ids import AggregateId
 from persistence.config.masking import mask_secrets
-from persistence.waiting.reader import MAX_LISTED_BODY_BYTES
+from persistence.waiting.reports.reader import MAX_LISTED_BODY_BYTES
 from worker.operations import events as events_module
 from worker.runtime.exceptions import BrokerUnavailable
 from worker.settings import Settings

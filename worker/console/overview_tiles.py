@@ -14,7 +14,7 @@ from persistence.engine.queries import MAX_COUNTED_ROWS
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
 from persistence.processes.states import ProcessState
-from persistence.waiting.states import WaitState
+from persistence.waiting.reports.states import WaitState
 from worker.component import Component
 from worker.console.samples import MetricsSample
 from worker.operations.doctor.findings import FINDING_OK, FINDING_WRONG

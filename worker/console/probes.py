@@ -10,7 +10,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.engine.queries import count_per_interval
 from persistence.operations.status import COMMAND_SERIES, read_work_status
-from persistence.waiting.counts import read_longest_wait_seconds
+from persistence.waiting.reports.counts import read_longest_wait_seconds
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
 from worker.amqp.management import ManagementClient

@@ -10,7 +10,7 @@ from typing import Any
 from persistence.config.masking import mask_secrets
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.store import DeadLetterView
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.reports.task_status import TaskTypeStatus
 from worker.operations.command_view import CommandView
 from worker.operations.doctor.findings import CheckFinding
 from worker.operations.history import History

@@ -12,7 +12,7 @@ from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.dead_letters.reader import DeadLetterReader
 from persistence.engine.database import Database
 from persistence.operations.replays import OperationStore
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from worker.component import Aggregate
 from worker.composition import compose
 from worker.console import live_events

@@ -21,7 +21,7 @@ from domain.introspection.reflection import (
 from domain.messages import Task
 from domain.query_handler import QueryHandler
 from persistence.engine.database import Database
-from persistence.waiting.task_rates import Pace
+from persistence.waiting.tasks.rates import Pace
 from schemas.base import CommandSchema, SchemaClass
 from schemas.catalogue import derive_missing_schemas_and_fields
 from worker.definition.advice import Advice

@@ -26,9 +26,9 @@ from persistence.operations.replays import SnapshotRequest, insert_replay_or_sna
 from persistence.outbox.routes import dismiss_returns
 from persistence.schema.inspection import is_missing_sqlite_file
 from persistence.search.person_search import PersonSearch
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.rescheduling import reschedule
-from persistence.waiting.task_pauses import pause_type, read_paused_types, resume_type
+from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.reports.rescheduling import reschedule
+from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resume_type
 from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
 from worker.amqp.wire import CAUSATION_HEADER

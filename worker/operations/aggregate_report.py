@@ -21,8 +21,8 @@ from persistence.operations.lock_holders import find_lock_holders
 from persistence.processes.reports import list_processes, running_task_processes
 from persistence.stored_messages import StoredCommand
 from persistence.waiting.kinds import Reason
-from persistence.waiting.lock_waits import LockBlockedWaitList
-from persistence.waiting.reader import WaitingCommands, WaitingCommandView
+from persistence.waiting.reports.lock_waits import LockBlockedWaitList
+from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
 from worker.operations.command_json import Json, running_json, status_json, waiting_json

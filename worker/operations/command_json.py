@@ -3,7 +3,7 @@
 from typing import Any
 
 from persistence.inbox.reader import WAITING
-from persistence.waiting.states import WaitState
+from persistence.waiting.reports.states import WaitState
 from worker.operations.command_view import CommandView, EntryKind
 
 Json = dict[str, Any]

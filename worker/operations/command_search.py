@@ -14,7 +14,7 @@ from persistence.engine.database import Database
 from persistence.inbox.reader import MAX_SEARCHED_ROWS, CommandReader, HistoryRow
 from persistence.inbox.results import FAILED
 from persistence.search.text_search import PersonalDataSearch
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from worker.component import Component
 from worker.operations import aggregate_lookup
 from worker.operations.command_view import CommandView

@@ -10,8 +10,8 @@ from persistence.inbox.reader import MAX_SEARCHED_ROWS, WAITING, CommandReader
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
 from persistence.processes.reports import list_processes
-from persistence.waiting.agendas import MAX_EXAMINED_PLANNED
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.agendas import MAX_EXAMINED_PLANNED
+from persistence.waiting.reports.reader import WaitingCommands
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import CAUSATION_HEADER
 from worker.component import Component

@@ -18,8 +18,8 @@ from persistence.aggregates.reference import AGGREGATE_ID_HEADER, AGGREGATE_TYPE
 from persistence.config.masking import mask_secrets
 from persistence.inbox.encoding import Subject
 from persistence.inbox.results import APPLIED
-from persistence.waiting.reader import WaitingCommandView
-from persistence.waiting.states import WaitState
+from persistence.waiting.reports.reader import WaitingCommandView
+from persistence.waiting.reports.states import WaitState
 from worker.operations.events import summarise_event_body
 from worker.runtime.units import format_utc_time
 

@@ -11,7 +11,7 @@ from persistence.inbox.erasure import read_subjects
 from persistence.search.person_search import Declarations, Outline
 from persistence.waiting.encoding import RetryHeaders, decode_origin, role_in_search
 from persistence.waiting.kinds import FromEvent
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from schemas.base import MessageSchema
 from schemas.builtin import BUILTIN_SCHEMAS
 from schemas.outlines import field_names_of_schema, outline_of_schema

@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from persistence.config.masking import mask_secrets
 from persistence.operations.status import WorkStatus
 from persistence.processes.releases import RunningRelease, has_unknown_version
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.reports.task_status import TaskTypeStatus
 from worker.runtime.units import format_count_with_noun, format_duration, format_utc_time
 
 MAX_NAMED_TYPES = 3

@@ -12,7 +12,7 @@ from persistence.operations.status import WorkStatus, read_work_status
 from persistence.processes.reports import ProcessStatus, list_processes
 from persistence.processes.states import ProcessState
 from persistence.waiting.kinds import Reason
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from worker.definition.schedule import Schedule
 from worker.operations.failure_summary import (
     describe_failing_commands,

@@ -24,7 +24,7 @@ from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import WAITING, HistoryRow
 from persistence.inbox.results import FAILED
 from persistence.outbox.reader import find_unsent_events
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from schemas.codec import uuid_or_none
 from worker.amqp.wire import NEW_AGGREGATE_VERSION_HEADER
 from worker.component import Component

@@ -24,7 +24,7 @@ from persistence.inbox.reader import HistoryRow
 from persistence.inbox.results import FAILED, REJECTED
 from persistence.stored_messages import OutgoingMessage, StoredCommand
 from persistence.waiting.kinds import FromSchedule
-from persistence.waiting.reader import WaitingCommandView
+from persistence.waiting.reports.reader import WaitingCommandView
 from worker.amqp.wire import message_from_stored_command, select_correlation_headers
 from worker.component import Component
 from worker.operations import aggregate_lookup

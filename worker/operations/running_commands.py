@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from persistence.processes.reports import STATUS_OVERDUE_SECONDS, ProcessStatus
-from persistence.waiting.states import WaitState
+from persistence.waiting.reports.states import WaitState
 from worker.operations.command_view import CommandView
 from worker.runtime.units import format_duration
 

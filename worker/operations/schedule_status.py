@@ -13,7 +13,7 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED
 from persistence.engine.database import Database
 from persistence.inbox.history import HistoryReader
 from persistence.inbox.reader import CommandReader
-from persistence.waiting.reader import WaitingCommands
+from persistence.waiting.reports.reader import WaitingCommands
 from worker.definition.schedule import Schedule, next_runs, past_runs
 from worker.runtime.units import format_utc_time
 

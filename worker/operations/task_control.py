@@ -12,7 +12,7 @@ from persistence.processes.reports import (
     running_task_processes,
 )
 from persistence.processes.task_reports import AttemptReport, read_last_successes
-from persistence.waiting.task_status import TaskTypeStatus, read_task_status
+from persistence.waiting.reports.task_status import TaskTypeStatus, read_task_status
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
 from worker.definition.task_handler import rate_limit_of

@@ -11,8 +11,8 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DeadLette
 from persistence.engine.database import Database
 from persistence.processes import reports
 from persistence.waiting.kinds import FROM_SENDER
-from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
-from persistence.waiting.task_pauses import read_paused_types
+from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.tasks.pauses import read_paused_types
 from worker.component import Component
 from worker.operations.foreign_events import stored_foreign_event
 from worker.operations.letters import message_of_dead_letter

@@ -8,10 +8,10 @@ from uuid import UUID
 
 from domain.exceptions import DomainError
 from persistence.engine.errors import ConcurrentWrite
-from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.kinds import Reason
-from persistence.waiting.reader import WaitingCommands, WaitingCommandView
-from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR, WaitState
+from persistence.waiting.kinds import INTERRUPTED_COMMAND_ERROR, Reason
+from persistence.waiting.reports.groups import WaitingCommandGroup
+from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
+from persistence.waiting.reports.states import WaitState
 from worker.component import Component
 from worker.processing.builtin import BuiltinHandlers
 from worker.processing.recorder import Recorder

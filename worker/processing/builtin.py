@@ -11,7 +11,7 @@ from persistence.operations import replays
 from persistence.stored_messages import OutgoingMessage
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.kinds import TaskWait
-from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command

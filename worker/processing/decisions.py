@@ -49,8 +49,7 @@ from persistence.dead_letters.store import DEAD_LETTER_KIND_WRONG_SHARD
 from persistence.engine.errors import PersistenceError, StaleSession, TransactionConflict
 from persistence.inbox.results import FAILED, RETRYING
 from persistence.inbox.store import InboxEntry
-from persistence.waiting.kinds import FROM_SENDER, FromEvent, Reason
-from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.kinds import FROM_SENDER, INTERRUPTED_COMMAND_ERROR, FromEvent, Reason
 from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.processing import older_releases

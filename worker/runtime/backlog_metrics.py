@@ -14,8 +14,8 @@ from persistence.engine.errors import SLOW_QUERY_ERRORS, PersistenceError
 from persistence.operations.status import Backlog, read_backlog
 from persistence.processes.reports import PROCESS_ROLES
 from persistence.processes.states import ProcessState
-from persistence.waiting.states import WaitState
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.reports.states import WaitState
+from persistence.waiting.reports.task_status import TaskTypeStatus
 from worker.runtime.metrics import build_metric_family
 from worker.runtime.units import format_period_options
 

@@ -16,7 +16,7 @@ from domain.follow_ups import FollowUp
 from domain.messages import Task
 from domain.plain_errors import rejection_code
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED, DEAD_LETTER_KIND_WRONG_SHARD
-from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.tasks.claims import ClaimedTask
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
 from worker.processing.attempts import retry_delay
 from worker.processing.decoding import FAILURE_KIND_CRASH
 from worker.tasks.attempt import FailedForGood

@@ -15,7 +15,7 @@ from time import monotonic
 from types import FrameType
 from typing import NamedTuple, Protocol
 
-from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.tasks.claims import ClaimedTask
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import TaskTimeout
 from worker.runtime.logger import log

@@ -21,8 +21,8 @@ from persistence.waiting.kinds import (
     TaskWait,
     WaitingCommand,
 )
-from persistence.waiting.task_claims import ClaimedTask
-from persistence.waiting.task_pauses import paused_time
+from persistence.waiting.tasks.claims import ClaimedTask
+from persistence.waiting.tasks.pauses import paused_time
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.definition.retry_later import RetryLater

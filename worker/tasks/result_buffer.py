@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 from domain.follow_ups import MAX_FOLLOW_UPS_PER_COMMAND
 from persistence.engine import errors
-from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.tasks.claims import ClaimedTask
 from persistence.write_probe import check_database_writable
 from worker.component import Component
 from worker.tasks.attempt import AttemptFailed, FinishedAttempt, Succeeded

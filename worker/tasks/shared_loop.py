@@ -13,7 +13,7 @@ from time import monotonic
 from types import FrameType
 from typing import Any, TypeVar
 
-from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.tasks.claims import ClaimedTask
 from worker.runtime.logger import log
 from worker.tasks.stacks import frames_of_thread
 

@@ -7,9 +7,9 @@ from time import monotonic
 from uuid import UUID
 
 from persistence.waiting.leases import Lease, new_lease_id
-from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
-from persistence.waiting.task_pauses import read_paused_types
-from persistence.waiting.task_rates import Pace
+from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
+from persistence.waiting.tasks.pauses import read_paused_types
+from persistence.waiting.tasks.rates import Pace
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
 from worker.definition.task_handler import pace_of

@@ -14,7 +14,7 @@ from domain.follow_ups import FollowUp, follow_ups_from_result
 from domain.messages import Command, Task
 from domain.query_handler import QueryHandler
 from persistence.engine.database import Database
-from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
+from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.definition.async_clients import find_wrong_loop_error

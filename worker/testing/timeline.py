@@ -14,8 +14,8 @@ from domain.messages import RunSchedule, Task
 from persistence.engine.marks import EARLIEST_TIME
 from persistence.incoming.taking import IncomingReader
 from persistence.waiting.due_commands import DueCommands
-from persistence.waiting.reader import read_all_waiting
-from persistence.waiting.task_claims import ClaimedTask
+from persistence.waiting.reports.reader import read_all_waiting
+from persistence.waiting.tasks.claims import ClaimedTask
 from worker.amqp.wire import to_storable_text
 from worker.component import Component
 from worker.definition.code_warnings import definition_warnings

@@ -15,11 +15,11 @@ from persistence.inbox.store import InboxEntry
 from persistence.operations.status import read_work_status
 from persistence.stored_messages import StoredCommand
 from persistence.tables import dead_letters, inbox, outbox, retries
-from persistence.waiting import rescheduling
 from persistence.waiting.kinds import NewWaitingCommand
 from persistence.waiting.leases import Lease
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
+from persistence.waiting.reports import rescheduling
+from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from tests.extended.cli.library import NEXT_YEAR, as_json, on_terminal, run
 from tests.sample import same_ids
 from tests.support.component import rows

@@ -18,7 +18,7 @@ from persistence.waiting.due_commands import DueCommands
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP, encode_headers
 from persistence.waiting.kinds import FromCommand
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
+from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from tests.sample import with_tasks, with_yearly_schedule
 from tests.support.command_line import worker
 from tests.support.component import rows, settings

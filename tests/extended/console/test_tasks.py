@@ -25,7 +25,7 @@ from persistence.tables import (
 )
 from persistence.waiting.encoding import NEVER_DUE_TIMESTAMP
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows
@@ -350,7 +350,7 @@ def test_the_states_of_more_tasks_than_are_examined_add_up(shop, monkeypatch):
     assert shop.metric("tasks", type=CHARGE, state="retrying") == 1
     assert shop.metric("tasks", type=CHARGE, state="scheduled") == 9
 
-    monkeypatch.setattr("persistence.waiting.agendas.MAX_EXAMINED_PLANNED", 3)
+    monkeypatch.setattr("persistence.waiting.reports.agendas.MAX_EXAMINED_PLANNED", 3)
     unexamined = rows(shop.database, retries)[3:]
     sampled = sum(row["id"] % ROWS_PER_SAMPLED_ROW == 0 for row in unexamined)
     planned = 2 + sampled * ROWS_PER_SAMPLED_ROW

@@ -14,9 +14,9 @@ from persistence.operations.replays import Operation
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus
 from persistence.processes.states import StatePeriod
-from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.lock_waits import LockBlockedWaitList
-from persistence.waiting.reader import WaitingCommandView
+from persistence.waiting.reports.groups import WaitingCommandGroup
+from persistence.waiting.reports.lock_waits import LockBlockedWaitList
+from persistence.waiting.reports.reader import WaitingCommandView
 from worker.console.templating import JINJA_ENVIRONMENT
 from worker.operations.processes import HandoverIncident
 

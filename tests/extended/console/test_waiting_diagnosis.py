@@ -10,10 +10,10 @@ from time import sleep
 import pytest
 
 from persistence.tables import dead_letters, inbox, retries
-from persistence.waiting.counts import read_longest_wait_seconds
-from persistence.waiting.groups import POISON_MESSAGE_ERROR
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.kinds import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.reports.counts import read_longest_wait_seconds
+from persistence.waiting.reports.groups import POISON_MESSAGE_ERROR
+from persistence.waiting.reports.reader import WaitingCommands
 from tests.sample.things import THING
 from tests.support.component import component, rows
 from tests.support.console import console

@@ -8,7 +8,7 @@ import pytest
 from persistence.aggregates.verification import ForeignAggregate
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.operations.status import read_work_status
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.reports.task_status import TaskTypeStatus
 from tests.sample.with_refunds import Payments
 from tests.support.component import settings
 from tests.support.doctor import with_code

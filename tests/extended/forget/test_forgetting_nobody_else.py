@@ -17,7 +17,7 @@ from persistence.operations.status import read_work_status
 from persistence.outbox.reader import read_whole_outbox
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.extended.cli.library import NEXT_YEAR, as_json, run
 from tests.sample import with_mail
 from tests.support.command_line import worker

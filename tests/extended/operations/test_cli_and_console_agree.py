@@ -22,7 +22,7 @@ from persistence.engine.database import Database
 from persistence.operations.audit import AuditLogReader
 from persistence.operations.replays import OperationStore
 from persistence.tables import dead_letter_groups, dead_letters, inbox, operations, retries
-from persistence.waiting.task_pauses import pause_type, read_paused_types
+from persistence.waiting.tasks.pauses import pause_type, read_paused_types
 from tests.extended.console.test_routes import ACTIONS
 from tests.support.component import component, rows
 from tests.support.console import console

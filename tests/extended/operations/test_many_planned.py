@@ -8,9 +8,9 @@ import pytest
 
 from benchmarks.copies import copy_planned
 from persistence.tables import ROWS_PER_SAMPLED_ROW, inbox, retries
-from persistence.waiting import agendas, reader
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.reports import agendas, reader
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import rows, settings

@@ -10,7 +10,7 @@ import pytest
 from persistence.inbox.purge import FURTHER_SUBJECT_PURGE_RULE
 from persistence.relay_session import RelaySession
 from persistence.tables import further_subjects, inbox, outbox, retries
-from persistence.waiting.rescheduling import reschedule
+from persistence.waiting.reports.rescheduling import reschedule
 from tests.extended.cli.test_tasks_and_schedules import (
     PROVIDER_DOWN,
     REFUSED,

@@ -20,8 +20,8 @@ from persistence.engine.errors import ConcurrentWrite, TransactionConflict
 from persistence.inbox.store import Inbox
 from persistence.tables import dead_letters, inbox, outbox, retries
 from persistence.unit_of_work import UnitOfWork
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.rescheduling import COMMANDS_PER_RESCHEDULE_TRANSACTION, reschedule
+from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.reports.rescheduling import COMMANDS_PER_RESCHEDULE_TRANSACTION, reschedule
 from tests.support.component import component, rows
 from tests.support.deferring import defer
 from tests.support.messages import CREATE, UPDATE, create, read, update

@@ -16,9 +16,9 @@ from persistence.inbox.purge import FURTHER_SUBJECT_PURGE_RULE, INBOX_PURGE_RULE
 from persistence.inbox.status import read_last_applied_at
 from persistence.relay_session import RelaySession
 from persistence.tables import retries
-from persistence.waiting.groups import group_of_pending_tasks
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.reports.groups import group_of_pending_tasks
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.sample import with_tasks
 from tests.support.command_line import worker
 from tests.support.component import settings
@@ -33,8 +33,8 @@ from worker.runtime.backlog_metrics import BacklogMetrics
 # The numbers of deadlines, of planned tasks and of applied commands. The first exceeds all limits.
 FEW, MANY = 7000, 70_000
 LIMITS = (
-    "persistence.waiting.agendas.MAX_EXAMINED_PLANNED",
-    "persistence.waiting.reader.MAX_RECENT_COMMANDS",
+    "persistence.waiting.reports.agendas.MAX_EXAMINED_PLANNED",
+    "persistence.waiting.reports.reader.MAX_RECENT_COMMANDS",
     "persistence.inbox.reader.MAX_SEARCHED_ROWS",
 )
 MAX_GROWTH = 1.3

@@ -22,8 +22,8 @@ from persistence.outbox.store import DELETE_OUTBOX_ROWS_BY_ID
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.due_commands import MAX_UNPLACED_ROWS
 from persistence.waiting.leases import Lease
-from persistence.waiting.reader import WaitingCommands
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.reports.reader import WaitingCommands
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.support.notes import Notes
 from tests.support.postgresql import connect
 from tests.support.statement_cache import share_compiled

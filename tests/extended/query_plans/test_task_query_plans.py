@@ -11,7 +11,7 @@ from persistence.engine.database import Database
 from persistence.unit_of_work import UnitOfWork
 from persistence.waiting import due_scan
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import TaskClaimer
+from persistence.waiting.tasks.claims import TaskClaimer
 from tests.extended.query_plans.test_deadline_query_plans import explaining_statements
 
 SIZES = [10_000, pytest.param(100_000, marks=pytest.mark.long)]

@@ -16,7 +16,7 @@ from persistence.engine import sessions
 from persistence.engine.database import Database, Transaction
 from persistence.engine.errors import TransactionConflict
 from persistence.relay_session import RelaySession
-from persistence.waiting.task_pauses import read_paused_types
+from persistence.waiting.tasks.pauses import read_paused_types
 from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.notes import Notes

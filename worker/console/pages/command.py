@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from starlette.responses import Response
 
 from persistence.inbox.reader import MAX_SEARCHED_ROWS
-from persistence.waiting.agendas import MAX_EXAMINED_PLANNED
+from persistence.waiting.reports.agendas import MAX_EXAMINED_PLANNED
 from schemas.codec import uuid_or_none
 from worker.console.redaction import redact_event
 from worker.console.request import ConsoleRequest

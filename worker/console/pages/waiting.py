@@ -11,11 +11,11 @@ import click
 from starlette.responses import Response
 
 from persistence.processes.reports import list_processes
-from persistence.waiting.counts import total_by_state
-from persistence.waiting.groups import WaitingCommandGroup
-from persistence.waiting.reader import WaitingCommands, WaitingCommandView
-from persistence.waiting.states import WaitState
-from persistence.waiting.task_status import read_task_status
+from persistence.waiting.reports.counts import total_by_state
+from persistence.waiting.reports.groups import WaitingCommandGroup
+from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
+from persistence.waiting.reports.states import WaitState
+from persistence.waiting.reports.task_status import read_task_status
 from worker.console.errors import RequestError, invalid_field_error
 from worker.console.request import ConsoleRequest
 from worker.operations.command_json import waiting_json

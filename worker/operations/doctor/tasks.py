@@ -10,9 +10,9 @@ from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus
 from persistence.processes.reports import ProcessStatus, recent_attempts, running_task_processes
 from persistence.processes.task_reports import AttemptReport
-from persistence.waiting.groups import group_of_pending_tasks
-from persistence.waiting.task_rates import Pace, is_rate_exhausted
-from persistence.waiting.task_status import TaskTypeStatus
+from persistence.waiting.reports.groups import group_of_pending_tasks
+from persistence.waiting.reports.task_status import TaskTypeStatus
+from persistence.waiting.tasks.rates import Pace, is_rate_exhausted
 from worker.component import Component
 from worker.definition.give_up import is_give_up_type
 from worker.definition.task_handler import TaskHandlerClass, pace_of, rate_limit_of

@@ -5,7 +5,7 @@ from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine.database import Database
 from persistence.operations.status import WorkStatus, read_consumer_progress
 from persistence.outbox.routes import ReturnedEvents
-from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.kinds import INTERRUPTED_COMMAND_ERROR
 from worker.operations.doctor.dead_letters import (
     build_dead_letter_group_warning,
     check_dead_letters,

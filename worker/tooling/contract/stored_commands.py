@@ -8,7 +8,7 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import ALL_DEAD_LETTERS
 from persistence.engine.database import Database
 from persistence.stored_messages import StoredCommand
-from persistence.waiting.reader import walk_waiting_messages
+from persistence.waiting.reports.reader import walk_waiting_messages
 from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component

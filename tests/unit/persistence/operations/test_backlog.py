@@ -133,7 +133,7 @@ def test_a_look_ends_at_so_many_rows(database, monkeypatch):
 
 
 def test_the_size_of_many_deadlines_is_extrapolated_from_the_first(database, monkeypatch):
-    monkeypatch.setattr("persistence.waiting.counts.MAX_MEASURED_DEADLINES", 2)
+    monkeypatch.setattr("persistence.waiting.reports.counts.MAX_MEASURED_DEADLINES", 2)
     store(database, retries, RETRY, *[{**RETRY, "reason": Reason.DATE, "body": b"123"}] * 5)
     found = read_backlog(database, "tests")
     assert (found.waiting[Reason.DATE], found.waiting_bytes[Reason.DATE]) == (5, 15)

@@ -12,7 +12,7 @@ from marshmallow import pre_load
 
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, outbox, retries
-from persistence.waiting.rescheduling import reschedule
+from persistence.waiting.reports.rescheduling import reschedule
 from schemas.fields import Text, Uuid
 from tests.sample import thing, thing_schemas
 from tests.sample.things import THING

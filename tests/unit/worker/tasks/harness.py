@@ -9,7 +9,7 @@ from uuid import uuid4
 from persistence.engine.database import Database
 from persistence.tables import dead_letters, retries
 from persistence.waiting.leases import Lease
-from persistence.waiting.task_claims import ClaimedTask, TaskClaimer
+from persistence.waiting.tasks.claims import ClaimedTask, TaskClaimer
 from tests.sample import with_tasks
 from tests.support.component import rows, settings
 from tests.support.messages import MAX_BYTES, message

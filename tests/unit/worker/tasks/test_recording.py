@@ -5,8 +5,8 @@ from datetime import timedelta
 import pytest
 
 from persistence.tables import dead_letters, inbox, retries
-from persistence.waiting.task_claims import UNKNOWN_RESULT_NOTICE
-from persistence.waiting.task_pauses import pause_type, resume_type
+from persistence.waiting.tasks.claims import UNKNOWN_RESULT_NOTICE
+from persistence.waiting.tasks.pauses import pause_type, resume_type
 from tests.support.component import rows
 from tests.unit.worker.tasks.harness import CHARGE
 from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, Succeeded

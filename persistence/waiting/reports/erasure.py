@@ -24,7 +24,6 @@ from persistence.search.personal_data import (
 from persistence.search.text_search import ColumnTextSearch, PersonalDataSearch, TextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
-from persistence.waiting.agendas import part_of_rows
 from persistence.waiting.encoding import (
     CAUSE_TEXT,
     IS_FOLLOW_UP,
@@ -33,9 +32,10 @@ from persistence.waiting.encoding import (
     decode_reply_addresses,
     select_errors,
 )
+from persistence.waiting.kinds import INTERRUPTED_COMMAND_ERROR
 from persistence.waiting.lookups import IS_LISTED_COMMAND
-from persistence.waiting.reader import is_command_of
-from persistence.waiting.states import INTERRUPTED_COMMAND_ERROR
+from persistence.waiting.reports.agendas import part_of_rows
+from persistence.waiting.reports.reader import is_command_of
 
 _KEY = retries.c.id.label("key_id")
 _HAS_LISTED_ID = ColumnInListCondition(retries.c.id)

@@ -12,11 +12,11 @@ from persistence.engine.database import Database
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.inbox.joins import awaited_since
 from persistence.tables import retries
-from persistence.waiting.agendas import Agenda, Part
-from persistence.waiting.counts import MAX_GROUPS, count_rows
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_FOLLOW_UP, MESSAGE_TYPE, NEXT_TIME
 from persistence.waiting.kinds import Reason
-from persistence.waiting.states import (
+from persistence.waiting.reports.agendas import Agenda, Part
+from persistence.waiting.reports.counts import MAX_GROUPS, count_rows
+from persistence.waiting.reports.states import (
     IS_POISON_MESSAGE,
     WaitState,
     has_failed,

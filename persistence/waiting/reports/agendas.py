@@ -30,7 +30,7 @@ from persistence.waiting.encoding import (
     NEXT_TIME,
 )
 from persistence.waiting.kinds import Reason
-from persistence.waiting.states import WaitState, state_at
+from persistence.waiting.reports.states import WaitState, state_at
 
 MAX_EXAMINED_PLANNED = 5000  # of each type
 

@@ -9,11 +9,11 @@ import sqlalchemy as sa
 from persistence.engine.database import Database
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.tables import retries
-from persistence.waiting.agendas import Agenda, Part, read_agendas
-from persistence.waiting.counts import count_states, extrapolate, total_by_state
 from persistence.waiting.kinds import Reason
-from persistence.waiting.states import WaitState, overdue_seconds
-from persistence.waiting.task_pauses import paused_time, read_paused_types, read_pauses
+from persistence.waiting.reports.agendas import Agenda, Part, read_agendas
+from persistence.waiting.reports.counts import count_states, extrapolate, total_by_state
+from persistence.waiting.reports.states import WaitState, overdue_seconds
+from persistence.waiting.tasks.pauses import paused_time, read_paused_types, read_pauses
 
 # An index counts the due tasks of a type. Their failures and sizes are read from this many rows.
 MAX_EXAMINED_DUE_TASKS = 20_000

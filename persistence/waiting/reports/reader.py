@@ -20,7 +20,21 @@ from persistence.search.text_search import ColumnTextSearch
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting import wait_lists
-from persistence.waiting.agendas import (
+from persistence.waiting.encoding import (
+    ATTEMPT_TIMES,
+    HAS_DUE_TIME,
+    IS_TASK,
+    LIST_KEY,
+    MAY_HAVE_RUN_CONDITION,
+    MESSAGE_TYPE,
+    NEXT_TIME,
+    WAITING_COMMAND_COLUMNS,
+    decode_row,
+)
+from persistence.waiting.kinds import Reason, WaitingCommand
+from persistence.waiting.leases import find_abandoned_leases
+from persistence.waiting.lookups import IS_LISTED_COMMAND, is_row_of
+from persistence.waiting.reports.agendas import (
     Agenda,
     Condition,
     Part,
@@ -30,18 +44,8 @@ from persistence.waiting.agendas import (
     read_agendas,
     undated_part,
 )
-from persistence.waiting.counts import StateCount, count_states
-from persistence.waiting.encoding import (
-    ATTEMPT_TIMES,
-    HAS_DUE_TIME,
-    IS_TASK,
-    LIST_KEY,
-    MESSAGE_TYPE,
-    NEXT_TIME,
-    WAITING_COMMAND_COLUMNS,
-    decode_row,
-)
-from persistence.waiting.groups import (
+from persistence.waiting.reports.counts import StateCount, count_states
+from persistence.waiting.reports.groups import (
     SHOWN_ERROR,
     WaitingCommandGroup,
     cause_columns,
@@ -49,19 +53,15 @@ from persistence.waiting.groups import (
     hash_cause,
     read_groups,
 )
-from persistence.waiting.kinds import Reason, WaitingCommand
-from persistence.waiting.leases import find_abandoned_leases
-from persistence.waiting.lookups import IS_LISTED_COMMAND, is_row_of
-from persistence.waiting.states import (
+from persistence.waiting.reports.states import (
     IS_POISON_MESSAGE,
-    MAY_HAVE_RUN_CONDITION,
     WaitState,
     has_failed,
     overdue_seconds,
     start_of_wait,
     state_at,
 )
-from persistence.waiting.task_pauses import IS_PAUSED_TASK, read_paused_types
+from persistence.waiting.tasks.pauses import IS_PAUSED_TASK, read_paused_types
 from persistence.waiting.wait_lists import row_id_in_subquery
 
 # A list reads bodies up to this many bytes; it needs them only for the aggregate id.

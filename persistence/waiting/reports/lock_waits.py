@@ -15,7 +15,7 @@ from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.encoding import IS_UNDATED
 from persistence.waiting.kinds import Reason
-from persistence.waiting.reader import MAX_LISTED_BODY_BYTES
+from persistence.waiting.reports.reader import MAX_LISTED_BODY_BYTES
 
 MAX_LISTED_WAIT_LISTS = 1000
 

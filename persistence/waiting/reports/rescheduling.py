@@ -15,7 +15,7 @@ from persistence.tables import retries
 from persistence.waiting.encoding import HAS_DUE_TIME, IS_TASK, NEXT_TIME
 from persistence.waiting.kinds import Reason, place_at
 from persistence.waiting.lookups import IS_LISTED_COMMAND
-from persistence.waiting.states import is_running_task
+from persistence.waiting.reports.states import is_running_task
 from persistence.waiting.store import notify_consumer_of_due_command, notify_task_processes
 
 COMMANDS_PER_RESCHEDULE_TRANSACTION = 1000

@@ -19,10 +19,10 @@ from persistence.engine.queries import (
 from persistence.fingerprint import ERROR_SAMPLE_SIZE, most_frequent_error
 from persistence.inbox.joins import awaited_since, awaits_attempt
 from persistence.tables import retries
-from persistence.waiting.agendas import Part, due_deadlines_part, read_agendas, undated_part
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_UNDATED, LIST_KEY, MESSAGE_TYPE
 from persistence.waiting.kinds import Reason, place_at
-from persistence.waiting.states import (
+from persistence.waiting.reports.agendas import Part, due_deadlines_part, read_agendas, undated_part
+from persistence.waiting.reports.states import (
     IS_FAILING_COMMAND,
     IS_FAILING_TASK,
     WaitState,

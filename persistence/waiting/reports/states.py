@@ -4,24 +4,15 @@ from datetime import datetime
 from enum import StrEnum
 
 import sqlalchemy as sa
-from sqlalchemy import or_
 
 from persistence.tables import retries
 from persistence.waiting.encoding import ATTEMPT_TIMES, IS_REPLAYED, IS_TASK, NEXT_TIME
 from persistence.waiting.kinds import Reason
-from persistence.waiting.task_pauses import IS_PAUSED_TASK
+from persistence.waiting.tasks.pauses import IS_PAUSED_TASK
 
-# The error of a waiting command that was stored because its consumer exited.
-INTERRUPTED_COMMAND_ERROR = "a consumer exited while this command was unacknowledged"
 # The first start without a result may be the fault of another command in the same batch.
 MIN_STARTS_OF_POISON_MESSAGE = 2
 IS_POISON_MESSAGE = ~IS_TASK & (retries.c.starts >= MIN_STARTS_OF_POISON_MESSAGE)
-# A replay stores a new row, which does not know the earlier claims. So it counts as one.
-MAY_HAVE_RUN_CONDITION = IS_TASK & or_(
-    retries.c.task_began_at.is_not(None),
-    retries.c.attempt > 1,
-    IS_REPLAYED,
-)
 # The two kinds of rows that `has_failed` finds, and that have an error to show. The figures of
 # "failing" commands and tasks count these.
 IS_FAILING_COMMAND = (retries.c.reason == Reason.ATTEMPT) & retries.c.error.is_not(None)

@@ -22,13 +22,17 @@ from persistence.engine.queries import ColumnInListCondition, limit_hidden_from_
 from persistence.stored_messages import StoredCommand
 from persistence.tables import retries
 from persistence.waiting.due_scan import DueScan, Position, SnapshotWatch, starts_at
-from persistence.waiting.encoding import IS_TRIED_TASK, WAITING_COMMAND_COLUMNS, decode_row
+from persistence.waiting.encoding import (
+    IS_TRIED_TASK,
+    MAY_HAVE_RUN_CONDITION,
+    WAITING_COMMAND_COLUMNS,
+    decode_row,
+)
 from persistence.waiting.kinds import WaitingCommand
 from persistence.waiting.leases import Lease
 from persistence.waiting.lookups import IS_LISTED_COMMAND, IS_OWN_ROW
-from persistence.waiting.states import MAY_HAVE_RUN_CONDITION
-from persistence.waiting.task_pauses import TaskPause, is_type_paused, read_pauses
-from persistence.waiting.task_rates import Pace, RateRow
+from persistence.waiting.tasks.pauses import TaskPause, is_type_paused, read_pauses
+from persistence.waiting.tasks.rates import Pace, RateRow
 from persistence.waiting.wait_lists import (
     NOW_BIND_PARAMETER,
     row_id_in_subquery,

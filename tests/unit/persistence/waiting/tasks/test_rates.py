@@ -6,8 +6,8 @@ from random import Random
 
 import pytest
 
-from persistence.waiting.task_pauses import TaskPause, paused_time
-from persistence.waiting.task_rates import Pace
+from persistence.waiting.tasks.pauses import TaskPause, paused_time
+from persistence.waiting.tasks.rates import Pace
 
 LIMITS = [1, 2, 4, 9, 10, 19, 20, 21, 22, 29, 39, 100, 200, 5000]
 

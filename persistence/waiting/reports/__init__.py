@@ -1,0 +1,1 @@
+"""What operators and metrics read of waiting commands, and what operators change."""

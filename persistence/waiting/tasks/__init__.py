@@ -1,0 +1,1 @@
+"""How task processes claim tasks, and the rates and pauses that limit the claims."""
