@@ -8,7 +8,7 @@ from sqlalchemy import Table
 from sqlalchemy.exc import NotSupportedError
 
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
-from persistence.batches.catalogue import Catalogue
+from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Segment
 from persistence.dead_letters.store import DeadLetterStore
 from persistence.engine import errors

@@ -28,9 +28,9 @@ from persistence.aggregates.removed_versions import RemovedVersions
 from persistence.aggregates.stray_attributes import StrayAttribute
 from persistence.aggregates.text_fields import enable_text_conversions
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
-from persistence.batches.catalogue import Catalogue
-from persistence.batches.doubts import Doubt
-from persistence.batches.proof import Proof
+from persistence.batches.proof.catalogue import Catalogue
+from persistence.batches.proof.doubts import Doubt
+from persistence.batches.proof.proof import Proof
 from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction

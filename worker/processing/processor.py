@@ -14,7 +14,7 @@ from logging import DEBUG
 from time import monotonic
 from uuid import UUID
 
-from persistence.batches.catalogue import Catalogue
+from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import PersistenceError
 from persistence.inbox.results import RETRYING, CommandResult

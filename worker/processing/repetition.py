@@ -20,8 +20,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar
 
-from persistence.batches import context_variables
-from persistence.batches.doubts import Doubt
+from persistence.batches.proof import context_variables
+from persistence.batches.proof.doubts import Doubt
 from persistence.batches.segment import Savepoints
 from persistence.engine import errors
 from worker.processing.decoding import DecodedMessage, MessageBatch

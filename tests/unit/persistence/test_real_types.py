@@ -4,7 +4,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.dialects.postgresql import JSONB
 
-from persistence.batches.real_types import Difference, compare
+from persistence.batches.proof.real_types import Difference, compare
 from persistence.columns import Duration, ExactDecimal, FiniteFloat, Timestamp, ValueObject
 
 NONE, LIMIT, FORM, KIND = Difference

@@ -15,7 +15,7 @@ from persistence.aggregates.row_changes import (
     change_of_row,
     changes_of_object,
 )
-from persistence.batches.catalogue import Catalogue, TableFacts
+from persistence.batches.proof.catalogue import Catalogue, TableFacts
 from persistence.engine.database import Transaction
 from persistence.engine.statements import (
     Name,

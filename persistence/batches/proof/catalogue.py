@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from persistence.batches import catalogue_queries, real_types
-from persistence.batches.layouts import AggregateTable, layout_of
-from persistence.batches.real_types import Difference
+from persistence.batches.proof import catalogue_queries, real_types
+from persistence.batches.proof.layouts import AggregateTable, layout_of
+from persistence.batches.proof.real_types import Difference
 from persistence.engine import errors
 from persistence.engine.database import Transaction
 from persistence.engine.statements import Name, name_of

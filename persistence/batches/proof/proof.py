@@ -20,12 +20,12 @@ from persistence.aggregates import hooks
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.row_changes import RowChange
-from persistence.batches import context_variables, doubts
-from persistence.batches.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
-from persistence.batches.doubts import Doubt
-from persistence.batches.footprints import Footprint, Footprints
-from persistence.batches.layouts import layout_of
-from persistence.batches.references import References
+from persistence.batches.proof import context_variables, doubts
+from persistence.batches.proof.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
+from persistence.batches.proof.doubts import Doubt
+from persistence.batches.proof.footprints import Footprint, Footprints
+from persistence.batches.proof.layouts import layout_of
+from persistence.batches.proof.references import References
 from persistence.engine.database import Transaction
 from persistence.engine.errors import PersistenceError
 from persistence.engine.statements import (

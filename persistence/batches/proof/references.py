@@ -7,7 +7,7 @@ may have created a row that was missing.
 from uuid import UUID
 
 from persistence.aggregates.row_changes import RowChange
-from persistence.batches.catalogue import TableFacts
+from persistence.batches.proof.catalogue import TableFacts
 from persistence.engine.statements import Name, Operation
 
 

@@ -1,0 +1,1 @@
+"""The proof that commands may share a segment. Begin with `proof.py`."""
