@@ -8,7 +8,7 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
 from worker.processing.decoding import CommandDecoder
-from worker.processing.lock_policy import ActiveConsumerLocks, LongLocks
+from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.processor import Processor
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler

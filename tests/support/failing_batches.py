@@ -16,7 +16,7 @@ from worker.amqp.intake import Delivery
 from worker.consumer.pending import BatchSizer
 from worker.processing.decisions import Wait
 from worker.processing.decoding import MessageBatch
-from worker.processing.lock_policy import WAIT_FOR_LOCKS, LockPolicy, LongLocks
+from worker.processing.locks.lock_policy import WAIT_FOR_LOCKS, LockPolicy, LongLocks
 from worker.processing.processor import BatchResult, Processor
 from worker.runtime.activity import Activity
 

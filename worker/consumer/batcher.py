@@ -31,8 +31,8 @@ from worker.consumer.pending import BatchSizer, BlockedDuplicates, Deliveries, P
 from worker.processing import decisions, recovery
 from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.headers import read_schema_version
-from worker.processing.lock_policy import LockPolicy, LongLocks
-from worker.processing.locked_commands import BusyRow
+from worker.processing.locks.lock_policy import LockPolicy, LongLocks
+from worker.processing.locks.locked_commands import BusyRow
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import DatabaseState
 from worker.processing.scheduler import Scheduler

@@ -32,7 +32,7 @@ from worker.consumer.subscriptions import Subscriptions
 from worker.consumer.takeover import Takeover
 from worker.processing.decoding import CommandDecoder
 from worker.processing.incoming import open_reader
-from worker.processing.lock_policy import ActiveConsumerLocks, LongLocks
+from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.ownership import remember_keys
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.schedule_planner import SchedulePlanner

@@ -26,15 +26,19 @@ from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing import decisions
 from worker.processing.attempts import retry_delay
-from worker.processing.busy_rows import wait_for_busy_row, watch_holders
 from worker.processing.decisions import (
     BatchContext,
     Decide,
     Wait,
 )
 from worker.processing.decoding import CommandDecoder, DecodedMessage, MessageBatch, NotDecoded
-from worker.processing.lock_policy import SHORT_LOCK_TIMEOUT_SECONDS, WAIT_FOR_LOCKS, LockPolicy
-from worker.processing.locked_commands import LockedCommands
+from worker.processing.locks.busy_rows import wait_for_busy_row, watch_holders
+from worker.processing.locks.lock_policy import (
+    SHORT_LOCK_TIMEOUT_SECONDS,
+    WAIT_FOR_LOCKS,
+    LockPolicy,
+)
+from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.log_lines import command_log_line
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder

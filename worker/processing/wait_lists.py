@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence, Set
 from datetime import datetime, timedelta
-from typing import NamedTuple
 from uuid import UUID
 
 from domain.ids import aggregate_uuid
@@ -16,7 +15,7 @@ from worker.definition.aggregate import AggregateKindAndId
 from worker.processing.decisions import WaitListState
 from worker.processing.decoding import DecodedMessage
 from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
-from worker.processing.locked_commands import LockedCommands
+from worker.processing.locks.locked_commands import LockedCommands, SkippedCommand
 
 _UNBLOCKED_WAIT_LIST_STATE = WaitListState()
 
@@ -38,13 +37,6 @@ def wait_list_key(component: Component, item: DecodedMessage) -> UUID | None:
     if aggregate is None or aggregate_id is None:
         return None
     return aggregate_uuid(aggregate.name, aggregate_id)
-
-
-class SkippedCommand(NamedTuple):
-    """The first command of a wait list, and those of its aggregates that others have locked."""
-
-    list_key: UUID
-    aggregates: Sequence[AggregateKindAndId]
 
 
 class WaitLists:

@@ -21,7 +21,7 @@ from tests.support.component import component
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.notes import Notes
 from worker.amqp.publisher import PublishStatus
-from worker.processing.lock_policy import ActiveConsumerLocks
+from worker.processing.locks.lock_policy import ActiveConsumerLocks
 from worker.processing.processor import Processor
 from worker.relay.outbox_source import EventSource
 from worker.runtime.metrics import Metrics

@@ -16,7 +16,7 @@ from tests.sample.thing_table import things
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
-from worker.processing.lock_policy import LockPolicy
+from worker.processing.locks.lock_policy import LockPolicy
 from worker.processing.processor import Processor
 
 

@@ -14,7 +14,7 @@ from tests.support.retrying import make_due, read_due
 from worker.processing import processor as module
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import CommandDecoder, DecodedMessage
-from worker.processing.lock_policy import LockPolicy
+from worker.processing.locks.lock_policy import LockPolicy
 from worker.processing.processor import Processor
 from worker.runtime.exceptions import BrokerUnavailable
 

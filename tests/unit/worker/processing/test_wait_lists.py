@@ -21,8 +21,9 @@ from tests.support.retrying import make_due
 from tests.support.triggers import leave_out
 from tests.support.wait_lists import THINGS, Crash, WaitListHarness, empty
 from worker.operations.replaying import replay_dead_letter
-from worker.processing import locked_commands, scheduler
+from worker.processing import scheduler
 from worker.processing.decisions import wait_after_database_error
+from worker.processing.locks import locked_commands
 from worker.processing.settlement import Settlement
 from worker.processing.wait_lists import WaitLists
 

@@ -32,7 +32,8 @@ from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate
 from worker.composition import compose
-from worker.processing import lock_policy, locked_commands, scheduler
+from worker.processing import scheduler
+from worker.processing.locks import lock_policy, locked_commands
 
 pytestmark = pytest.mark.slow
 

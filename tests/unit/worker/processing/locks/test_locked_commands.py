@@ -5,8 +5,8 @@ from uuid import UUID
 
 import pytest
 
-from worker.processing import locked_commands
-from worker.processing.locked_commands import (
+from worker.processing.locks import locked_commands
+from worker.processing.locks.locked_commands import (
     LockedCommands,
     lock_retry_delay,
     may_have_changed_hands,

@@ -8,7 +8,7 @@ from math import inf
 from time import monotonic
 from typing import NamedTuple
 
-from worker.processing.locked_commands import BusyRow
+from worker.processing.locks.locked_commands import BusyRow
 from worker.runtime.logger import log
 
 SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long

@@ -38,6 +38,13 @@ MAX_UNPAID_SECONDS = 150.0
 Holders = Mapping[AggregateKindAndId, str | None]
 
 
+class SkippedCommand(NamedTuple):
+    """The first command of a wait list, and those of its aggregates that others have locked."""
+
+    list_key: UUID
+    aggregates: Sequence[AggregateKindAndId]
+
+
 class BusyRow(NamedTuple):
     """A busy row, and the commands that need it.
 

@@ -11,9 +11,8 @@ from persistence.engine.errors import SLOW_QUERY_ERRORS, RowStillBusy
 from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.component import Component
 from worker.definition.aggregate import AggregateKindAndId
-from worker.processing.lock_policy import FURTHER_LOCK_WAIT_SECONDS
-from worker.processing.locked_commands import BusyRow, LockedCommands
-from worker.processing.wait_lists import SkippedCommand
+from worker.processing.locks.lock_policy import FURTHER_LOCK_WAIT_SECONDS
+from worker.processing.locks.locked_commands import BusyRow, LockedCommands, SkippedCommand
 
 
 def wait_for_busy_row(

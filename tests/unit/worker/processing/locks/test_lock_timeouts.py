@@ -32,9 +32,10 @@ from worker.consumer import batcher
 from worker.consumer.pending import BatchSizer
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
-from worker.processing import lock_policy, processor, settlement
-from worker.processing.lock_policy import LOCKED_TABLE_RETRY_SECONDS
-from worker.processing.locked_commands import BusyRow
+from worker.processing import processor, settlement
+from worker.processing.locks import lock_policy
+from worker.processing.locks.lock_policy import LOCKED_TABLE_RETRY_SECONDS
+from worker.processing.locks.locked_commands import BusyRow
 from worker.processing.recovery import MIN_CONFLICTS_FOR_OUTAGE
 
 

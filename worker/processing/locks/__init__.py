@@ -1,0 +1,1 @@
+"""What batches and commands do when they meet the locks of other transactions."""
