@@ -41,7 +41,7 @@ from worker.definition.task_handler import (
     derive_task_schemas,
     tasks_with_give_up_method,
 )
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.settings import Settings, import_aggregates_module
 
 

@@ -25,7 +25,7 @@ from worker.amqp.shards import parse_shard_keys
 from worker.amqp.url import parse_first_amqp_url, split_amqp_urls, validate_amqp_urls
 from worker.amqp.wire import parse_correlation_header_names
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.project import aggregates_module_name, load_aggregates_module
 from worker.team import TeamSettings, read_team_settings
 

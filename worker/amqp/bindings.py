@@ -8,7 +8,7 @@ from pika.channel import Channel
 
 from worker.amqp.broker import Broker
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 RENEW_BINDINGS_INTERVAL_SECONDS = 3.0
 

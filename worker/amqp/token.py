@@ -15,7 +15,7 @@ from worker.amqp.reply_codes import (
     AMQP_RESOURCE_LOCKED,
 )
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # It stores no messages.
 _CONSUMER_LOCK_QUEUE_ARGUMENTS = {"x-queue-type": "classic", "x-max-length": 0}

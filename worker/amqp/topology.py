@@ -26,7 +26,7 @@ from worker.amqp.reply_codes import (
     AMQP_RESOURCE_LOCKED,
 )
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 
 QUEUE_TYPE_ARGUMENT = "x-queue-type"

@@ -19,7 +19,7 @@ def main() -> None:
     def set_up_process() -> None:
         """Set up the output streams and the signal handlers, just before a command runs."""
         # Imported here, because `--help` needs neither.
-        from worker.runtime.output import make_output_nonblocking  # noqa: PLC0415
+        from worker.runtime.logs.output import make_output_nonblocking  # noqa: PLC0415
         from worker.runtime.stack_dumps import install_stack_dump_signal_handlers  # noqa: PLC0415
 
         # A service drops output rather than block on a slow reader. Other commands must not.
@@ -31,7 +31,7 @@ def main() -> None:
     except Exception as error:
         # Imported here, because they would slow down `--help`.
         from worker.cli.errors import exit_with_error, message_for_user_fixable_error  # noqa: PLC0415
-        from worker.runtime.error_records import report_fatal_error  # noqa: PLC0415
+        from worker.runtime.logs.error_records import report_fatal_error  # noqa: PLC0415
 
         if is_service:
             report_fatal_error(error)

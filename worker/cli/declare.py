@@ -18,7 +18,7 @@ from worker.composition import compose, import_definition
 from worker.consumer.queue_claims import claim_queues
 from worker.operations.actions import audit_if_database_reachable
 from worker.runtime.exceptions import UserError
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.new_exchange import announce_new_exchange
 from worker.settings import Settings
 

@@ -16,8 +16,8 @@ from persistence.engine import errors
 from schemas.errors import CatalogueError, Undecodable
 from worker.package_clashes import explain_failed_import
 from worker.runtime.exceptions import BrokerUnavailable, UserError
-from worker.runtime.logger import configure_logs, log
-from worker.runtime.output import exit_immediately
+from worker.runtime.logs.logger import configure_logs, log
+from worker.runtime.logs.output import exit_immediately
 from worker.runtime.showing import escape_multiline
 
 # The first matching class is used, so a subclass must come before its base class.

@@ -12,7 +12,7 @@ from worker.cli.shared_options import user_name_for_audit_log
 from worker.cli.verifying import warn_about_invalid_stored_aggregates, warn_about_new_conversions
 from worker.composition import check_aggregate_classes
 from worker.operations.doctor.exposure import warn_about_exposed_tables
-from worker.runtime.logger import IS_STARTED_BY_DEV, log
+from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
 
 def migrate_database() -> None:

@@ -33,7 +33,6 @@ from worker.definition.shard_checks import shard_warnings
 from worker.processing.ownership import remember_keys
 from worker.relay.relay import Relay
 from worker.runtime.backlog_metrics import BACKLOG_QUERY_TIMEOUT_SECONDS, BacklogMetrics
-from worker.runtime.error_records import flush_reports, report_fatal_error
 from worker.runtime.exceptions import (
     BrokerUnavailable,
     EventLoopBlocked,
@@ -44,10 +43,11 @@ from worker.runtime.exceptions import (
 from worker.runtime.garbage import start_garbage_collection
 from worker.runtime.health import Health, require_schema
 from worker.runtime.health_server import open_listening_socket, start_health_server
-from worker.runtime.logger import log
+from worker.runtime.logs.error_records import flush_reports, report_fatal_error
+from worker.runtime.logs.logger import log
+from worker.runtime.logs.output import exit_immediately
 from worker.runtime.metrics import Metrics
 from worker.runtime.new_exchange import announce_new_exchange
-from worker.runtime.output import exit_immediately
 from worker.runtime.presence import STATUS_WRITE_TIMEOUT_SECONDS, Presence
 from worker.runtime.stop import StopFlag, exit_if_threads_remain
 from worker.runtime.supervisor import ChildProcess, kill_child_processes, supervise_child_processes

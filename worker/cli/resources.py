@@ -12,7 +12,7 @@ from persistence.schema.migrating import check_migrations_applied
 from worker.cli.shared_options import user_name_for_audit_log
 from worker.composition import compose, import_definition
 from worker.operations.actions import OperatorActions
-from worker.runtime.logger import configure_logs
+from worker.runtime.logs.logger import configure_logs
 from worker.settings import Settings, read_settings
 
 

@@ -22,7 +22,7 @@ from worker.operations.verification import (
     spot_check_stored_aggregates,
     verify_all_stored_aggregates,
 )
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.showing import escape_line, json_text
 from worker.runtime.units import format_count_with_noun
 from worker.tooling.contract.stored_commands import count_undecodable_waiting_commands

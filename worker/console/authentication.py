@@ -12,7 +12,7 @@ from typing import NamedTuple
 from worker.console.settings import ConsoleSettings
 from worker.console.tokens import ALL_ROLES, ConsoleAccessToken, read_tokens_file
 from worker.runtime.exceptions import SettingsError
-from worker.runtime.logger import IS_STARTED_BY_DEV, log
+from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
 SESSION_LIFETIME_SECONDS = 12 * 3600.0
 MAX_SESSIONS = 1000  # Beyond this number, a login ends the oldest session.

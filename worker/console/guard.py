@@ -15,7 +15,7 @@ from worker.console.pages.login import log_in_and_redirect
 from worker.console.request import MAX_ANONYMOUS_REQUEST_BYTES, ConsoleRequest
 from worker.console.settings import is_loopback
 from worker.console.tokens import ROLE_VIEW_CATALOGUE, ConsoleAccessToken
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 SAFE_HTTP_METHODS = {"GET", "HEAD"}
 # The values of `Sec-Fetch-Site` for a request from a console page, and for a typed address.

@@ -21,7 +21,7 @@ from worker.console.state import ConsoleState
 from worker.console.templating import JINJA_ENVIRONMENT, add_proxy_prefix_to_links
 from worker.console.tokens import ALL_ROLES, ROLE_VIEW_MESSAGE_BODIES, ConsoleAccessToken
 from worker.operations.actions import OperatorActions, audit_if_database_reachable
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.showing import json_text
 
 JSON_MEDIA_TYPE = "application/json"

@@ -14,7 +14,7 @@ from uvicorn.protocols.http.h11_impl import H11Protocol
 from worker.console import application
 from worker.console.settings import ConsoleSettings
 from worker.console.state import ConsoleState
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.settings import Settings
 
 # The environment variable in which uvicorn expects the proxies that may set `X-Forwarded-For`.

@@ -36,7 +36,7 @@ from worker.processing.locks.locked_commands import BusyRow
 from worker.processing.processor import BatchResult, Processor
 from worker.processing.recovery import DatabaseState
 from worker.processing.scheduler import Scheduler
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # A new command waits for about so long while waiting ones are due.
 WAITING_COMMAND_BATCH_TARGET_SECONDS = 0.2

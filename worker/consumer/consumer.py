@@ -38,10 +38,10 @@ from worker.processing.processor import BatchResult, Processor
 from worker.processing.schedule_planner import SchedulePlanner
 from worker.processing.scheduler import Scheduler
 from worker.processing.translation import EventTranslator
-from worker.runtime.error_records import report_failed_attempt
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
-from worker.runtime.logger import log
+from worker.runtime.logs.error_records import report_failed_attempt
+from worker.runtime.logs.logger import log
 from worker.runtime.new_exchange import announce_new_exchange
 from worker.runtime.outage import OutageRetrier
 from worker.runtime.pause import Pause

@@ -22,7 +22,7 @@ from worker.processing.headers import read_schema_version
 from worker.processing.older_releases import is_legacy_retry_message
 from worker.processing.processor import BatchResult
 from worker.runtime.health import Health
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import LoggedErrors
 from worker.runtime.showing import format_with_secrets_masked

@@ -14,7 +14,7 @@ from worker.consumer.pending import Deliveries
 from worker.consumer.side_connection import SideConnection
 from worker.processing.decoding import MessageBatch
 from worker.processing.processor import BatchResult, Processor
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings
 

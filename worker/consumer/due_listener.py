@@ -7,7 +7,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from worker.amqp.broker import Broker
 from worker.consumer.lock import ConsumerLock
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 
 class DueListener:

@@ -8,7 +8,7 @@ from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 from persistence.waiting.store import due_command_notify_channel
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.pause import Pause
 from worker.settings import Settings
 

@@ -23,7 +23,7 @@ from worker.amqp.declarations import (
 from worker.amqp.reply_codes import AMQP_ACCESS_REFUSED, AMQP_PRECONDITION_FAILED
 from worker.amqp.shards import ROUTING_KEYS, format_keys
 from worker.runtime.exceptions import BrokerUnavailable, UserError
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.settings import Settings
 
 # The type, `auto_delete` and `internal` for each key. Brokers keep these, so they must not change.

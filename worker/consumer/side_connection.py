@@ -6,7 +6,7 @@ from time import monotonic
 
 from worker.amqp.broker import Broker
 from worker.runtime.exceptions import BrokerUnavailable, TopologyMismatch
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 
 STABLE_AFTER_SECONDS = 60.0  # The loss of a connection that has lasted so long is a new outage.

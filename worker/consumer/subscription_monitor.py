@@ -11,7 +11,7 @@ from worker.component import Component
 from worker.definition.subscription import describe_subscribed, versions_by_event
 from worker.processing.translation import OTHER_EVENTS_LABEL, EventFate
 from worker.runtime.health import Health
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 EventCounts = Mapping[tuple[str, str, str], int]  # by exchange, name and fate
 

@@ -35,7 +35,7 @@ from worker.amqp.token import Token, claim_token, inspect_token
 from worker.amqp.topology import inspect_declaration
 from worker.consumer.lock import ConsumerLock
 from worker.runtime.health import Health
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 from worker.runtime.pause import Pause
 from worker.settings import Settings

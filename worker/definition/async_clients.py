@@ -13,7 +13,7 @@ from typing import Any
 from domain.introspection.annotations import qualified_class_name
 from domain.plain_errors import cause_of_error, plain_error
 from worker.definition.advice import Advice
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 _WRONG_LOOP_MESSAGES = (
     "attached to a different loop",

@@ -49,7 +49,7 @@ from worker.operations.republishing import ProgressCallback, Republication
 from worker.operations.task_control import require_pausable_type
 from worker.operations.waiting import cancel_commands_in_one_transaction, cancel_waiting_command
 from worker.runtime.exceptions import InvalidInput, ItemNotFound
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.showing import json_text
 from worker.runtime.units import resolve_past_time
 from worker.settings import Settings

@@ -20,7 +20,7 @@ from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # A body above the limit is refused. Up to this many times the limit, it is still parsed, so that
 # the `CommandFailed` can name the command.

@@ -17,8 +17,8 @@ from worker.processing.error_texts import (
     traceback_without_messages,
 )
 from worker.processing.headers import valid_trace_headers
-from worker.runtime.error_records import FailedAttempt
-from worker.runtime.logger import IS_STARTED_BY_DEV, log
+from worker.runtime.logs.error_records import FailedAttempt
+from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 
 LogLineFields = dict[str, Any]  # the fields of one structured log line
 

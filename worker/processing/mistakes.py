@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from domain.introspection.annotations import qualified_class_name
 from persistence.aggregates.stray_attributes import StrayAttribute
 from worker.definition.advice import Advice
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # A project can make up names, as by `setattr`.
 MAX_WARNINGS = 1000

@@ -15,7 +15,7 @@ from persistence.aggregates.shard_keys import remember_shard_keys
 from worker.amqp.shards import ROUTING_KEYS, format_keys, routing_key
 from worker.component import Component
 from worker.definition.aggregate import Aggregate, AggregateKindAndId
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 
 class WrongShard(Exception):

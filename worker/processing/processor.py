@@ -48,8 +48,8 @@ from worker.processing.segmenter import Segmenter
 from worker.processing.settlement import Observer, Settlement
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
-from worker.runtime.error_records import FailedAttempt
-from worker.runtime.logger import log
+from worker.runtime.logs.error_records import FailedAttempt
+from worker.runtime.logs.logger import log
 
 # Each keeps its exception until the commit, and with it the local variables of its handler.
 MAX_FAILURES_PER_BATCH = 100

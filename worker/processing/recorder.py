@@ -55,7 +55,7 @@ from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARG
 from worker.processing.error_texts import describe_failed_attempt
 from worker.processing.headers import valid_trace_headers
 from worker.processing.subjects import subject_in_body, subject_of_command
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 
 class EncodedEvents(NamedTuple):

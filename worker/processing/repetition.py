@@ -25,7 +25,7 @@ from persistence.batches.proof.doubts import Doubt
 from persistence.batches.segment import Savepoints
 from persistence.engine import errors
 from worker.processing.decoding import DecodedMessage, MessageBatch
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 T = TypeVar("T")
 

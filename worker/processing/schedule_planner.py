@@ -14,7 +14,7 @@ from worker.amqp.wire import SCHEMA_VERSION_HEADER
 from worker.component import Component
 from worker.definition.schedule import next_runs
 from worker.processing.follow_ups import FIRST_ATTEMPT, EncodedFollowUp, store_follow_up
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # A failover to a replica can lose a run that this process has stored, so it looks again.
 RECHECK_INTERVAL = timedelta(minutes=1)

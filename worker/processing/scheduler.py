@@ -28,7 +28,7 @@ from persistence.waiting.due_commands import BatchCandidateRow, DueCommands
 from persistence.waiting.kinds import InList, Reason
 from worker.processing.decoding import DecodedMessage, undecoded_row
 from worker.processing.processor import BatchResult
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 ROWS_OWED_PER_JOIN = 2
 # Rows of one aggregate share the cost of locking, loading and saving it.

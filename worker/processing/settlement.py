@@ -74,8 +74,8 @@ from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
 from worker.runtime.activity import Activity
 from worker.runtime.exceptions import GivenUp
-from worker.runtime.logger import log
-from worker.runtime.standard_logging import running_command
+from worker.runtime.logs.logger import log
+from worker.runtime.logs.standard_logging import running_command
 
 # No batch of another consumer holds a lock for so long.
 LONG_LOCK_MICROSECONDS = 10_000_000

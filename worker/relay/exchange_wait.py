@@ -7,7 +7,7 @@ from worker.amqp.bindings import RENEW_BINDINGS_INTERVAL_SECONDS
 from worker.amqp.broker import Broker
 from worker.amqp.declarations import foreign_exchange
 from worker.amqp.topology import inspect_declaration
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 CHECK_INTERVAL_SECONDS = 1.0
 # An exchange that was declared again has no bindings, and would drop every event.

@@ -12,7 +12,7 @@ from worker.component import Component
 from worker.relay.publisher import PublishCounts, SentMessages
 from worker.relay.returns import ReturnRecorder
 from worker.relay.unsendable import give_up_message
-from worker.runtime.logger import IS_STARTED_BY_DEV
+from worker.runtime.logs.logger import IS_STARTED_BY_DEV
 from worker.runtime.metrics import Metrics
 
 

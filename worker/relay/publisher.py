@@ -22,7 +22,7 @@ from worker.amqp.reply_codes import (
 from worker.amqp.wire import amqp_properties_for_outbox_message
 from worker.relay.exchange_wait import ExchangeWait
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.runtime.tracing import DEFAULT_EXCHANGE_NAME_IN_SPANS, Tracing

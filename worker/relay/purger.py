@@ -17,7 +17,7 @@ from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_P
 from persistence.processes.reports import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
 from persistence.relay_session import RelaySession
 from worker.processing.error_texts import masked_error_class_and_message
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.settings import Settings
 
 PURGE_INTERVAL_SECONDS = 60.0

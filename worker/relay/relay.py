@@ -30,7 +30,7 @@ from worker.relay.purger import PURGE_INTERVAL_SECONDS, Purger, retention_days_b
 from worker.relay.snapshot_source import SnapshotSource
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health, require_schema
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.new_exchange import announce_new_exchange
 from worker.runtime.outage import OutageRetrier, OutageTracker

@@ -24,7 +24,7 @@ from worker.amqp.wire import SCHEMA_VERSION_HEADER, to_storable_text
 from worker.component import Component
 from worker.definition.aggregate import Aggregate
 from worker.relay.publisher import PublishCounts, SentMessages
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 
 _REMOVED_AGGREGATE_EVENT_SCHEMA = EventSchema()

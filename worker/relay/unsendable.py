@@ -11,7 +11,7 @@ from schemas.codec import uuid_or_none
 from worker.amqp.wire import CAUSATION_HEADER, to_storable_text
 from worker.component import Component
 from worker.processing.log_lines import outgoing_message_log_line
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 # A property of the dead letter: `event` or `reply`. A command has none.
 DEAD_LETTER_SENT_AS_KEY = "sent-as"

@@ -10,7 +10,7 @@ from time import monotonic
 from typing import Any, TypeVar, cast
 
 from worker.runtime.exceptions import TaskTimeout
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 MAX_STOPS_BETWEEN_TASKS = 10  # A loop that the project has closed would stop for ever.
 

@@ -29,7 +29,7 @@ from persistence.schema.number_check import check_columns_keep_numbers_exact
 from persistence.schema.table_check import check_tables_and_columns_exist
 from persistence.write_probe import check_database_writable
 from worker.runtime.activity import Activity
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics
 from worker.runtime.outage import OutageTracker
 

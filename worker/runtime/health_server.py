@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from prometheus_client import CONTENT_TYPE_LATEST, REGISTRY, generate_latest
 
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 if TYPE_CHECKING:
     from worker.runtime.health import Health

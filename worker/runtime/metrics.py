@@ -14,8 +14,8 @@ from prometheus_client.registry import Collector
 
 from persistence.dead_letters.store import DEAD_LETTER_KIND_UNSENDABLE
 from persistence.inbox.results import COMMAND_RESULTS
-from worker.runtime.logger import log
-from worker.runtime.output import count_dropped_output_lines
+from worker.runtime.logs.logger import log
+from worker.runtime.logs.output import count_dropped_output_lines
 
 METRIC_PREFIX = "component"
 

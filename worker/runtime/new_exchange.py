@@ -6,7 +6,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.outbox.routes import record_missing_exchange
 from persistence.schema.inspection import is_missing_sqlite_file
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 RECORD_TIMEOUT_SECONDS = 2.0
 

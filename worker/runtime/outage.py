@@ -7,7 +7,7 @@ from time import monotonic
 from typing import TypeVar
 
 from persistence.engine.errors import StatementTimeout
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 T = TypeVar("T")
 ExceptionClassOrTuple = type[Exception] | tuple[type[Exception], ...]

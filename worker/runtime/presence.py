@@ -21,7 +21,7 @@ from persistence.processes.reports import (
 )
 from persistence.processes.states import ProcessState, StatePeriod
 from worker.runtime.activity import Activity, CommandDetails
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import LoggedErrors
 from worker.runtime.release import project_release, release
 from worker.runtime.stack_dumps import format_main_thread_stack

@@ -7,7 +7,7 @@ import threading
 import traceback
 
 from persistence.config.masking import mask_secrets
-from worker.runtime.output import open_nonblocking_stderr
+from worker.runtime.logs.output import open_nonblocking_stderr
 
 MAX_STORED_STACK_CHARACTERS = 8000
 

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from time import monotonic
 
 from worker.runtime.exceptions import StopRequested
-from worker.runtime.output import exit_immediately
+from worker.runtime.logs.output import exit_immediately
 
 SHUTDOWN_GRACE_SECONDS = 1.0  # for closing connections after the drain
 PR_SET_PDEATHSIG = 1  # Linux prctl(2): sets the signal that a process gets when its parent dies

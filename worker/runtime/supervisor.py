@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from math import inf
 from time import monotonic, sleep
 
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff
 from worker.runtime.stop import StopFlag
 

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from time import monotonic, sleep
 
 from worker.runtime.health import Health
-from worker.runtime.logger import log
-from worker.runtime.output import exit_immediately, open_nonblocking_stderr
+from worker.runtime.logs.logger import log
+from worker.runtime.logs.output import exit_immediately, open_nonblocking_stderr
 from worker.runtime.presence import Presence
 from worker.runtime.stack_dumps import format_thread_stacks
 from worker.runtime.stop import StopFlag

@@ -43,7 +43,7 @@ from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
 from worker.processing.ownership import WrongShard
 from worker.runtime.event_loop import EventLoop, await_in_time
 from worker.runtime.exceptions import TaskTimeout
-from worker.runtime.standard_logging import running_command
+from worker.runtime.logs.standard_logging import running_command
 from worker.settings import Settings
 from worker.tasks.giving_up import given_up_task_and_reason
 from worker.tasks.lifespan import Lifespan

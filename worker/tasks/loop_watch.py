@@ -6,7 +6,7 @@ from time import monotonic, sleep
 from typing import NoReturn
 
 from worker.runtime.exceptions import EventLoopBlocked
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.tasks.coroutines import CoroutinePool
 from worker.tasks.shared_loop import BLOCKED_AFTER_SECONDS, Job, SharedLoop
 from worker.tasks.stacks import format_frames

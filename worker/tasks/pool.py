@@ -18,7 +18,7 @@ from typing import NamedTuple, Protocol
 from persistence.waiting.tasks.claims import ClaimedTask
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.exceptions import TaskTimeout
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.tasks.attempt import AttemptFailed, AttemptResult, FinishedAttempt, Succeeded
 from worker.tasks.stacks import format_frames, traceback_of
 

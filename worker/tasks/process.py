@@ -25,7 +25,7 @@ from worker.definition.task_handler import TaskHandlerClass, TaskQueries
 from worker.processing import ownership
 from worker.runtime.exceptions import EventLoopBlocked, StopRequested, TaskThreadsStuck
 from worker.runtime.health import Health, require_schema
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.outage import OutageRetrier, OutageTracker
 from worker.runtime.pause import Pause
 from worker.runtime.stop import StopFlag

@@ -14,10 +14,10 @@ from worker.amqp.wire import message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
 from worker.processing.log_lines import LogLineFields, command_log_line
-from worker.runtime.error_records import FailedAttempt, report_failed_attempt
 from worker.runtime.exceptions import GivenUp
 from worker.runtime.health import Health
-from worker.runtime.logger import IS_STARTED_BY_DEV, log
+from worker.runtime.logs.error_records import FailedAttempt, report_failed_attempt
+from worker.runtime.logs.logger import IS_STARTED_BY_DEV, log
 from worker.tasks.attempt import (
     AttemptFailed,
     Deferred,

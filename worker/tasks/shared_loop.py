@@ -14,7 +14,7 @@ from types import FrameType
 from typing import Any, TypeVar
 
 from persistence.waiting.tasks.claims import ClaimedTask
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.tasks.stacks import frames_of_thread
 
 BEAT_SECONDS = 0.1

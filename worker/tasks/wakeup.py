@@ -9,7 +9,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.engine.locks import LockSession
 from persistence.waiting.store import due_task_notify_channel
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 SESSION_CHECK_INTERVAL_SECONDS = 5.0
 _PIPE_READ_BYTES = 4096

@@ -17,7 +17,7 @@ from worker.runtime.metrics import ThroughputSummary
 START = """
 import os, sys, warnings, logging, threading
 from worker.runtime import output
-from worker.runtime.logger import configure_logs
+from worker.runtime.logs.logger import configure_logs
 import structlog
 output.make_output_nonblocking(include_stdout=True)
 configure_logs("info", "json")

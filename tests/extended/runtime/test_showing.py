@@ -24,7 +24,7 @@ from tests.support.messages import CREATE, UPDATE, create, message, read, update
 from worker.amqp.wire import message_from_pika
 from worker.cli import cli, printing, watch
 from worker.processing.processor import Processor
-from worker.runtime.logger import configure_logs
+from worker.runtime.logs.logger import configure_logs
 from worker.runtime.showing import (
     escape_line,
     escape_multiline,

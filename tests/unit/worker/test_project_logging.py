@@ -14,7 +14,7 @@ from structlog import processors, stdlib
 from structlog.contextvars import bound_contextvars, merge_contextvars
 from structlog.testing import capture_logs
 
-from worker.runtime.logger import configure_logs, log
+from worker.runtime.logs.logger import configure_logs, log
 
 CARD = "4111111111111111"
 # The fixture `restore_log_configuration` replaces this function by one that never caches.

@@ -27,7 +27,7 @@ from worker.operations.tasks import (
     replayed_tasks_notice,
 )
 from worker.runtime.exceptions import NotReplayable, StopRequested
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 MAX_DEAD_LETTERS_IN_REPLAY_PREVIEW = 2000
 MAX_REASONS_IN_REPLAY_PREVIEW = 10

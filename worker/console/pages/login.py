@@ -7,7 +7,7 @@ from starlette.responses import RedirectResponse, Response
 
 from worker.console.request import ConsoleRequest
 from worker.console.tokens import ROLE_VIEW_CATALOGUE
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 _SESSION_COOKIE_OPTIONS: dict[str, Any] = {"httponly": True, "samesite": "strict"}
 # A path on this site (browsers read `//` and `/\` as another host) that fits in a login request.

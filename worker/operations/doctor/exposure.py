@@ -4,7 +4,7 @@ from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
 from persistence.schema.exposure import Exposure, find_exposure
 from worker.operations.doctor.findings import DATABASE_CHECK_SUBJECT, FindingIterator
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 
 def check_tables_are_private(database: Database) -> FindingIterator:

@@ -21,7 +21,7 @@ from worker.operations.doctor.findings import (
 from worker.operations.doctor.queue_status import QueueStatus
 from worker.operations.doctor.subscription_status import SubscriptionStatus
 from worker.runtime.exceptions import BrokerUnavailable
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 from worker.runtime.units import format_count_with_noun
 
 

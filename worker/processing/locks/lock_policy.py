@@ -9,7 +9,7 @@ from time import monotonic
 from typing import NamedTuple
 
 from worker.processing.locks.locked_commands import BusyRow
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 SKIP_LOCKED_MODE_DURATION_SECONDS = 30.0  # after a lock was held for too long
 LOCKED_TABLE_RETRY_SECONDS = 2.0

@@ -13,11 +13,11 @@ from structlog.dev import ConsoleRenderer, plain_traceback
 from structlog.typing import EventDict, Processor
 
 from persistence.config.masking import mask_secrets
-from worker.runtime import standard_logging
-from worker.runtime.project_loggers import NamedLogger, choose_wrapper_class
-from worker.runtime.project_processors import ProjectProcessors, WorkerFields
+from worker.runtime.logs import standard_logging
+from worker.runtime.logs.project_loggers import NamedLogger, choose_wrapper_class
+from worker.runtime.logs.project_processors import ProjectProcessors, WorkerFields
+from worker.runtime.logs.standard_logging import Streams
 from worker.runtime.showing import sanitize_log_event
-from worker.runtime.standard_logging import Streams
 
 log = structlog.wrap_logger(None, context_class=WorkerFields)
 

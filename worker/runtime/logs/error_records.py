@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from domain.plain_errors import plain_error
-from worker.runtime.logger import log
+from worker.runtime.logs.logger import log
 
 SENTRY_FLUSH_SECONDS = 2.0
 

@@ -17,7 +17,7 @@ from select import select
 from time import monotonic, sleep
 from typing import Any, NoReturn, TextIO
 
-from worker.runtime.logger import log, use_streams
+from worker.runtime.logs.logger import log, use_streams
 
 MAX_BUFFERED_OUTPUT_BYTES = 4 * 2**20  # for each stream
 OUTPUT_FLUSH_TIMEOUT_SECONDS = 1.0

@@ -1,0 +1,1 @@
+"""The log of a process: its logger, its output, and the lines of a project and its libraries."""
