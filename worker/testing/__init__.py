@@ -30,8 +30,8 @@ __all__ = [
 ]
 
 _MODULE_BY_LAZY_EXPORT = {
-    "GIVE_UP": "worker.testing.task_results",
-    "Causes": "worker.testing.task_results",
+    "GIVE_UP": "worker.testing.explore.task_results",
+    "Causes": "worker.testing.explore.task_results",
     "MemoryRepository": "worker.testing.memory",
     "Published": "worker.testing.wire",
     "Saved": "worker.testing.memory",
@@ -47,11 +47,11 @@ if TYPE_CHECKING:
     import pytest
 
     from worker.client.transport import SentCommand
+    from worker.testing.explore.task_results import GIVE_UP, Causes
     from worker.testing.follow_ups import WaitingFollowUp
     from worker.testing.memory import MemoryRepository, Saved
     from worker.testing.recording import record_commands
     from worker.testing.scenarios import World, aggregate_named
-    from worker.testing.task_results import GIVE_UP, Causes
     from worker.testing.wire import Published, Wire
 else:
 

@@ -25,12 +25,12 @@ from worker.processing.schedule_planner import encode_run
 from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient, ScenarioTransport
-from worker.testing.exploring import DEFAULT_SEQUENCE_LIMIT, FullSearch
+from worker.testing.explore.exploring import DEFAULT_SEQUENCE_LIMIT, FullSearch
+from worker.testing.explore.sampling import Sample
+from worker.testing.explore.sequences import open_runner
+from worker.testing.explore.task_results import TaskResults
 from worker.testing.facade import Ending, Facade
 from worker.testing.recording import Receiver
-from worker.testing.sampling import Sample
-from worker.testing.sequences import open_runner
-from worker.testing.task_results import TaskResults
 from worker.testing.tasks import DEFAULT_GIVE_UP_REASON, create_query_handler
 from worker.testing.timed_scenario import TimedScenario
 from worker.testing.timeline import Timeline

@@ -33,8 +33,9 @@ from tests.support.races import (
     steps_in,
     write,
 )
-from worker.testing import GIVE_UP, Causes, exploring
-from worker.testing.source import SourceWriter
+from worker.testing import GIVE_UP, Causes
+from worker.testing.explore import exploring
+from worker.testing.explore.source import SourceWriter
 
 project, kind, memory = races.project, races.kind, races.memory
 

@@ -22,7 +22,8 @@ from tests.support.races import (
     steps_in,
     write,
 )
-from worker.testing import GIVE_UP, Causes, exploring, routes
+from worker.testing import GIVE_UP, Causes
+from worker.testing.explore import exploring, routes
 
 project, kind, memory = races.project, races.kind, races.memory
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Generator
 
-from worker.testing.process_steps import Step
-from worker.testing.sequences import Position, Runner, SequenceFailed, require_count
+from worker.testing.explore.process_steps import Step
+from worker.testing.explore.sequences import Position, Runner, SequenceFailed, require_count
 
 DEFAULT_SEQUENCE_LIMIT = 2000
 DEFAULT_MAX_STEPS = 100

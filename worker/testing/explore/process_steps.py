@@ -10,11 +10,11 @@ from typing import NamedTuple, Protocol
 from uuid import UUID
 
 from domain.messages import Command, Event, InternalCommand, Task
+from worker.testing.explore.task_results import GIVE_UP, Causes, TaskResults, results_of
+from worker.testing.explore.transcript import Snapshot, Transcript
 from worker.testing.facade import Facade
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.task_results import GIVE_UP, Causes, TaskResults, results_of
 from worker.testing.tasks import TaskResult, due_tasks
-from worker.testing.transcript import Snapshot, Transcript
 
 
 class Scenario(Protocol):

@@ -14,8 +14,7 @@ from domain.exceptions import DomainError
 from domain.messages import Command
 from persistence.sandbox import Sandbox, open_sandbox
 from worker.testing.backends import reading_settings_once
-from worker.testing.lifespans import keeping_lifespans
-from worker.testing.process_steps import (
+from worker.testing.explore.process_steps import (
     Message,
     NextSteps,
     Scenario,
@@ -23,10 +22,11 @@ from worker.testing.process_steps import (
     read_command,
     read_event,
 )
+from worker.testing.explore.source import UUID_PATTERN
+from worker.testing.explore.task_results import TaskResults, UnlistedTask
+from worker.testing.explore.transcript import Transcript
+from worker.testing.lifespans import keeping_lifespans
 from worker.testing.restoring import restoring
-from worker.testing.source import UUID_PATTERN
-from worker.testing.task_results import TaskResults, UnlistedTask
-from worker.testing.transcript import Transcript
 
 _SHOWN_STEPS_OF_ENDLESS_PROCESS = 8
 _ERRORS_OF_PROJECT = (Exception, SystemExit, pytest.fail.Exception)

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from datetime import timedelta
 from random import Random
 
-from worker.testing.process_steps import NextSteps, Step
+from worker.testing.explore.process_steps import NextSteps, Step
 
 _SECOND = timedelta(seconds=1)
 _MILLISECOND = timedelta(milliseconds=1)

@@ -6,7 +6,7 @@ from itertools import combinations
 from math import inf
 
 from domain.messages import Task
-from worker.testing.process_steps import Message, NextSteps
+from worker.testing.explore.process_steps import Message, NextSteps
 
 _ASSUMED_LENGTH = 8
 _MIN_GROWTH = 1.25

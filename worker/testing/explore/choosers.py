@@ -10,9 +10,9 @@ from math import inf
 from random import Random
 from typing import NamedTuple, Protocol
 
-from worker.testing.clock_stops import ClockStops
-from worker.testing.process_steps import Message, NextSteps, Step, Subject
-from worker.testing.routes import Route
+from worker.testing.explore.clock_stops import ClockStops
+from worker.testing.explore.process_steps import Message, NextSteps, Step, Subject
+from worker.testing.explore.routes import Route
 
 FOCUS_STEPS = 8  # half of the steps that are disturbed around a focus
 _CALM_SHARE = 0.7  # of the sequences, which are disturbed only in their focus

@@ -5,8 +5,8 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 
 from domain.messages import Command, Task
+from worker.testing.explore.source import SourceWriter
 from worker.testing.follow_ups import WaitingFollowUp
-from worker.testing.source import SourceWriter
 from worker.testing.tasks import due_tasks
 
 

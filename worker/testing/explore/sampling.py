@@ -11,17 +11,17 @@ from math import inf, sqrt
 from random import Random
 from uuid import UUID
 
-from worker.testing.choosers import (
+from worker.testing.explore.choosers import (
     FOCUS_STEPS,
     Chooser,
     DisturbingChooser,
     EvenChooser,
     RouteChooser,
 )
-from worker.testing.clock_stops import ClockStops
-from worker.testing.process_steps import NextSteps
-from worker.testing.routes import Route, RouteFinder
-from worker.testing.sequences import Position, Runner, SequenceFailed, require_count
+from worker.testing.explore.clock_stops import ClockStops
+from worker.testing.explore.process_steps import NextSteps
+from worker.testing.explore.routes import Route, RouteFinder
+from worker.testing.explore.sequences import Position, Runner, SequenceFailed, require_count
 
 DEFAULT_MAX_STEPS = 2000
 _MAX_EVEN_SHARE = 0.5  # of the sequences; a longer process gets fewer

@@ -1,0 +1,1 @@
+"""`World.explore`: the full search is in `exploring.py`, and the sample in `sampling.py`."""
