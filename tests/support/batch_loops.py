@@ -10,8 +10,7 @@ from worker.dispatch import noop_heartbeat
 from worker.processing.decoding import CommandDecoder
 from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.processor import Processor
-from worker.processing.schedule_planner import SchedulePlanner
-from worker.processing.scheduler import Scheduler
+from worker.processing.scheduler import SchedulePlanner, Scheduler
 from worker.runtime.activity import Activity
 
 

@@ -19,9 +19,9 @@ from worker.amqp.wire import (
 )
 from worker.client.remote import RemoteCommand
 from worker.definition.component import ComponentDefinition
+from worker.processing.follow_ups import find_changed_field
 from worker.processing.headers import DELIVER_AT_HEADER
 from worker.processing.ownership import routing_key_of
-from worker.processing.read_back import find_changed_field
 from worker.runtime.project import aggregates_module_name, wrong_component_hint
 
 MAX_AGGREGATE_VERSION = 2**63 - 1

@@ -26,8 +26,8 @@ from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Aggregate, Component
 from worker.operations.decoding import UNSAFE_DEAD_LETTER_KINDS, decode_stored_command
 from worker.operations.foreign_events import stored_foreign_event
+from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.headers import read_schema_version
-from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
 from worker.processing.translation import EventTranslator
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import InvalidInput

@@ -16,9 +16,13 @@ from worker.dispatch import noop_heartbeat
 from worker.operations.foreign_events import stored_foreign_event, translate_for_replay
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decisions import RESERVED_COMMAND_ID_REASON
-from worker.processing.decoding import FAILURE_KIND_CRASH, CommandDecoder, DecodedMessage
+from worker.processing.decoding import (
+    FAILURE_KIND_CRASH,
+    CommandDecoder,
+    DecodedMessage,
+    inspect_message,
+)
 from worker.processing.headers import read_schema_version
-from worker.processing.inspection import inspect_message
 from worker.relay.unsendable import DEAD_LETTER_SENT_AS_KEY
 from worker.runtime.exceptions import NotReplayable
 

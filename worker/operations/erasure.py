@@ -20,7 +20,7 @@ from worker.definition.task_handler import derive_task_schemas
 from worker.operations.report_items import describe_waiting_command
 from worker.processing.headers import read_schema_version
 from worker.processing.incoming import CORRELATION_ID_HEADER, DATABASE_SENDER
-from worker.processing.matching import Matcher, choose_version
+from worker.processing.translation import Matcher, choose_version
 
 _outline_of = cache(outline_of_schema)
 

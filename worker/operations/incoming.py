@@ -13,8 +13,8 @@ from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
 from worker.operations.aggregate_lookup import aggregate_of_command, find_aggregate
 from worker.operations.decoding import decode_old_version, needs_upcaster
+from worker.processing.decoding import inspect_message
 from worker.processing.incoming import body_bytes_to_read, message_from_row
-from worker.processing.inspection import inspect_message
 
 
 def open_incoming_search(component: Component, database: Database) -> IncomingSearch:

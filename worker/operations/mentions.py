@@ -17,7 +17,7 @@ from worker.component import Component
 from worker.operations.aggregate_lookup import belongs_to, possible_aggregates, type_prefix
 from worker.operations.decoding import upcast_body
 from worker.operations.foreign_events import stored_foreign_event
-from worker.processing.inspection import aggregate_of_message_type
+from worker.processing.decoding import aggregate_of_message_type
 from worker.processing.subjects import (
     id_field_names,
     named_values,

@@ -34,7 +34,7 @@ from worker.operations.foreign_events import event_origin_fields
 from worker.operations.letters import message_of_dead_letter
 from worker.operations.mentions import only_aggregate_named_by_task
 from worker.operations.waiting import explain_wait
-from worker.processing.inspection import (
+from worker.processing.decoding import (
     aggregate_id_in_body,
     aggregate_of_message_type,
     inspect_message,

@@ -16,9 +16,8 @@ from schemas.errors import Undecodable
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
-from worker.processing.dead_letters import build_dead_letter
-from worker.processing.decoding import DecodedMessage
-from worker.processing.inspection import inspect_message
+from worker.processing.decoding import DecodedMessage, inspect_message
+from worker.processing.failures import build_dead_letter
 from worker.processing.recorder import Recorder
 
 BuiltinCommand = CancelCommand | SendSnapshot

@@ -58,7 +58,7 @@ from worker.processing.decoding import (
     DecodedMessage,
     may_be_known_to_another_release,
 )
-from worker.processing.error_texts import describe_failed_attempt, masked_error_class_and_message
+from worker.processing.failures import describe_failed_attempt, masked_error_class_and_message
 from worker.processing.headers import (
     read_delivery_time,
     read_expected_version,

@@ -1,4 +1,4 @@
-"""Reads the headers and properties of a command: its date, versions, trace and content type.
+"""Reads the headers and properties of a command: its date, versions, context and content type.
 
 Numbers and dates are read in the form in which they would be stored. So they mean the same at once,
 after a wait, and in a replay.
@@ -8,11 +8,19 @@ import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
+from uuid import UUID
 
+from domain.context import CommandContext
 from schemas.errors import Undecodable
 from schemas.fields import Timestamp
 from worker.amqp import wire
-from worker.amqp.wire import EXPECTED_VERSION_HEADER, SCHEMA_VERSION_HEADER, ReceivedMessage
+from worker.amqp.wire import (
+    EXPECTED_VERSION_HEADER,
+    SCHEMA_VERSION_HEADER,
+    ReceivedMessage,
+    select_correlation_headers,
+)
+from worker.settings import Settings
 
 DELIVER_AT_HEADER = "deliver-at"
 DELAY_HEADER = "x-delay"  # milliseconds, as senders to RabbitMQ's delayed-message plugin set it
@@ -149,3 +157,14 @@ def describe_unsupported_content_type(message: ReceivedMessage) -> str | None:
 
 def _normalize_encoding_name(name: str) -> str:
     return re.sub(r"[\s_-]", "", name).lower()
+
+
+def build_context(
+    settings: Settings, message: ReceivedMessage, command_id: UUID | None, attempt: int
+) -> CommandContext:
+    """Return the context of an attempt, with the values that the command's events get."""
+    return CommandContext(
+        correlation_id=message.correlation_id or str(command_id),
+        attempt=attempt,
+        headers=select_correlation_headers(message.headers, settings.correlation_headers),
+    )

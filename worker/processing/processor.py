@@ -42,10 +42,9 @@ from worker.processing.locks.locked_commands import LockedCommands
 from worker.processing.log_lines import command_log_line
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder
-from worker.processing.repeated_events import replaces_failed_event
-from worker.processing.repetition import Plan, Planner
-from worker.processing.segmenter import Segmenter
+from worker.processing.repetition import Plan, Planner, Segmenter
 from worker.processing.settlement import Observer, Settlement
+from worker.processing.translation import replaces_failed_event
 from worker.processing.wait_lists import WaitLists, wait_list_key
 from worker.runtime.activity import Activity, CommandDetails
 from worker.runtime.logs.error_records import FailedAttempt

@@ -49,10 +49,10 @@ from worker.amqp.declarations import dead_letter_queue_name, subscription_queue_
 from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, select_correlation_headers, to_storable_text
 from worker.component import Component
-from worker.processing import inspection, older_releases
+from worker.processing import decoding, older_releases
 from worker.processing.decisions import is_awaited_attempt
 from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
-from worker.processing.error_texts import describe_failed_attempt
+from worker.processing.failures import describe_failed_attempt
 from worker.processing.headers import valid_trace_headers
 from worker.processing.subjects import subject_in_body, subject_of_command
 from worker.runtime.logs.logger import log
@@ -166,7 +166,7 @@ class Recorder:
         entry = self._unit.inbox.get(item.command_id)
         if entry and entry.subject:
             return entry.subject
-        aggregate = inspection.aggregate_of_message_type(component, item.message)
+        aggregate = decoding.aggregate_of_message_type(component, item.message)
         if aggregate and aggregate.id_type is UUID and item.row and item.row.list_key:
             return Subject(aggregate.name, str(item.row.list_key))
         return subject_in_body(component, item.message) if _is_safe_to_parse(item) else None
@@ -179,8 +179,8 @@ class Recorder:
         key = item.row.list_key if item.row else None
         if key is None:
             return dead_letter
-        aggregate = inspection.aggregate_of_message_type(self._component, item.message)
-        written_id = inspection.aggregate_id_in_body(self._component, item.message)
+        aggregate = decoding.aggregate_of_message_type(self._component, item.message)
+        written_id = decoding.aggregate_id_in_body(self._component, item.message)
         if (
             aggregate
             and written_id is not None

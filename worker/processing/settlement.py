@@ -38,17 +38,8 @@ from worker.component import Component
 from worker.definition.advice import Advice
 from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
-from worker.processing import (
-    attempts,
-    dead_letters,
-    error_texts,
-    log_lines,
-    mistakes,
-    older_releases,
-    ownership,
-)
+from worker.processing import attempts, failures, log_lines, mistakes, older_releases, ownership
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
-from worker.processing.context import build_context
 from worker.processing.decisions import (
     Decision,
     Duplicate,
@@ -61,14 +52,19 @@ from worker.processing.decisions import (
     fail_as_invalid,
     is_awaited_attempt,
 )
-from worker.processing.decoding import FAILURE_KIND_CRASH, DecodedMessage
+from worker.processing.decoding import (
+    FAILURE_KIND_CRASH,
+    DecodedMessage,
+    aggregate_id_in_body,
+    aggregate_of_message_type,
+)
 from worker.processing.follow_ups import (
     EncodedFollowUp,
     FollowUpEncoder,
     InvalidFollowUp,
     store_follow_ups,
 )
-from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
+from worker.processing.headers import build_context
 from worker.processing.recorder import EncodedEvents, Recorder
 from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
@@ -394,7 +390,7 @@ class Settlement:
         attempt = self._current_attempt(item)
         self.failures.add("internal command rejected", item, attempt.number, code)
         self.failures.add_error(item, rejection, attempt, is_last=True)
-        dead_letter = dead_letters.build_dead_letter(
+        dead_letter = failures.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )
         return self._recorder.record_failed(item, dead_letter)
@@ -410,12 +406,12 @@ class Settlement:
             self.failures.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(
-                item, dead_letters.build_undecodable_dead_letter(item, decision.decoding_error)
+                item, failures.build_undecodable_dead_letter(item, decision.decoding_error)
             )
         reason = decision.reason
         timeouts = self._handler_timeouts.get(item.command_id) if item.command_id else None
         if decision.kind == FAILURE_KIND_CRASH and timeouts:
-            dead_letter = dead_letters.build_timeout_dead_letter(item, timeouts)
+            dead_letter = failures.build_timeout_dead_letter(item, timeouts)
             attempt = entry.attempt if entry else 1
             self.failures.add("command given up", item, attempt, dead_letter.reason)
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
@@ -428,7 +424,7 @@ class Settlement:
                 f" The cause is its class, its handler, or loading aggregate {aggregate_id} from"
                 f" {owner.mapping.table.name}."
             )
-        dead_letter = dead_letters.build_dead_letter(item, decision.kind, reason)
+        dead_letter = failures.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
 
     def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
@@ -444,13 +440,13 @@ class Settlement:
         due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
-        summary = error_texts.error_summary_without_message(error)
+        summary = failures.error_summary_without_message(error)
         self.failures.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
-        reason = error_texts.masked_error_class_and_message(error)
-        frames = error_texts.traceback_without_messages(error)
-        description = error_texts.describe_failed_attempt(reason, frames)
+        reason = failures.masked_error_class_and_message(error)
+        frames = failures.traceback_without_messages(error)
+        description = failures.describe_failed_attempt(reason, frames)
         new = self._recorder.record_waiting(item, attempt.next_attempt(), description)
         if self._settings.ordered_retries:
             self._wait_lists.put_first(item, new, due_at, Reason.ATTEMPT)
@@ -461,15 +457,15 @@ class Settlement:
     def _fail_last_attempt(
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
-        summary = error_texts.error_summary_without_message(error)
+        summary = failures.error_summary_without_message(error)
         self.failures.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # Its type or a field is still unknown.
-            dead_letter = dead_letters.build_dead_letter(
+            dead_letter = failures.build_dead_letter(
                 item, error.kind, error.reason, errors=error.errors, attempts=attempt.history
             )
             return self._recorder.record_failed(item, dead_letter)
-        reason = error_texts.masked_error_class_and_message(error)
-        dead_letter = dead_letters.build_dead_letter(
+        reason = failures.masked_error_class_and_message(error)
+        dead_letter = failures.build_dead_letter(
             item, "failed", reason, attempts=attempt.history, error=error
         )
         public_reason = f"It could not be applied; attempts: {attempt.counted_attempts}."

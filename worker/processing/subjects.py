@@ -22,7 +22,7 @@ from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Aggregate, Component
 from worker.definition.task_handler import derive_task_schemas
-from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
+from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
 
 
 def subject_of_command(component: Component, command: Command) -> Subject | None:

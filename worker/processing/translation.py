@@ -4,15 +4,22 @@ The command gets a message of its own, like a follow-up. From then on, it is tre
 """
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import StrEnum
 from hashlib import sha256
+from typing import Any
 from uuid import UUID
 
 from domain.ids import derive_command_id
 from domain.messages import Command, CommandID
+from persistence.dead_letters.store import DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REJECTED
+from persistence.inbox.results import FAILED
+from persistence.inbox.store import Inbox, InboxEntry
 from persistence.waiting.kinds import FromEvent
+from schemas.codec import MessageCodec
 from schemas.errors import Undecodable
+from schemas.json_body import parse_json_body
+from worker.amqp.bindings import fits_topic_pattern
 from worker.amqp.foreign_events import envelope_of, published_type, with_type
 from worker.amqp.wire import ReceivedMessage
 from worker.component import Component
@@ -24,10 +31,9 @@ from worker.processing.decoding import (
     FAILURE_KIND_UNKNOWN_TYPE,
     DecodedMessage,
 )
-from worker.processing.error_texts import masked_error_class_and_message
+from worker.processing.failures import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
-from worker.processing.headers import describe_unsupported_content_type
-from worker.processing.matching import Matcher, choose_version
+from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 
 OTHER_EVENTS_LABEL = "(others)"  # Publishers can choose any number of names.
@@ -220,3 +226,79 @@ def _failed_event(
     message: ReceivedMessage, command_id: CommandID | None, fault: Undecodable
 ) -> DecodedMessage:
     return DecodedMessage(message, command_id, sha256(message.body).hexdigest(), error=fault)
+
+
+# Finding the subscription of an event
+
+
+class Matcher:
+    """Chooses among the subscriptions to one exchange, which are given in their listed order."""
+
+    def __init__(self, subscriptions: Iterable[Subscription], exchange: str) -> None:
+        self._entries = [each for each in subscriptions if each.exchange == exchange]
+        self._by_name: dict[str | None, list[Subscription]] = {}
+        for entry in self._entries:
+            self._by_name.setdefault(entry.name, []).append(entry)
+
+    def find(self, type_: str | None, routing_key: str) -> Sequence[Subscription]:
+        """Return the entries that an event matches. They have one name, and differ in version."""
+        return (
+            self.find_by_name(type_, routing_key)
+            or self._find_by_key(routing_key)
+            or self._by_name.get(None, ())
+        )
+
+    def find_by_name(self, type_: str | None, routing_key: str) -> Sequence[Subscription]:
+        """Return the entries that are named after the type, or else after the routing key."""
+        for name in (type_, routing_key):
+            if name and name in self._by_name:
+                return self._by_name[name]
+        return ()
+
+    def _find_by_key(self, routing_key: str) -> Sequence[Subscription]:
+        fitting = [
+            entry
+            for entry in self._entries
+            if entry.key is not None and fits_topic_pattern(routing_key, entry.key)
+        ]
+        return [entry for entry in fitting if entry.name == fitting[0].name]
+
+
+def choose_version(
+    entries: Sequence[Subscription], headers: Mapping[str, Any]
+) -> Subscription | None:
+    """Return the entry for the version of an event, else the one for any version, else None."""
+    by_version = {entry.version: entry for entry in entries}
+    return by_version.get(read_schema_version(headers)) or by_version.get(None)
+
+
+# An event that its publisher repeats
+
+
+def replaces_failed_event(
+    item: DecodedMessage, entry: InboxEntry, inbox: Inbox, codec: MessageCodec
+) -> bool:
+    """Tell whether a message counts as new, because the earlier copy never became a command.
+
+    A copy that fails in the same way remains a duplicate, and so causes no second dead letter.
+    """
+    if entry.status != FAILED or item.row or not isinstance(item.message.origin, FromEvent):
+        return False
+    outcome = inbox.outcome(entry)
+    if outcome is None:  # It was erased.
+        return False
+    failure = parse_json_body(outcome.body.encode())
+    kind = failure["code"]
+    if not _is_failure_of_event(kind, failure["command_type"], codec):
+        return False
+    has_same_kind = isinstance(item.error, Undecodable) and item.error.kind == kind
+    return not (has_same_kind and item.digest == entry.digest)
+
+
+def _is_failure_of_event(kind: str, type_: str, codec: MessageCodec) -> bool:
+    """Tell the failure of an event from that of its command, which only a replay may repeat."""
+    if kind in (DEAD_LETTER_KIND_CANCELLED, DEAD_LETTER_KIND_REJECTED):
+        return False
+    is_command = type_ in codec.internal_command_types or type_ in codec.command_types()
+    # An event may have the name of a command. If it was too large, no replay can apply it.
+    return not is_command or kind == FAILURE_KIND_TOO_LARGE

@@ -13,8 +13,11 @@ from schemas.errors import Undecodable
 from worker.component import Component
 from worker.definition.aggregate import AggregateKindAndId
 from worker.processing.decisions import WaitListState
-from worker.processing.decoding import DecodedMessage
-from worker.processing.inspection import aggregate_id_in_body, aggregate_of_message_type
+from worker.processing.decoding import (
+    DecodedMessage,
+    aggregate_id_in_body,
+    aggregate_of_message_type,
+)
 from worker.processing.locks.locked_commands import LockedCommands, SkippedCommand
 
 _UNBLOCKED_WAIT_LIST_STATE = WaitListState()

@@ -31,15 +31,15 @@ from worker.definition.task_handler import (
     set_context,
 )
 from worker.dispatch import ProjectCodeGuard
-from worker.processing.context import build_context
 from worker.processing.decoding import CommandDecoder, may_be_known_to_another_release
-from worker.processing.error_texts import (
+from worker.processing.failures import (
     masked_error_class_and_message,
     masked_error_message,
     masked_traceback,
     traceback_without_messages,
 )
 from worker.processing.follow_ups import EncodedFollowUp, FollowUpEncoder
+from worker.processing.headers import build_context
 from worker.processing.ownership import WrongShard
 from worker.runtime.event_loop import EventLoop, await_in_time
 from worker.runtime.exceptions import TaskTimeout

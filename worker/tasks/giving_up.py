@@ -15,9 +15,8 @@ from persistence.waiting.kinds import FromCommand
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command, to_storable_text
 from worker.component import Component
 from worker.definition.give_up import give_up_type
-from worker.processing.decoding import DecodedMessage
+from worker.processing.decoding import DecodedMessage, inspect_message
 from worker.processing.follow_ups import FIRST_ATTEMPT
-from worker.processing.inspection import inspect_message
 
 
 def give_up_task_id(task_id: UUID) -> UUID:

@@ -21,8 +21,7 @@ from worker.amqp.wire import SCHEMA_VERSION_HEADER, ReceivedMessage, message_fro
 from worker.component import Component
 from worker.definition.subscription import Subscription
 from worker.processing.decoding import DecodedMessage
-from worker.processing.matching import Matcher
-from worker.processing.translation import EventTranslator
+from worker.processing.translation import EventTranslator, Matcher
 from worker.runtime.exceptions import Quit
 from worker.testing.restoring import restoring
 

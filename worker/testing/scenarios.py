@@ -21,7 +21,7 @@ from worker.composition import import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import DecodedMessage
-from worker.processing.schedule_planner import encode_run
+from worker.processing.scheduler import encode_run
 from worker.runtime.environment import EnvVariableReader
 from worker.team import TeamSettings
 from worker.testing.client import ScenarioClient, ScenarioTransport

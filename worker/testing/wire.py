@@ -19,7 +19,7 @@ from worker.composition import compose_definition
 from worker.definition.component import read_definition
 from worker.processing.decoding import DecodedMessage
 from worker.processing.follow_ups import store_follow_up
-from worker.processing.schedule_planner import encode_run
+from worker.processing.scheduler import encode_run
 from worker.team import TeamSettings
 from worker.testing.backends import read_test_settings
 from worker.testing.foreign_events import translation_error

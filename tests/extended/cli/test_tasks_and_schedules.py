@@ -30,7 +30,7 @@ from worker.operations import replaying
 from worker.operations.mentions import is_task_naming
 from worker.processing.decoding import CommandDecoder, undecoded_row
 from worker.processing.processor import Processor
-from worker.processing.schedule_planner import SchedulePlanner
+from worker.processing.scheduler import SchedulePlanner
 from worker.tasks.attempt import (
     AttemptFailed,
     AttemptResult,

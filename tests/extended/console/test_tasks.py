@@ -46,7 +46,7 @@ from worker.operations.doctor.tasks import check_schedule, check_tasks, find_thr
 from worker.operations.schedule_status import read_schedule_status
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
-from worker.processing.schedule_planner import SchedulePlanner, encode_run
+from worker.processing.scheduler import SchedulePlanner, encode_run
 from worker.runtime.backlog_metrics import BacklogMetrics
 from worker.runtime.metrics import Metrics
 

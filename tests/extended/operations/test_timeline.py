@@ -30,7 +30,7 @@ from worker.composition import compose
 from worker.console.tokens import ConsoleAccessToken
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
-from worker.processing.schedule_planner import SchedulePlanner
+from worker.processing.scheduler import SchedulePlanner
 from worker.processing.subjects import subject_in_body
 from worker.settings import read_settings
 from worker.tasks.attempt import Deferred, Succeeded

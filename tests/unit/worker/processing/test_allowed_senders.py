@@ -19,9 +19,9 @@ from tests.support.messages import CREATE, UPDATE, create, read, update
 from tests.support.retrying import make_due, read_due
 from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.replaying import replay_dead_letter
-from worker.processing.dead_letters import build_dead_letter
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import DecodedMessage
+from worker.processing.failures import build_dead_letter
 from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 

@@ -5,7 +5,7 @@ import pytest
 from tests.sample.with_subscriptions import scanned
 from worker import Subscription
 from worker.amqp.bindings import fits_topic_pattern
-from worker.processing.matching import Matcher, choose_version
+from worker.processing.translation import Matcher, choose_version
 
 ENTRIES = {
     "elsewhere": Subscription("other", "unknown", scanned),

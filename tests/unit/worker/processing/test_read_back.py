@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from domain import Command
-from worker.processing.read_back import find_changed_field
+from worker.processing.follow_ups import find_changed_field
 
 REPEATED_TIME = datetime(2030, 10, 27, 2, 30, tzinfo=ZoneInfo("Europe/Prague"), fold=1)
 Colour = Enum("Colour", ["RED", "GREEN"])
