@@ -17,9 +17,10 @@ from persistence.dead_letters.reader import DeadLetterReader
 from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from worker.cli import printing
+from worker.cli.actions import open_operator_actions
 from worker.cli.commands.dead import DEFAULT_DEAD_LETTER_PURGE_AGE_DAYS
 from worker.cli.input_lines import READ_CHUNK_BYTES, numbered_lines, require_json_lines
-from worker.cli.resources import open_operator_actions, open_read_only_database
+from worker.cli.resources import open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
     require_confirmation,

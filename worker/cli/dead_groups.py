@@ -10,7 +10,7 @@ from domain.ids import AggregateId
 from persistence.dead_letters.grouping import DeadLetterGroup
 from persistence.dead_letters.selection import DeadLetterSelection
 from worker.cli import printing
-from worker.cli.resources import open_operator_actions
+from worker.cli.actions import open_operator_actions
 from worker.cli.shared_options import is_json_requested, select_dead_letters
 from worker.operations import letters
 

@@ -12,8 +12,8 @@ from persistence.dead_letters.selection import DeadLetterSelection
 from persistence.dead_letters.store import DeadLetterView
 from persistence.operations import states
 from worker.cli import printing
+from worker.cli.actions import open_operator_actions
 from worker.cli.operations import show_replay_or_snapshot_progress, summarize_replay_or_snapshot
-from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import (
     audit_message_content_access,
     require_confirmation,

@@ -10,7 +10,7 @@ from persistence.inbox.encoding import Subject
 from persistence.operations.erasure import Findings
 from persistence.operations.status import read_misaddressed_commands
 from worker.cli import printing
-from worker.cli.resources import open_operator_actions
+from worker.cli.actions import open_operator_actions
 from worker.cli.shared_options import (
     invalid_input_as_usage_error,
     is_json_requested,

@@ -11,7 +11,7 @@ import click
 
 from persistence.operations import replays, states
 from worker.cli import printing
-from worker.cli.resources import open_operator_actions
+from worker.cli.actions import open_operator_actions
 from worker.operations.actions import RELAY_POLL_INTERVAL_SECONDS
 from worker.runtime.exceptions import StopRequested
 from worker.runtime.units import format_count_with_noun

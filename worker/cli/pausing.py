@@ -4,7 +4,7 @@ import click
 
 from persistence.config.project import cli_program_name
 from persistence.processes.reports import list_processes
-from worker.cli.resources import open_operator_actions
+from worker.cli.actions import open_operator_actions
 from worker.operations.task_control import old_process_warning
 from worker.runtime.showing import escape_line
 

@@ -1,4 +1,4 @@
-"""Starts the long-running processes: `run`, `consume`, `relay`, `tasks`, `console` and `dev`."""
+"""Starts the long-running processes: `run`, `consume`, `relay`, `tasks` and `console`."""
 
 import gc
 import os
@@ -23,7 +23,6 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import shard_exchange, subscription_queue_declaration
 from worker.amqp.topology import declare_subscription_queue
 from worker.cli.errors import explain_missing_package_extra
-from worker.cli.migrate import migrate_database
 from worker.cli.resources import load_settings_and_logging, open_read_only_database, start_project
 from worker.composition import compose, import_definition
 from worker.consumer.consumer import Consumer
@@ -60,7 +59,6 @@ from worker.runtime.watchdog import (
 )
 from worker.settings import Settings
 from worker.tasks.process import TaskProcess
-from worker.tooling.dev.processes import HAS_TASK_HANDLERS_LINE
 
 MAX_PORT_NUMBER = 65535
 READINESS_QUERY_TIMEOUT_SECONDS = 5.0
@@ -279,24 +277,6 @@ def run_console() -> None:
     print_address = partial(click.echo, f"The console is at {console_settings.address}", err=True)
     with _bind_error_as_settings_error("CONSOLE", console_settings.host, console_settings.port):
         serve_console(settings, console_settings, print_address)
-
-
-def run_development(trial: bool) -> None:
-    """Run the development server, or with `--trial` only check the code and migrate.
-
-    A migration is applied only once, so later changes need a new one.
-    """
-    if trial:
-        # First, so that invalid code cannot migrate the database.
-        component = compose(load_settings_and_logging())
-        migrate_database()
-        if component.definition.task_handlers:
-            click.echo(HAS_TASK_HANDLERS_LINE)
-        return
-    with explain_missing_package_extra("console"):
-        from worker.tooling.dev.run import main  # noqa: PLC0415
-
-    main()
 
 
 @contextmanager

@@ -7,8 +7,8 @@ import click
 from persistence.outbox.routes import read_routes_with_returns, sum_up_returns
 from worker.amqp.declarations import subscription_queue_declaration
 from worker.cli import printing
+from worker.cli.actions import open_operator_actions
 from worker.cli.operations import STALL_WARNING_SECONDS
-from worker.cli.resources import open_operator_actions
 from worker.cli.shared_options import (
     invalid_input_as_usage_error,
     is_json_requested,

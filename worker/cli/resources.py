@@ -1,4 +1,4 @@
-"""Helpers that load the settings, and open the database and operator actions, for CLI commands."""
+"""Helpers that load the settings, and open the database, for CLI commands."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -6,12 +6,9 @@ from contextlib import contextmanager
 import structlog
 
 from persistence.config.project import source_package_names
-from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.schema.migrating import check_migrations_applied
-from worker.cli.shared_options import user_name_for_audit_log
-from worker.composition import compose, import_definition
-from worker.operations.actions import OperatorActions
+from worker.composition import import_definition
 from worker.runtime.logs.logger import configure_logs
 from worker.settings import Settings, read_settings
 
@@ -54,22 +51,3 @@ def open_read_only_database(settings: Settings | None = None) -> Iterator[tuple[
     with settings.open_database(read_only=True) as database:
         check_migrations_applied(database)
         yield database, settings.component_name
-
-
-@contextmanager
-def open_operator_actions(*, is_audited: bool = True) -> Iterator[OperatorActions]:
-    """Open the database, and yield the operator actions, such as replay and purge.
-
-    Dead letters that have no cause yet are assigned one first.
-
-    Args:
-        is_audited: Whether the command writes to the audit log, and so needs the user's name.
-    """
-    actor = user_name_for_audit_log() if is_audited else None
-    component = compose(load_settings_and_logging())
-    with (
-        component.database as database,
-        open_read_only_database(component.settings) as (read_only_database, component_name),
-    ):
-        backfill_dead_letter_cause_hashes(database, component_name)
-        yield OperatorActions(component, actor, read_only_database)

@@ -14,12 +14,9 @@ from persistence.waiting.reports.groups import WaitingCommandGroup
 from persistence.waiting.reports.reader import WaitingCommands
 from persistence.waiting.reports.states import WaitState
 from worker.cli import printing
+from worker.cli.actions import open_operator_actions
 from worker.cli.aggregate_report import print_line
-from worker.cli.resources import (
-    load_settings_and_logging,
-    open_operator_actions,
-    open_read_only_database,
-)
+from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import (
     audit_message_content_access,
     require_confirmation,

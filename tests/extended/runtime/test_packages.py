@@ -105,3 +105,11 @@ def test_a_folder_that_a_merge_has_left_behind_hides_no_old_path(installed):
             (installed / "worker" / path.name).symlink_to(path)
     program = "from worker.doctor import examine"
     subprocess.run([PYTHON, "-c", program], cwd=installed, env=environment(), check=True)
+
+
+@pytest.mark.slow
+def test_a_consumer_does_not_load_the_operations():
+    program = "import sys, worker.cli.processes; print(*sys.modules)"
+    modules = subprocess.check_output([PYTHON, "-c", program], cwd=ROOT, text=True).split()
+    assert "worker.consumer.consumer" in modules
+    assert "worker.operations" not in modules

@@ -11,7 +11,7 @@ from worker.cli.commands.options import DRY_RUN_OPTION, JSON_OPTION, YES_OPTION
 
 dev = lazy_cli_command(
     "dev",
-    "processes:run_development",
+    "development:run_development",
     help="""Run the component for development, until Ctrl-C.
 
     Migrates the database, and starts the processes and the console. Uses the broker at
