@@ -5,7 +5,8 @@ from datetime import UTC, datetime
 from persistence.waiting.kinds import Reason
 from worker.processing.decisions import DATABASE_ERROR_RETRY_DELAY, Wait
 from worker.processing.decoding import DecodedMessage
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
+from worker.processing.transaction import BatchResult
 
 
 def defer(

@@ -17,7 +17,8 @@ from worker.consumer.pending import BatchSizer
 from worker.processing.decisions import Wait
 from worker.processing.decoding import MessageBatch
 from worker.processing.locks.lock_policy import WAIT_FOR_LOCKS, LockPolicy, LongLocks
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
+from worker.processing.transaction import BatchResult
 from worker.runtime.activity import Activity
 
 # Called with the delivery tags of a batch before it runs. It raises to make the batch fail.

@@ -13,7 +13,8 @@ from tests.support.messages import message
 from tests.support.retrying import make_due
 from worker.composition import compose
 from worker.processing.decoding import CommandDecoder, DecodedMessage, undecoded_row
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
+from worker.processing.transaction import BatchResult
 
 AGGREGATES = (*natural_ids.AGGREGATES, *with_obsolete_deadline.AGGREGATES)
 

@@ -33,9 +33,10 @@ from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.processing.headers import read_schema_version
 from worker.processing.locks.lock_policy import LockPolicy, LongLocks
 from worker.processing.locks.locked_commands import BusyRow
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
 from worker.processing.recovery import DatabaseState
 from worker.processing.scheduler import Scheduler
+from worker.processing.transaction import BatchResult
 from worker.runtime.logs.logger import log
 
 # A new command waits for about so long while waiting ones are due.

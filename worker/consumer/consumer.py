@@ -34,8 +34,9 @@ from worker.processing.decoding import CommandDecoder
 from worker.processing.incoming import open_reader
 from worker.processing.locks.lock_policy import ActiveConsumerLocks, LongLocks
 from worker.processing.ownership import remember_keys
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
 from worker.processing.scheduler import SchedulePlanner, Scheduler
+from worker.processing.transaction import BatchResult
 from worker.processing.translation import EventTranslator
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health

@@ -20,7 +20,7 @@ from worker.amqp.wire import to_storable_text
 from worker.processing.decoding import DecodedMessage
 from worker.processing.headers import read_schema_version
 from worker.processing.older_releases import is_legacy_retry_message
-from worker.processing.processor import BatchResult
+from worker.processing.transaction import BatchResult
 from worker.runtime.health import Health
 from worker.runtime.logs.logger import log
 from worker.runtime.metrics import Metrics

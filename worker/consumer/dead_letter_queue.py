@@ -13,7 +13,8 @@ from worker.amqp.intake import Intake
 from worker.consumer.pending import Deliveries
 from worker.consumer.side_connection import SideConnection
 from worker.processing.decoding import MessageBatch
-from worker.processing.processor import BatchResult, Processor
+from worker.processing.processor import Processor
+from worker.processing.transaction import BatchResult
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings

@@ -21,7 +21,7 @@ from worker.consumer.batcher import Batcher
 from worker.consumer.side_connection import SideConnection
 from worker.consumer.takeover import POLL_INTERVAL_SECONDS, Predecessors, QueueWait, judge_occupancy
 from worker.processing.decoding import MessageBatch
-from worker.processing.processor import BatchResult
+from worker.processing.transaction import BatchResult
 from worker.runtime.logs.logger import log
 from worker.runtime.outage import Backoff, LoggedErrors
 from worker.settings import Settings

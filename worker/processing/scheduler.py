@@ -37,7 +37,7 @@ from worker.component import Component
 from worker.definition.schedule import next_runs
 from worker.processing.decoding import DecodedMessage, undecoded_row
 from worker.processing.follow_ups import FIRST_ATTEMPT, EncodedFollowUp, store_follow_up
-from worker.processing.processor import BatchResult
+from worker.processing.transaction import BatchResult
 from worker.runtime.logs.logger import log
 
 ROWS_OWED_PER_JOIN = 2

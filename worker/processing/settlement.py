@@ -94,7 +94,7 @@ class Settlement:
     """Carries out the decision about each command of a batch: run, store, reject or dead-letter it.
 
     Attributes:
-        failures: The log lines to write once the batch is committed.
+        failure_log: The log lines to write once the batch is committed.
         advices: The warnings about the project's code, for the same moment.
         kept_row_ids: The rows of this batch that stay in the table.
         met_lock: A command has to wait for a lock.
@@ -126,7 +126,7 @@ class Settlement:
         self._recorder = Recorder(unit, component)
         self._guard = ProjectCodeGuard()
         self._has_unchecked_follow_ups = False
-        self.failures = log_lines.FailureLog(component)
+        self.failure_log = log_lines.FailureLog(component)
         self.advices: list[Advice] = []
         self.kept_row_ids: set[int] = set()
         self.met_lock = False
@@ -388,8 +388,8 @@ class Settlement:
         code = rejection_code(rejection)
         reason = to_storable_text(f"{code}: {to_storable_text(rejection)}")
         attempt = self._current_attempt(item)
-        self.failures.add("internal command rejected", item, attempt.number, code)
-        self.failures.add_error(item, rejection, attempt, is_last=True)
+        self.failure_log.add("internal command rejected", item, attempt.number, code)
+        self.failure_log.add_error(item, rejection, attempt, is_last=True)
         dead_letter = failures.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )
@@ -403,7 +403,7 @@ class Settlement:
             self._observer.refused(fault)
         error = _error_to_report(decision)
         if error is not None:
-            self.failures.add_error(item, error, self._current_attempt(item), is_last=True)
+            self.failure_log.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(
                 item, failures.build_undecodable_dead_letter(item, decision.decoding_error)
@@ -413,10 +413,10 @@ class Settlement:
         if decision.kind == FAILURE_KIND_CRASH and timeouts:
             dead_letter = failures.build_timeout_dead_letter(item, timeouts)
             attempt = entry.attempt if entry else 1
-            self.failures.add("command given up", item, attempt, dead_letter.reason)
+            self.failure_log.add("command given up", item, attempt, dead_letter.reason)
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
         if decision.kind in (FAILURE_KIND_CRASH, "expired"):
-            self.failures.add("command given up", item, entry.attempt if entry else 1, reason)
+            self.failure_log.add("command given up", item, entry.attempt if entry else 1, reason)
         owner = aggregate_of_message_type(self._component, item.message)
         if decision.kind == FAILURE_KIND_CRASH and item.crash_count and owner:
             aggregate_id = aggregate_id_in_body(self._component, item.message)
@@ -432,16 +432,16 @@ class Settlement:
         if self._observer:
             self._observer.failed(error)
         attempt = self._current_attempt(item)
-        self.failures.add_traceback(item, error)
+        self.failure_log.add_traceback(item, error)
         is_last = attempt.counted_attempts >= self._settings.max_attempts
-        self.failures.add_error(item, error, attempt, is_last=is_last)
+        self.failure_log.add_error(item, error, attempt, is_last=is_last)
         if is_last:
             return self._fail_last_attempt(item, attempt, error)
         due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
         summary = failures.error_summary_without_message(error)
-        self.failures.add(
+        self.failure_log.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
         reason = failures.masked_error_class_and_message(error)
@@ -458,7 +458,7 @@ class Settlement:
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
         summary = failures.error_summary_without_message(error)
-        self.failures.add("attempt failed, command given up", item, attempt.number, summary)
+        self.failure_log.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # Its type or a field is still unknown.
             dead_letter = failures.build_dead_letter(
                 item, error.kind, error.reason, errors=error.errors, attempts=attempt.history
@@ -507,9 +507,9 @@ class Settlement:
         """Log why the database keeps a command waiting. One line is enough for the whole list."""
         if wait.reason == Reason.LOCK:
             why = wait.logged_error or "another transaction has locked its aggregate"
-            self.failures.add("a command waits for a lock", item, attempt, why)
+            self.failure_log.add("a command waits for a lock", item, attempt, why)
         elif wait.logged_error:
-            self.failures.add("the database refuses a command", item, attempt, wait.logged_error)
+            self.failure_log.add("the database refuses a command", item, attempt, wait.logged_error)
 
     def _keep_in_list(
         self, item: DecodedMessage, row: WaitingCommand, in_list: InList, wait: Wait

@@ -24,7 +24,7 @@ from worker.amqp.intake import MAX_BATCH_BYTES
 from worker.consumer import consumer as module
 from worker.consumer.consumer import Consumer
 from worker.consumer.lock import NotActive
-from worker.processing.processor import BatchResult
+from worker.processing.transaction import BatchResult
 from worker.runtime.exceptions import BrokerUnavailable, StopRequested
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics

@@ -15,7 +15,7 @@ from tests.support.proxy import Proxy
 from worker.amqp.intake import Delivery
 from worker.consumer import counting as module
 from worker.consumer.counting import ConsumerMetrics
-from worker.processing.processor import BatchResult
+from worker.processing.transaction import BatchResult
 from worker.runtime.health import Health
 from worker.runtime.metrics import Metrics
 

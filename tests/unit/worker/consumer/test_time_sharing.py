@@ -26,7 +26,7 @@ from tests.support.retrying import LONG_AGO
 from worker.consumer import batcher
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
-from worker.processing import processor
+from worker.processing import transaction
 from worker.processing.decoding import CommandDecoder
 from worker.processing.processor import Processor
 from worker.processing.scheduler import Scheduler
@@ -82,7 +82,7 @@ class Clock:
 def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     clock = Clock()
     monkeypatch.setattr(batcher, "monotonic", clock)
-    monkeypatch.setattr(processor, "monotonic", clock)  # It measures the commit.
+    monkeypatch.setattr(transaction, "monotonic", clock)  # It measures the commit.
     return clock
 
 

@@ -156,7 +156,7 @@ def test_a_batch_holds_no_more_than_a_hundred_exceptions(harness, monkeypatch):
         raise Bug
 
     harness.sabotage(sabotage)
-    monkeypatch.setattr("worker.processing.processor.monotonic", lambda: 0.0)  # Time is never up.
+    monkeypatch.setattr("worker.processing.transaction.monotonic", lambda: 0.0)  # Time is never up.
     result = harness.processor.apply(batch)
     assert len(harness.processor.unreported_errors) == 100
     assert list(result.unfinished) == batch[100:]

@@ -138,7 +138,7 @@ def test_one_that_ends_its_processes_is_applied_alone_and_the_others_soon(empty)
 def test_a_long_line_is_applied_a_command_at_a_time_where_each_takes_long(empty):
     harness, thing = WaitListHarness(empty(), 1), THINGS[0]
     harness.line(thing, scheduler.MIN_BATCH_ROWS_PER_WAIT_LIST + 2)
-    harness.consumers[0].processor._max_seconds = 0
+    harness.consumers[0].processor._shared.max_seconds = 0
     harness.send(thing)
     harness.take()
     assert harness.applied(thing) == harness.sent[thing]

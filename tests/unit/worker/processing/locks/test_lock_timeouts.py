@@ -32,7 +32,7 @@ from worker.consumer import batcher
 from worker.consumer.pending import BatchSizer
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
-from worker.processing import processor, settlement
+from worker.processing import settlement, transaction
 from worker.processing.locks import lock_policy
 from worker.processing.locks.lock_policy import LOCKED_TABLE_RETRY_SECONDS
 from worker.processing.locks.locked_commands import BusyRow
@@ -158,7 +158,7 @@ def apply_during_long_waits(harness, batch_seconds):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(harness.locks, "policy", lambda: long_waits)
         patch.setattr(batcher, "monotonic", itertools.count(step=batch_seconds).__next__)
-        patch.setattr(processor, "monotonic", lambda: 0.0)
+        patch.setattr(transaction, "monotonic", lambda: 0.0)
         harness.go_on(fine)
     harness.takes_waiting = False
 
@@ -221,7 +221,7 @@ def test_a_commit_that_queues_does_not_make_batches_smaller(harness, monkeypatch
         commit(unit)
 
     monkeypatch.setattr(UnitOfWork, "commit", commit_after_a_second)
-    for module in (batcher, processor):
+    for module in (batcher, transaction):
         monkeypatch.setattr(module, "monotonic", lambda: now[0])
     harness.sizer = BatchSizer(10, target_seconds=0.2)
     harness.connect()
@@ -361,7 +361,7 @@ def test_other_waiting_commands_have_a_turn_between_the_batches_of_a_busy_row(ha
     harness.deliver(create(uuid4()))
     harness.go_on(objecting(REFUSED, 2, 11))
     harness.make_all_due()
-    harness.loop._processor._max_seconds = 0  # Each batch has time for one command.
+    harness.loop._processor._shared.max_seconds = 0  # Each batch has time for one command.
     row = BusyRow(thing, uuid4(), ("thing", thing), wait_seconds=1)
     harness.loop._locked_commands.note_wait(row, seconds=0)
     harness.tried.clear()
