@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
 from typing import Protocol
@@ -88,6 +89,25 @@ class Observer(Protocol):
 
     def failed(self, error: Exception) -> None:
         """Take the exception that has ended an attempt."""
+
+
+@dataclass(slots=True)
+class _Handled:
+    """What a command has done, ready to be recorded.
+
+    Attributes:
+        events: The events that its handler has returned, with the outcome first.
+        version: The version of its aggregate afterwards.
+        follow_ups: Its own, and those of the reactions.
+        published: The events to publish. Without any, the outcome is `CommandAccepted`.
+        private_events: Those that only the history stores.
+    """
+
+    events: list[Event]
+    version: int | None
+    follow_ups: Sequence[EncodedFollowUp]
+    published: EncodedEvents | None = None
+    private_events: Sequence[OutgoingMessage] = ()
 
 
 class Settlement:
@@ -191,7 +211,8 @@ class Settlement:
             elif isinstance(command, RunSchedule):
                 outcome, details = self._run_schedule(command, item.message)
             else:
-                outcome, details = self._run_handler(command, item, expected_version)
+                handled = self._run_handler(command, item, expected_version)
+                outcome, details = self._record(command, item.message, handled)
         except Undecodable as fault:  # from a built-in handler
             return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
@@ -206,8 +227,8 @@ class Settlement:
 
     def _run_handler(
         self, command: Command, item: DecodedMessage, expected_version: int | None
-    ) -> tuple[OutgoingMessage, Details]:
-        """Apply a command, add its events and follow-ups to the batch, and return its outcome.
+    ) -> _Handled:
+        """Call a command's handler and the reactions, and return what they have done.
 
         A command that raises leaves nothing behind, and one that returns `unchanged()` leaves only
         its follow-ups.
@@ -215,39 +236,60 @@ class Settlement:
         if expected_version is not None:
             self._require_version(command, expected_version)
         unit = self._unit
-        message = item.message
-        follow_ups: Sequence[EncodedFollowUp] = ()
-        private_events: Sequence[OutgoingMessage] = ()
-        # The command is undone if anything in the block raises.
+        # The command is undone if anything in the block raises, also the encoding of its events.
         with unit.command(partial(self._context_of, item)), self._guard:
-            # The project's handler runs here. Its first published event is the outcome.
-            returned = self._dispatcher.handle(command)
+            events = self._dispatcher.handle(command)  # The project's handler runs here.
             version = self._dispatcher.version(command)
-            events = unit.saved_events()
-            ownership.require_own_changes(self._component, events)
+            saved = unit.saved_events()
+            ownership.require_own_changes(self._component, saved)
+            follow_ups: Sequence[EncodedFollowUp] = ()
             if unit.follow_ups or self._reactions:
-                follow_ups = self._collect_follow_ups(command, message, events)
-            is_unchanged = type(returned[0]) is CommandAccepted
-            self._note_mistakes(message, is_unchanged=is_unchanged)
-            if is_unchanged:
-                _require_nothing_saved(events)
-                unit.discard_command()
-            elif self._private_kinds and self._has_private(events):
-                events, private_events = self._set_private_events_aside(events, message)
-                returned = _with_outcome_first(returned, events, command, message)
-            encoded = None
-            if type(returned[0]) is not CommandAccepted:
-                encoded = self._recorder.encode_events(events, returned[0], message, version)
-        if is_unchanged:
-            version = self._dispatcher.version(command)
-        outcome, further_events = self._record_outcome(command, message, encoded, version)
+                follow_ups = self._collect_follow_ups(command, item.message, saved)
+            is_unchanged = type(events[0]) is CommandAccepted
+            self._note_mistakes(item.message, is_unchanged=is_unchanged)
+            if not is_unchanged:
+                return self._encode(command, item.message, events, saved, version, follow_ups)
+            _require_nothing_saved(saved)
+            unit.discard_command()
+        return _Handled(events, self._dispatcher.version(command), follow_ups)
+
+    def _encode(
+        self,
+        command: Command,
+        message: ReceivedMessage,
+        events: list[Event],
+        saved: Sequence[SavedEvent],
+        version: int | None,
+        follow_ups: Sequence[EncodedFollowUp],
+    ) -> _Handled:
+        """Encode the events that a command has saved. The first published one is its outcome."""
+        if not (self._private_kinds and self._has_private(saved)):
+            published = self._recorder.encode_events(saved, events[0], message, version)
+            return _Handled(events, version, follow_ups, published)
+        public, private = self._set_private_events_aside(saved, message)
+        ordered = _with_outcome_first(events, public, command, message)
+        if not public:
+            return _Handled(ordered, version, follow_ups, private_events=private)
+        published = self._recorder.encode_events(public, ordered[0], message, version)
+        return _Handled(ordered, version, follow_ups, published, private)
+
+    def _record(
+        self, command: Command, message: ReceivedMessage, handled: _Handled
+    ) -> tuple[OutgoingMessage, Details]:
+        """Add a command's events and follow-ups to the batch. Return what the inbox keeps of it."""
+        further_events: Sequence[OutgoingMessage] = ()
+        if handled.published is None:
+            outcome = self._recorder.record_acceptance(command, message, handled.version)
+        else:
+            outcome = handled.published.outcome
+            further_events = self._recorder.record_events(handled.published)
         details = NO_DETAILS
-        if follow_ups or further_events or private_events:
+        if handled.follow_ups or further_events or handled.private_events:
             subject = subject_of_command(self._component, command)
-            follow_up_ids = store_follow_ups(unit, self._component, follow_ups, subject)
-            details = Details(further_events, follow_up_ids, private_events=private_events)
+            ids = store_follow_ups(self._unit, self._component, handled.follow_ups, subject)
+            details = Details(further_events, ids, private_events=handled.private_events)
         if self._observer:
-            self._observer.applied(returned)
+            self._observer.applied(handled.events)
         return outcome, details
 
     def _note_mistakes(self, message: ReceivedMessage, *, is_unchanged: bool) -> None:
@@ -273,18 +315,6 @@ class Settlement:
         if not (self._unit.follow_ups or by_reaction):
             return ()
         return self._encode_follow_ups(self._unit.follow_ups, command, message, by_reaction)
-
-    def _record_outcome(
-        self,
-        command: Command,
-        message: ReceivedMessage,
-        encoded: EncodedEvents | None,
-        version: int | None,
-    ) -> tuple[OutgoingMessage, Sequence[OutgoingMessage]]:
-        """Publish the events, or else `CommandAccepted`. Return the outcome and the others."""
-        if encoded is None:
-            return self._recorder.record_acceptance(command, message, version), ()
-        return encoded.outcome, self._recorder.record_events(encoded)
 
     def _has_private(self, events: Sequence[SavedEvent]) -> bool:
         return any(saved.aggregate_type in self._private_kinds for saved in events)
