@@ -8,6 +8,7 @@ were committed before it arrived, because its sender may have written them.
 """
 
 from collections.abc import Callable
+from dataclasses import dataclass
 from math import inf
 from time import monotonic
 
@@ -24,6 +25,27 @@ POLL_INTERVAL_SECONDS = 0.2
 # A poll passes rows that it cannot see, such as those of an open import. A slow one is rarer.
 MIN_INTERVAL_TO_DURATION_RATIO = 5
 MAX_POLL_INTERVAL_SECONDS = 5.0
+
+
+@dataclass(frozen=True)
+class _TakingTurns:
+    """No message waits for rows. The queue and the table give a batch each."""
+
+    is_turn_of_table: bool
+
+
+@dataclass(frozen=True)
+class _MustLook:
+    """Messages are held because of a `reply_to`. Whether the table has rows is not known yet."""
+
+    messages: list[DecodedMessage]
+
+
+@dataclass(frozen=True)
+class _BehindRows:
+    """These messages are held until the rows that were found have been taken."""
+
+    messages: list[DecodedMessage]
 
 
 class Arrivals(Deliveries):
@@ -55,13 +77,11 @@ class Arrivals(Deliveries):
         self._poll_at = monotonic() + POLL_INTERVAL_SECONDS
         self._last_id: int | None = None  # The table has rows up to this one.
         self._unsettled_row_count = 0
-        self._is_turn_of_table = False
         self._has_failed = False
-        self._messages_behind_rows: list[DecodedMessage] = []
-        self._must_look = False  # for rows that those messages have to wait for
+        self._state: _TakingTurns | _MustLook | _BehindRows = _TakingTurns(is_turn_of_table=False)
 
     def __bool__(self) -> bool:
-        return bool(self._intake or self._messages_behind_rows) or self._last_id is not None
+        return bool(self._intake or self._held_messages) or self._last_id is not None
 
     @property
     def seconds_until_poll(self) -> float:
@@ -74,15 +94,19 @@ class Arrivals(Deliveries):
         return self._holds_suspects or self._has_failed
 
     @property
+    def _held_messages(self) -> MessageBatch:
+        return () if isinstance(self._state, _TakingTurns) else self._state.messages
+
+    @property
     def _holds_suspects(self) -> bool:
-        return any(item.is_suspected_poison for item in self._messages_behind_rows)
+        return any(item.is_suspected_poison for item in self._held_messages)
 
     def poll_if_due(self) -> None:
         started_at = monotonic()
         if started_at < self._poll_at:
             return
         # A later end would keep messages waiting for rows that have come after them.
-        if self._last_id is None and not self._messages_behind_rows:
+        if self._last_id is None and not self._held_messages:
             self._find_last_id()
         interval = MIN_INTERVAL_TO_DURATION_RATIO * (monotonic() - started_at)
         interval = min(max(interval, POLL_INTERVAL_SECONDS), MAX_POLL_INTERVAL_SECONDS)
@@ -91,7 +115,7 @@ class Arrivals(Deliveries):
     def stop(self) -> None:
         """Take only the rows that a delivered message has to wait for."""
         self._poll_at = inf
-        if not self._messages_behind_rows:
+        if not self._held_messages:
             self._last_id = None
 
     def take(self, limit: int) -> list[DecodedMessage]:
@@ -102,23 +126,31 @@ class Arrivals(Deliveries):
         return items
 
     def _take_next(self, limit: int) -> list[DecodedMessage]:
-        if not self._messages_behind_rows:
-            if self._last_id is not None and (self._is_turn_of_table or not self._intake):
-                return self._take_rows(limit, self._last_id)
-            is_in_charge = self._is_in_charge()  # It may raise, which must lose no message.
-            messages = super().take(limit)
-            self._is_turn_of_table = True
-            if not (is_in_charge and any(item.message.reply_to for item in messages)):
+        """Go from state to state. After an error the state stays, so the same step is repeated."""
+        match self._state:
+            case _TakingTurns(is_turn_of_table):
+                if self._last_id is None or (self._intake and not is_turn_of_table):
+                    return self._take_messages(limit)
+                rows = self._take_rows(limit, self._last_id)
+                self._state = _TakingTurns(is_turn_of_table=False)
+                return rows
+            case _MustLook(messages):
+                self._find_last_id()
+                self._state = _BehindRows(messages)
+                return self._take_next(limit)
+            case _BehindRows(messages):
+                if self._last_id is not None:
+                    return self._take_rows(limit, self._last_id)
+                self._state = _TakingTurns(is_turn_of_table=True)
                 return messages
-            self._messages_behind_rows = messages
-            self._must_look = True
-        if self._must_look:
-            self._find_last_id()
-            self._must_look = False
-        if self._last_id is not None:
-            return self._take_rows(limit, self._last_id)
-        messages = self._messages_behind_rows
-        self._messages_behind_rows = []
+
+    def _take_messages(self, limit: int) -> list[DecodedMessage]:
+        is_in_charge = self._is_in_charge()  # It may raise, which must lose no message.
+        messages = super().take(limit)
+        if is_in_charge and any(item.message.reply_to for item in messages):
+            self._state = _MustLook(messages)
+            return self._take_next(limit)
+        self._state = _TakingTurns(is_turn_of_table=True)
         return messages
 
     def acknowledge(self, items: MessageBatch) -> None:
@@ -134,11 +166,8 @@ class Arrivals(Deliveries):
 
     def _take_rows(self, limit: int, last_id: int) -> list[DecodedMessage]:
         if self._unsettled_row_count:  # They would be read again.
-            self._is_turn_of_table = False
             return []
         rows = self._reader.take(limit, last_id)
-        # After an error the table keeps its turn, or a batch of messages would end the outage.
-        self._is_turn_of_table = False
         if rows is None or (rows and rows[-1].id == last_id):
             self._last_id = None
         if not rows:
