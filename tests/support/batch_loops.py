@@ -5,6 +5,7 @@ from collections.abc import Callable
 from tests.support.intake import FakeIntake
 from worker.component import Component
 from worker.consumer.batcher import Batcher
+from worker.consumer.contention import Contention
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
 from worker.processing.decoding import CommandDecoder
@@ -40,6 +41,7 @@ class LoopParts:
             component.database, settings.component_name, takes_waiting, store_next_runs
         )
         deliveries = Deliveries(self.intake, decoder, self.activity, noop_heartbeat)
+        contention = Contention(component, self.locks, self.processor.locked_commands)
         self.loop = Batcher(
-            component, self.processor, deliveries, self.scheduler, self.sizer, self.locks
+            component, self.processor, deliveries, self.scheduler, self.sizer, contention
         )

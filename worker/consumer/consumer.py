@@ -20,6 +20,7 @@ from worker.amqp.topology import TopologyDeclarer
 from worker.component import Component
 from worker.consumer.arrivals import Arrivals
 from worker.consumer.batcher import Batcher
+from worker.consumer.contention import Contention
 from worker.consumer.counting import ConsumerMetrics, SenderCounter
 from worker.consumer.database_outage import GIVE_BACK_AFTER_SECONDS, DatabaseOutage
 from worker.consumer.dead_letter_queue import DeadLetterQueue
@@ -425,7 +426,12 @@ class Consumer:
             self._component, intake, self._health.activity, heartbeat, self._takes_incoming_commands
         )
         return Batcher(
-            self._component, self._processor, arrivals, scheduler, self._sizer, self._known_locks
+            self._component,
+            self._processor,
+            arrivals,
+            scheduler,
+            self._sizer,
+            self._new_contention(),
         )
 
     def _takes_incoming_commands(self) -> bool:
@@ -441,9 +447,12 @@ class Consumer:
             deliveries,
             scheduler,
             self._event_sizer,
-            self._known_locks,
+            self._new_contention(),
             takes_waiting_commands=False,
         )
+
+    def _new_contention(self) -> Contention:
+        return Contention(self._component, self._known_locks, self._processor.locked_commands)
 
     def _new_deliveries(self, intake: Intake) -> Deliveries:
         return Deliveries(

@@ -3,20 +3,22 @@
 from collections import deque
 from collections.abc import Callable, Iterator
 from math import inf
-from time import monotonic
+from typing import NamedTuple
 from uuid import UUID
 
 from worker.amqp.intake import Delivery, Intake
 from worker.dispatch import Heartbeat
 from worker.processing.crash_probe import find_crashing_messages
 from worker.processing.decoding import DecodedMessage, MessageBatch, MessageDecoder
+from worker.processing.locks.lock_policy import LockPolicy
 from worker.runtime.activity import Activity
 
+# A new command waits for about so long while waiting ones are due.
+WAITING_COMMAND_BATCH_TARGET_SECONDS = 0.2
 FIRST_BATCH_SIZE = 256
 BATCH_SPLIT_PARTS_AFTER_TIMEOUT = 32
 
 MAX_REMEMBERED_SLOW_COMMANDS = 1000
-BLOCKED_DUPLICATE_RETRY_SECONDS = 1.0
 
 
 class BatchSizer:
@@ -139,36 +141,20 @@ class PendingCommands:
         return first.command_id not in slow_ids and other.command_id not in slow_ids
 
 
-class BlockedDuplicates:
-    """Holds duplicate commands for a later retry, while the original's stored row is locked.
+class ChosenBatch(NamedTuple):
+    """The commands for the next transaction.
 
-    Their `reply_to` cannot be stored yet, so they stay unacknowledged. They change no aggregate, so
-    later commands may pass them.
+    Attributes:
+        commands: They are taken out of `source`, and go back there unless they are settled.
+        source: The pending commands of the queue, or those of the table of waiting commands.
+        are_waiting: Whether it is the latter.
+        lock_policy: How long the transaction waits for locks.
     """
 
-    def __init__(self) -> None:
-        self._items: list[DecodedMessage] = []
-        self._retry_at = 0.0
-
-    def __len__(self) -> int:
-        return len(self._items)
-
-    @property
-    def seconds_until_retry(self) -> float:
-        return max(0.0, self._retry_at - monotonic()) if self._items else inf
-
-    def add(self, items: MessageBatch) -> None:
-        if not self._items:
-            self._retry_at = monotonic() + BLOCKED_DUPLICATE_RETRY_SECONDS
-        self._items += items
-
-    def take_due(self) -> MessageBatch:
-        """Remove and return all blocked duplicate commands once their retry time has come."""
-        if self.seconds_until_retry > 0:
-            return ()
-        items = self._items
-        self._items = []
-        return items
+    commands: MessageBatch
+    source: PendingCommands
+    are_waiting: bool
+    lock_policy: LockPolicy
 
 
 class Deliveries:

@@ -20,21 +20,7 @@
 A command that waits is stored as a row of the table `retries` and acknowledged, so commands of
 other aggregates go on. The scheduler puts it into a later batch, where it is decided again.
 
-A lock uses up none of a command's attempts, so it never fails the command. There are four kinds:
-
-- The row of its aggregate is locked. The batch, and so every command, first waits for the lock: the
-  active consumer for 0.2 seconds, parallel ones for a sixth of the AMQP heartbeat (5 seconds by
-  default). If that times out, the batch is repeated, and batches skip locked rows for a while (see
-  `lock_policy.py`). The command has `is_locked` set (case 6), and begins the wait list of its
-  aggregate. `locked_commands.py` tells when it is tried again. Later commands of the aggregate join
-  the list (case 5).
-- Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
-  scheduler tries its list again a second later. Only its aggregate waits.
-- The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,
-  and the table is tried every two seconds. A command that is stored already, or that names such an
-  aggregate only in `others`, waits as in case 6.
-- A table of the component itself, such as `retries`, is locked. That is an outage: all commands
-  wait (see `recovery.py`).
+A lock uses up none of a command's attempts. `locks/__init__.py` has the kinds of locks.
 """
 
 from collections.abc import Callable, Set

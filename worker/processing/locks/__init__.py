@@ -1,1 +1,28 @@
-"""What batches and commands do when they meet the locks of other transactions."""
+"""What batches and commands do when they meet the locks of other transactions.
+
+A lock uses up none of a command's attempts, so it never fails the command. There are four kinds:
+
+- The row of its aggregate is locked. The batch, and so every command, first waits for the lock: the
+  active consumer for 0.2 seconds, parallel ones for a sixth of the AMQP heartbeat (5 seconds by
+  default). If that times out, the batch is repeated, and batches skip locked rows for a while (see
+  `lock_policy.py`). The command begins the wait list of its aggregate, and later ones join it.
+- Its own row in `retries` is locked. The batch leaves the command out, without a decision, and the
+  scheduler tries its list again a second later. Only its aggregate waits.
+- The whole table of its aggregate is locked. A new command is not stored: it stays unacknowledged,
+  and the table is tried every two seconds. A command that is stored already, or that names such an
+  aggregate only in `others`, waits as for a locked row.
+- A table of the component itself, such as `retries`, is locked. That is an outage: all commands
+  wait (see `recovery.py`).
+
+Each kind of rule has one home:
+
+| The rule says                                       | Its home                        |
+|-----------------------------------------------------|---------------------------------|
+| how long the next batch waits for locks             | `lock_policy.py`                |
+| when a locked command is tried again                | `locked_commands.py`            |
+| how a row that is never free is waited for          | `busy_rows.py`                  |
+| which locks a transaction takes, and in which order | `../transaction.py`             |
+| what a command does whose lock was skipped          | `../decisions.py`               |
+| what follows a timeout or a deadlock                | `../recovery.py`                |
+| which commands share a batch, and what it teaches   | `worker/consumer/contention.py` |
+"""

@@ -24,6 +24,7 @@ from tests.support.failing_batches import (
 from tests.support.messages import create, update
 from tests.support.retrying import LONG_AGO
 from worker.consumer import batcher
+from worker.consumer.contention import Contention
 from worker.consumer.pending import BatchSizer, Deliveries
 from worker.dispatch import noop_heartbeat
 from worker.processing import transaction
@@ -227,13 +228,14 @@ def test_a_second_batcher_leaves_waiting_commands_to_the_first(harness):
     harness.go_on(fine)
     harness.make_all_due()
     decoder = CommandDecoder(component.codec, component.settings.max_message_bytes)
+    processor = Processor(component, harness.activity)
     second = batcher.Batcher(
         component,
-        Processor(component, harness.activity),
+        processor,
         Deliveries(harness.intake, decoder, harness.activity, noop_heartbeat),
         harness.scheduler,
         harness.sizer,
-        harness.locks,
+        Contention(component, harness.locks, processor.locked_commands),
         takes_waiting_commands=False,
     )
     assert second.seconds_until_work > 0

@@ -206,7 +206,7 @@ def test_the_wait_for_a_busy_row_does_not_prolong_the_long_waits_of_all_batches(
     harness.deliver(create(thing))
     harness.go_on(objecting(REFUSED, 1))
     row = BusyRow(thing, uuid4(), ("thing", thing), wait_seconds=1)
-    harness.loop._locked_commands.note_wait(row, seconds=0)
+    harness.loop._processor.locked_commands.note_wait(row, seconds=0)
     harness.locks.note_commit = Mock()
     apply_during_long_waits(harness, batch_seconds=2)
     assert harness.results["applied"] == 1
@@ -363,7 +363,7 @@ def test_other_waiting_commands_have_a_turn_between_the_batches_of_a_busy_row(ha
     harness.make_all_due()
     harness.loop._processor._shared.max_seconds = 0  # Each batch has time for one command.
     row = BusyRow(thing, uuid4(), ("thing", thing), wait_seconds=1)
-    harness.loop._locked_commands.note_wait(row, seconds=0)
+    harness.loop._processor.locked_commands.note_wait(row, seconds=0)
     harness.tried.clear()
     harness.go_on(fine, steps=2)
     assert 11 not in harness.tried[0]
