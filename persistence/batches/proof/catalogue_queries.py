@@ -1,16 +1,183 @@
 """The queries that read facts about names from the catalogues of PostgreSQL and SQLite.
 
 Each takes a JSON array of `[schema, name]`, and returns one JSON array of facts. A fact is the
-position of its name, its `Kind`, and the fields of `Fact`, as `catalogue.py` defines them. Among
-the operations, 1 is a read, 4 an insert, 8 a deletion and 16 an update.
+position of its name, its `Kind`, and the fields of `Fact`, as `catalogue.py` defines them.
 
 The first `count` names get all their facts. Of the others, only the full names are needed.
 """
 
-# Each look-up uses an index, and `OFFSET 0` keeps it so. `pg_get_triggerdef` and the like would
-# wait for a locked table, so two conditions are recognised by their stored trees. The oids from
-# 16384 on are not built in, and the languages up to 13 are C and `internal`.
-POSTGRESQL = r"""
+from persistence.engine.statements import Operation
+
+_INSERT = Operation.INSERT
+_UPDATE = Operation.UPDATE
+_DELETE = Operation.DELETE
+_ANY_WRITE = _INSERT | _UPDATE | _DELETE
+_ANY_OPERATION = _ANY_WRITE | Operation.READ
+
+# PostgreSQL. Each look-up uses an index, and `OFFSET 0` keeps it so.
+
+_FIRST_USER_OID = 16384  # Lower ones are built in.
+_LANGUAGE_C = 13  # Only `internal` has a lower oid.
+_BEFORE_UPDATE_FOR_EACH_ROW = 19  # as `tgtype`
+
+# `pg_get_triggerdef` and the like would wait for a locked table, so two conditions are recognised
+# by their stored trees. These have the oids of operators, which are the same on every server.
+_AT_MOST = {"int8le": 414, "int2le": 522, "int4le": 523}
+_ABOVE = {"int84gt": 419, "int4gt": 521, "int24gt": 536}
+_AT_LEAST = {"int84ge": 430, "int4ge": 525, "int24ge": 542}
+_OLD_ROW = 1  # as `varno`
+_NEW_ROW = 2
+_DETAILS = "[^{]*"  # the rest of a node, up to the next one
+
+
+def _comparison(operators: dict[str, int]) -> str:
+    oids = "|".join(map(str, sorted(operators.values())))
+    return rf"\{{OPEXPR :opno (?:{oids}) {_DETAILS}"
+
+
+# NEW.column <= OLD.column. The group is the column's number.
+_IS_NOT_RAISED = (
+    rf"^{_comparison(_AT_MOST)}\{{VAR :varno {_NEW_ROW} :varattno (\d+) {_DETAILS}"
+    rf"\{{VAR :varno {_OLD_ROW} :varattno \1 {_DETAILS}$"
+)
+# column > 0, or column >= 0. All bytes of the constant are zero.
+_IS_POSITIVE = (
+    rf"^{_comparison(_ABOVE | _AT_LEAST)}\{{VAR {_DETAILS}"
+    rf"\{{CONST {_DETAILS}\[( 0)+ \]{_DETAILS}$"
+)
+_COLUMN_NUMBER = r":varattno (\d+)"
+
+# Each of these selects one kind of fact about the table `t`, a row of `pg_class`. The columns are:
+# kind, label, bits, columns, other_id, other_columns.
+
+_NOT_ORDINARY = f"""
+    SELECT 'not ordinary', '', 0, NULL::int2[], NULL::oid, NULL::int2[]
+    WHERE relkind NOT IN ('r', 'p') OR t.oid < {_FIRST_USER_OID} OR NOT relispartition AND EXISTS (
+        SELECT FROM pg_inherits WHERE inhrelid = t.oid OFFSET 0
+    )
+"""
+_POLICIES = f"""
+    SELECT 'policy', relname::text, {_ANY_OPERATION}, NULL, NULL, NULL
+    WHERE relrowsecurity AND row_security_active(t.oid)
+"""
+_RULES = f"""
+    SELECT 'rule', rulename::text, {_ANY_WRITE}, NULL, NULL, NULL
+    FROM pg_rewrite WHERE relhasrules AND ev_class = t.oid AND ev_enabled IN ('O', 'A')
+"""
+# An update can move a row to another partition, by a deletion and an insert. The column is that
+# of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
+_TRIGGERS = f"""
+    SELECT 'trigger', tgname::text, tgtype & {_ANY_WRITE} | {_UPDATE} * relispartition::int,
+        CASE WHEN tgtype = {_BEFORE_UPDATE_FOR_EACH_ROW}
+            THEN regexp_match(tgqual::text, '{_IS_NOT_RAISED}')::int2[]
+        END, NULL, NULL
+    FROM pg_trigger
+    WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal AND tgenabled IN ('O', 'A')
+"""
+# The project's functions that defaults, checks and domains call.
+_FUNCTIONS = f"""
+    SELECT 'function', proname::text, bits, NULL, NULL, NULL
+    FROM (
+        SELECT tableoid, oid, {_INSERT} FROM pg_attrdef WHERE adrelid = t.oid
+        UNION ALL SELECT tableoid, oid, {_INSERT | _UPDATE}
+        FROM pg_constraint WHERE relchecks > 0 AND conrelid = t.oid AND contype = 'c'
+        UNION ALL SELECT of_domain.*, {_INSERT | _UPDATE} FROM pg_attribute, LATERAL (
+            SELECT tableoid, oid FROM pg_constraint WHERE contypid = atttypid
+            UNION ALL SELECT 'pg_type'::regclass, atttypid
+            OFFSET 0
+        ) AS of_domain WHERE attrelid = t.oid AND atttypid >= {_FIRST_USER_OID}
+    ) AS caller (class_id, id, bits), LATERAL (
+        SELECT proname FROM pg_proc
+        WHERE oid >= {_FIRST_USER_OID} AND prolang > {_LANGUAGE_C} AND oid = ANY(ARRAY(
+            SELECT refobjid FROM pg_depend
+            WHERE classid = class_id AND objid = id AND refclassid = 'pg_proc'::regclass
+        ))
+        OFFSET 0
+    ) AS called
+"""
+# Any other index with an expression counts as a check, because the expression may raise.
+_INDEXES = f"""
+    SELECT
+        CASE
+            WHEN indisunique AND indexprs IS NULL AND indpred IS NULL THEN 'unique'
+            WHEN indisunique OR indisexclusion THEN 'excluded'
+            ELSE 'checked'
+        END,
+        '', 0,
+        (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
+            SELECT (regexp_matches(concat(indexprs, indpred), '{_COLUMN_NUMBER}', 'g'))[1]::int2
+        ), NULL, NULL
+    FROM pg_index
+    WHERE indrelid = t.oid AND (indisunique OR indisexclusion OR indexprs IS NOT NULL)
+"""
+_CHECKS_AND_FOREIGN_KEYS = f"""
+    SELECT CASE
+            WHEN contype = 'f' THEN 'refers'
+            WHEN conbin::text ~ '{_IS_POSITIVE}' THEN 'positive'
+            ELSE 'checked'
+        END, '', 0, conkey, nullif(confrelid, 0), confkey
+    FROM pg_constraint WHERE conrelid = t.oid AND contype IN ('c', 'f')
+"""
+_REFERRERS = """
+    SELECT 'referred', '', 0, confkey, conrelid, conkey
+    FROM pg_constraint WHERE relhastriggers AND confrelid = t.oid
+        AND oid = ANY(ARRAY(SELECT tgconstraint FROM pg_trigger WHERE tgrelid = t.oid))
+"""
+_PARTITION_KEY = """
+    SELECT 'checked', '', 0, partattrs::int2[], NULL, NULL
+    FROM pg_partitioned_table WHERE relkind = 'p' AND partrelid = t.oid
+"""
+_COLUMN_TYPES = f"""
+    SELECT 'typed', type_name, 0, array_agg(attnum ORDER BY attnum), NULL, NULL
+    FROM pg_attribute, LATERAL (
+        SELECT CASE WHEN atttypid < {_FIRST_USER_OID} THEN format_type(atttypid, atttypmod) ELSE (
+            SELECT format_type(typbasetype, typtypmod) FROM pg_type
+            WHERE oid = atttypid AND typtype = 'd'
+        ) END
+    ) AS types (type_name)
+    WHERE NOT relispartition AND attrelid = t.oid AND attnum > 0 AND NOT attisdropped
+    GROUP BY type_name HAVING type_name IS NOT NULL
+"""
+_COLUMN_TRAITS = f"""
+    SELECT kind, '', 0, array_agg(attnum ORDER BY attnum), NULL, NULL
+    FROM pg_attribute, LATERAL (VALUES
+        ('required', attnotnull),
+        ('filled', atthasdef OR attidentity <> '' OR atttypid >= {_FIRST_USER_OID}),
+        ('generated', attgenerated <> ''),
+        ('checked', atttypid >= {_FIRST_USER_OID})
+    ) AS kinds (kind, applies)
+    WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND applies GROUP BY kind
+"""
+_FACTS_OF_TABLE = "UNION ALL".join(
+    [
+        _NOT_ORDINARY,
+        _POLICIES,
+        _RULES,
+        _TRIGGERS,
+        _FUNCTIONS,
+        _INDEXES,
+        _CHECKS_AND_FOREIGN_KEYS,
+        _REFERRERS,
+        _PARTITION_KEY,
+        _COLUMN_TYPES,
+        _COLUMN_TRAITS,
+    ]
+)
+# A name that is no table may be a project's function or operator. Even `table.name` may be one: it
+# calls a function that takes the table's row.
+_CALLED_NAMES = f"""
+    SELECT position, NULL, 'function', name::text, {_ANY_OPERATION}, NULL, NULL, NULL
+    FROM names WHERE position < %(count)s AND EXISTS (
+        SELECT FROM pg_proc
+        WHERE proname = name AND oid >= {_FIRST_USER_OID} AND prolang > {_LANGUAGE_C}
+            AND (schema IS NULL OR proargtypes[0] >= {_FIRST_USER_OID})
+        UNION ALL
+        SELECT FROM pg_operator WHERE oprname = name AND oid >= {_FIRST_USER_OID} AND (
+            SELECT prolang > {_LANGUAGE_C} AND provolatile <> 'i' FROM pg_proc WHERE oid = oprcode
+        )
+    )
+"""
+POSTGRESQL = f"""
 WITH RECURSIVE names AS (
     SELECT position - 1 AS position, (pair ->> 0)::name AS schema, (pair ->> 1)::name AS name
     FROM json_array_elements(%(names)s::json) WITH ORDINALITY AS given (pair, position)
@@ -32,107 +199,12 @@ WITH RECURSIVE names AS (
     SELECT position, t.oid AS table_id, fact.*
     FROM with_partitions,
     LATERAL (SELECT * FROM pg_class WHERE oid = with_partitions.oid OFFSET 0) AS t,
-    LATERAL (
-        SELECT 'not ordinary', '', 0, NULL::int2[], NULL::oid, NULL::int2[]
-        WHERE relkind NOT IN ('r', 'p') OR t.oid < 16384 OR NOT relispartition AND EXISTS (
-            SELECT FROM pg_inherits WHERE inhrelid = t.oid OFFSET 0
-        )
-
-        UNION ALL SELECT 'policy', relname::text, 29, NULL, NULL, NULL
-        WHERE relrowsecurity AND row_security_active(t.oid)
-
-        UNION ALL SELECT 'rule', rulename::text, 28, NULL, NULL, NULL
-        FROM pg_rewrite WHERE relhasrules AND ev_class = t.oid AND ev_enabled IN ('O', 'A')
-
-        -- An update can move a row to another partition, by a deletion and an insert. The column
-        -- is that of BEFORE UPDATE … FOR EACH ROW WHEN (NEW.column <= OLD.column).
-        UNION ALL SELECT 'trigger', tgname::text, tgtype & 28 | 16 * relispartition::int,
-            CASE WHEN tgtype = 19 THEN regexp_match(tgqual::text,
-                '^\{OPEXPR :opno (?:414|522|523) [^{]*\{VAR :varno 2 :varattno (\d+) [^{]*'
-                '\{VAR :varno 1 :varattno \1 [^{]*$'
-            )::int2[] END, NULL, NULL
-        FROM pg_trigger
-        WHERE relhastriggers AND tgrelid = t.oid AND NOT tgisinternal AND tgenabled IN ('O', 'A')
-
-        UNION ALL SELECT 'function', proname::text, bits, NULL, NULL, NULL
-        FROM (
-            SELECT tableoid, oid, 4 FROM pg_attrdef WHERE adrelid = t.oid
-            UNION ALL SELECT tableoid, oid, 20
-            FROM pg_constraint WHERE relchecks > 0 AND conrelid = t.oid AND contype = 'c'
-            UNION ALL SELECT of_domain.*, 20 FROM pg_attribute, LATERAL (
-                SELECT tableoid, oid FROM pg_constraint WHERE contypid = atttypid
-                UNION ALL SELECT 'pg_type'::regclass, atttypid
-                OFFSET 0
-            ) AS of_domain WHERE attrelid = t.oid AND atttypid >= 16384
-        ) AS caller (class_id, id, bits), LATERAL (
-            SELECT proname FROM pg_proc WHERE oid >= 16384 AND prolang > 13 AND oid = ANY(ARRAY(
-                SELECT refobjid FROM pg_depend
-                WHERE classid = class_id AND objid = id AND refclassid = 'pg_proc'::regclass
-            ))
-            OFFSET 0
-        ) AS called
-
-        UNION ALL SELECT
-            CASE
-                WHEN indisunique AND indexprs IS NULL AND indpred IS NULL THEN 'unique'
-                WHEN indisunique OR indisexclusion THEN 'excluded'
-                ELSE 'checked'  -- Its expression may raise.
-            END,
-            '', 0,
-            (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
-                SELECT (regexp_matches(concat(indexprs, indpred), ':varattno (\d+)', 'g'))[1]::int2
-            ), NULL, NULL
-        FROM pg_index
-        WHERE indrelid = t.oid AND (indisunique OR indisexclusion OR indexprs IS NOT NULL)
-
-        -- The operators are > and >= for the three sizes of integers.
-        UNION ALL SELECT CASE
-                WHEN contype = 'f' THEN 'refers'
-                WHEN conbin::text ~ '^\{OPEXPR :opno (419|430|521|525|536|542) [^{]*\{VAR [^{]*'
-                    '\{CONST [^{]*\[( 0)+ \][^{]*$' THEN 'positive'
-                ELSE 'checked'
-            END, '', 0, conkey, nullif(confrelid, 0), confkey
-        FROM pg_constraint WHERE conrelid = t.oid AND contype IN ('c', 'f')
-
-        UNION ALL SELECT 'referred', '', 0, confkey, conrelid, conkey
-        FROM pg_constraint WHERE relhastriggers AND confrelid = t.oid
-            AND oid = ANY(ARRAY(SELECT tgconstraint FROM pg_trigger WHERE tgrelid = t.oid))
-
-        UNION ALL SELECT 'checked', '', 0, partattrs::int2[], NULL, NULL
-        FROM pg_partitioned_table WHERE relkind = 'p' AND partrelid = t.oid
-
-        UNION ALL SELECT 'typed', type_name, 0, array_agg(attnum ORDER BY attnum), NULL, NULL
-        FROM pg_attribute, LATERAL (
-            SELECT CASE WHEN atttypid < 16384 THEN format_type(atttypid, atttypmod) ELSE (
-                SELECT format_type(typbasetype, typtypmod) FROM pg_type
-                WHERE oid = atttypid AND typtype = 'd'
-            ) END
-        ) AS types (type_name)
-        WHERE NOT relispartition AND attrelid = t.oid AND attnum > 0 AND NOT attisdropped
-        GROUP BY type_name HAVING type_name IS NOT NULL
-
-        UNION ALL SELECT kind, '', 0, array_agg(attnum ORDER BY attnum), NULL, NULL
-        FROM pg_attribute, LATERAL (VALUES
-            ('required', attnotnull),
-            ('filled', atthasdef OR attidentity <> '' OR atttypid >= 16384),
-            ('generated', attgenerated <> ''),
-            ('checked', atttypid >= 16384)
-        ) AS kinds (kind, applies)
-        WHERE attrelid = t.oid AND attnum > 0 AND NOT attisdropped AND applies GROUP BY kind
-        OFFSET 0
-    ) AS fact (kind, label, bits, columns, other_id, other_columns)
+    LATERAL ({_FACTS_OF_TABLE} OFFSET 0)
+        AS fact (kind, label, bits, columns, other_id, other_columns)
 
     UNION ALL SELECT position, NULL, 'table', '', 0, NULL, oid, NULL FROM found
 
-    -- `table.name` calls a function that takes the table's row.
-    UNION ALL SELECT position, NULL, 'function', name::text, 29, NULL, NULL, NULL
-    FROM names WHERE position < %(count)s AND EXISTS (
-        SELECT FROM pg_proc WHERE proname = name AND oid >= 16384 AND prolang > 13
-            AND (schema IS NULL OR proargtypes[0] >= 16384)
-        UNION ALL
-        SELECT FROM pg_operator WHERE oprname = name AND oid >= 16384
-            AND (SELECT prolang > 13 AND provolatile <> 'i' FROM pg_proc WHERE oid = oprcode)
-    )
+    UNION ALL {_CALLED_NAMES}
 )
 SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_array(
     position, kind, label, bits,
@@ -153,7 +225,7 @@ FROM facts
 """
 
 # SQLite has some facts only in the text of a definition. Those count for all columns.
-SQLITE = """
+SQLITE = f"""
 WITH objects AS MATERIALIZED (
     SELECT type, name, lower(tbl_name) AS table_name,
         replace(replace(replace(replace(
@@ -184,9 +256,9 @@ WITH objects AS MATERIALIZED (
         OR type = 'table' AND instr(definition, 'ONCONFLICT')
 
     UNION SELECT position, 'trigger', name, coalesce(nullif(
-        4 * (definition LIKE '%INSERTON%') + 8 * (definition LIKE '%DELETEON%')
-            + 16 * (definition GLOB '*UPDATEO[NF]*'),
-    0), 28), '[]', NULL, '[]' FROM found WHERE type = 'trigger'
+        {_INSERT} * (definition LIKE '%INSERTON%') + {_DELETE} * (definition LIKE '%DELETEON%')
+            + {_UPDATE} * (definition GLOB '*UPDATEO[NF]*'),
+    0), {_ANY_WRITE}), '[]', NULL, '[]' FROM found WHERE type = 'trigger'
 
     UNION SELECT position, 'checked', '', 0, columns, NULL, '[]' FROM tables
     WHERE replace(definition, 'CHECK(VERSION>0)', '') GLOB '*CHECK[(/-]*'
