@@ -4,14 +4,13 @@ Begin with `Processor.apply` and `_run_transaction`. The five steps are in `tran
 """
 
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import partial
 
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
 from persistence.engine.errors import PersistenceError
-from persistence.unit_of_work import UnitOfWork
 from persistence.waiting.crash_counts import postpone_command_in_case_of_crash
 from worker.component import Component
 from worker.dispatch import Heartbeat, noop_heartbeat
@@ -95,38 +94,38 @@ class Processor:
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            return self._run_as_planned(decoded, partial(RunHandlers, lock_policy))
+            run = partial(self._run_transaction, decoded, RunHandlers(lock_policy))
+            return self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
-            return self._run_as_planned(decoded, partial(DryRun, WAIT_FOR_LOCKS))
+            run = partial(self._run_transaction, decoded, DryRun(WAIT_FOR_LOCKS))
+            return self._shared.planner.run(decoded, run)
 
     def apply_at_once(self, item: DecodedMessage, observer: Observer) -> BatchResult:
         """Apply a decoded command for a test, ahead of any that wait for its aggregate."""
-        plan = Plan(Savepoints.FULL)  # Otherwise the handler might have to run a second time.
-        mode = RunHandlers(WAIT_FOR_LOCKS, plan, decisions.decide_ahead_of_list, observer)
-        with self._unit_of_work() as unit:
-            return self._run_transaction(unit, [item], mode)
+        mode = RunHandlers(WAIT_FOR_LOCKS, decisions.decide_ahead_of_list, observer)
+        # Without savepoints, the handler might have to run a second time.
+        return self._run_transaction([item], mode, Plan(Savepoints.FULL))
 
     def defer(self, batch: MessageBatch, wait: Wait) -> BatchResult:
         """Store commands in the wait lists of their aggregates, without running any."""
         decide = partial(decisions.decide_deferred, wait=wait)
-        with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
-            return self._run_transaction(unit, decoded, RecordOnly(decide))
+        with self._counting_crashes(batch) as decoded:
+            return self._run_transaction(decoded, RecordOnly(decide), Plan())
 
     def fail_attempt(self, batch: MessageBatch, error: Exception) -> BatchResult:
         """Count a failed attempt for commands whose changes the database has refused."""
         decide = partial(decisions.decide_refused, error=error)
-        with self._counting_crashes(batch) as decoded, self._unit_of_work() as unit:
-            return self._run_transaction(unit, decoded, RecordOnly(decide))
+        with self._counting_crashes(batch) as decoded:
+            return self._run_transaction(decoded, RecordOnly(decide), Plan())
 
     def fail(self, batch: MessageBatch) -> BatchResult:
         """Make dead letters of commands from the broker's dead-letter queue."""
         decide = partial(decisions.decide_dead_lettered, command_queue=self._settings.command_queue)
-        with self._unit_of_work() as unit:
-            unit.set_lock_timeout(SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
-            return self._run_transaction(unit, batch, RecordOnly(decide))
+        mode = RecordOnly(decide, SHORT_LOCK_TIMEOUT_SECONDS)  # Commands would wait meanwhile.
+        return self._run_transaction(batch, mode, Plan())
 
     def is_stored(self, batch: MessageBatch) -> bool:
         """Tell whether the inbox knows all commands of a batch."""
@@ -140,22 +139,14 @@ class Processor:
 
     # The transaction
 
-    def _run_as_planned(self, batch: MessageBatch, mode_for: Callable[[Plan], Mode]) -> BatchResult:
-        """Run the transaction as often as `repetition.py` decides."""
-
-        def run(plan: Plan) -> BatchResult:
-            with self._unit_of_work() as unit:
-                return self._run_transaction(unit, batch, mode_for(plan))
-
-        return self._shared.planner.run(batch, run)
-
-    def _run_transaction(self, unit: UnitOfWork, batch: MessageBatch, mode: Mode) -> BatchResult:
-        transaction = BatchTransaction(self._shared, unit, batch, mode)
-        transaction.lock()
-        transaction.read()
-        transaction.settle()
-        transaction.write()
-        return transaction.commit()
+    def _run_transaction(self, batch: MessageBatch, mode: Mode, plan: Plan) -> BatchResult:
+        with self._component.unit_of_work(self._heartbeat) as unit:
+            transaction = BatchTransaction(self._shared, unit, batch, mode, plan)
+            transaction.lock()
+            transaction.read()
+            transaction.settle()
+            transaction.write()
+            return transaction.commit()
 
     # Around the transaction
 
@@ -198,6 +189,3 @@ class Processor:
         self._heartbeat()
         self._activity.begin_command(item.command_id)
         return self._decoder.finish_decoding(item)
-
-    def _unit_of_work(self) -> UnitOfWork:
-        return self._component.unit_of_work(self._heartbeat)

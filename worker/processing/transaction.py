@@ -2,7 +2,7 @@
 
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence, Set
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property, partial
@@ -46,6 +46,7 @@ from worker.runtime.logs.logger import log
 MAX_FAILURES_PER_BATCH = 100
 # A longer commit may be the work of deferred triggers, and not a queue of other commits.
 MAX_COMMIT_QUEUE_SECONDS = 1.0
+_NO_SPAN = nullcontext()
 
 
 @dataclass(frozen=True)
@@ -92,13 +93,11 @@ class RunHandlers:
 
     Attributes:
         lock_policy: How long it waits for locks.
-        plan: Which shortcuts it takes.
         decide: Decides about each command.
         observer: Lets a test see how a command ends.
     """
 
     lock_policy: LockPolicy
-    plan: Plan
     decide: Decide = decide_command
     observer: Observer | None = None
 
@@ -109,9 +108,15 @@ class DryRun(RunHandlers):
 
 @dataclass(frozen=True)
 class RecordOnly:
-    """The mode that only stores what `decide` says. It locks no aggregate, and runs no handler."""
+    """The mode that only stores what `decide` says. It locks no aggregate, and runs no handler.
+
+    Attributes:
+        decide: Decides about each command, but never for `Run`.
+        lock_timeout: The seconds that it waits for a lock. None leaves that to its session.
+    """
 
     decide: Decide
+    lock_timeout: float | None = None
 
 
 Mode = RunHandlers | RecordOnly
@@ -139,7 +144,15 @@ class Shared:
 
 
 class BatchTransaction:
-    """One batch in one unit of work. Call each of its five steps once, in their order."""
+    """One batch in one unit of work. Call each of its five steps once, in their order.
+
+    Args:
+        shared: What outlives the transaction.
+        unit: The unit of work, in which nothing has been done yet.
+        batch: The commands.
+        mode: What is done with them.
+        plan: Which shortcuts their handlers take.
+    """
 
     # The steps set these for those that follow.
     _dispatcher: Dispatcher
@@ -148,11 +161,14 @@ class BatchTransaction:
     _context: BatchContext
     _settlement: Settlement
 
-    def __init__(self, shared: Shared, unit: UnitOfWork, batch: MessageBatch, mode: Mode) -> None:
+    def __init__(
+        self, shared: Shared, unit: UnitOfWork, batch: MessageBatch, mode: Mode, plan: Plan
+    ) -> None:
         self._shared = shared
         self._component = shared.component
         self._unit = unit
         self._mode = mode
+        self._plan = plan
         self._observer = mode.observer if isinstance(mode, RunHandlers) else None
         self._has_several = len(batch) > 1
         self._batch = batch  # Commands leave it if their rows cannot be locked.
@@ -165,14 +181,16 @@ class BatchTransaction:
     def lock(self) -> None:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
         match self._mode:
-            case RunHandlers(lock_policy=policy, plan=plan):
-                self._unit.savepoints = plan.savepoints
+            case RunHandlers(lock_policy=policy):
+                self._unit.savepoints = self._plan.savepoints
                 self._wait_if_busy(policy)  # first, since the project's factories may take locks
                 self._create_handlers()
                 if policy.timeout:
                     self._unit.set_lock_timeout(policy.timeout)
                 self._locked_by_others = self._lock_aggregates(self._batch, policy)
-            case RecordOnly():
+            case RecordOnly(lock_timeout=timeout):
+                if timeout:
+                    self._unit.set_lock_timeout(timeout)
                 self._create_handlers()  # They tell the versions of rejected commands.
         self._locked_at = monotonic()
         batch, self._skipped_rows = _lock_waiting_rows(self._unit, self._batch)
@@ -203,7 +221,8 @@ class BatchTransaction:
             for position, item in enumerate(self._within_limits()):
                 if segmenter:
                     segmenter.begin_command(position)  # may write what earlier commands have done
-                result = self._settle_in_span(item)
+                with self._command_span(item):
+                    result = self._settle_command(item)
                 if segmenter:
                     segmenter.end_command(position)
                 self._settled.append((item, result))
@@ -284,11 +303,11 @@ class BatchTransaction:
         mode = self._mode
         if not (isinstance(mode, RunHandlers) and self._has_several):
             return None
-        if mode.plan.savepoints is not Savepoints.FULL:
+        if self._plan.savepoints is not Savepoints.FULL:
             batch_of(self._unit).require_proofs(self._shared.catalogue)
         load = partial(self._lock_aggregates, policy=mode.lock_policy)
         planner = self._shared.planner
-        return Segmenter(self._unit, self._dispatcher, self._batch, mode.plan, planner, load)
+        return Segmenter(self._unit, self._dispatcher, self._batch, self._plan, planner, load)
 
     def _within_limits(self) -> Iterator[DecodedMessage]:
         """Yield the commands until the batch's time is up, or too many of them have failed."""
@@ -302,13 +321,12 @@ class BatchTransaction:
             if monotonic() > deadline or len(errors) >= MAX_FAILURES_PER_BATCH:
                 return
 
-    def _settle_in_span(self, item: DecodedMessage) -> CommandResult:
+    def _command_span(self, item: DecodedMessage) -> AbstractContextManager[object]:
         tracing = self._component.tracing
         if not tracing.is_enabled:  # Even an empty span takes time.
-            return self._settle_command(item)
+            return _NO_SPAN
         queue = self._component.settings.command_queue
-        with tracing.command_span(queue, item.message.headers, item.message.message_id):
-            return self._settle_command(item)
+        return tracing.command_span(queue, item.message.headers, item.message.message_id)
 
     def _settle_command(self, item: DecodedMessage) -> CommandResult:
         inbox = self._unit.inbox

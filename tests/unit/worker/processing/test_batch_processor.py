@@ -11,7 +11,7 @@ from persistence.tables import inbox, retries
 from tests.support.component import component, rows
 from tests.support.messages import CREATE, codec, create, message
 from tests.support.retrying import make_due, read_due
-from worker.processing import processor as module
+from worker.processing import transaction
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import CommandDecoder, DecodedMessage
 from worker.processing.locks.lock_policy import LockPolicy
@@ -36,7 +36,7 @@ class Clock:
 @pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     clock = Clock()
-    monkeypatch.setattr(module, "monotonic", clock)
+    monkeypatch.setattr(transaction, "monotonic", clock)
     return clock
 
 
