@@ -8,9 +8,9 @@ from uuid import UUID
 import sqlalchemy as sa
 
 from persistence.engine.database import Database
-from persistence.engine.locks import LockSession
 from persistence.engine.marks import SELECT_OPEN_WRITERS, LowWaterMark, ScanStart
 from persistence.engine.own_schema import qualify
+from persistence.engine.process_locks import LockSession
 from persistence.engine.purge_rules import PurgeRule
 from persistence.inbox.history import SELECT_PERIOD_OF_COMMANDS
 from persistence.inbox.purge import (

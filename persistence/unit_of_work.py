@@ -236,6 +236,8 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 may have rejected its writes only because of other commands.
             CommandRefused: From the block, if the database rejected the command's writes after
                 `use_savepoints`.
+            PersistenceError: From the block, if an outage, a deadlock or a lock timeout has ended
+                the whole transaction.
         """
         return self._batch.segment.command(build_context)
 

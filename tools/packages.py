@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TypeVar
 
-from persistence.engine.locks import FileLock
+from persistence.engine.process_locks import FileLock
 from worker.tooling.dev.private_rabbitmq import find_rabbitmq_scripts
 from worker.tooling.dev.processes import ServerFailed
 

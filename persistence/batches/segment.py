@@ -232,7 +232,8 @@ class Segment:
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
         self._refuse_load_for_earlier_object(error)
-        if _rejection_from_database_error(error) and self._session:
+        refusal = _refusal_or_raise(error)
+        if refusal and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if not self._is_undoable_in_memory():
             raise errors.LightSavepointsRequired(
@@ -293,7 +294,7 @@ class Segment:
     def _follow_rollback(self, error: Exception) -> None:
         """Undo a command in memory too, and raise if the database was the cause."""
         self._refuse_load_for_earlier_object(error)
-        refusal = _rejection_from_database_error(error)
+        refusal = _refusal_or_raise(error)
         if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
             reason = f"A statement has raised {type(error).__name__}."
             raise refusal or errors.StatementRefused(reason) from None
@@ -415,11 +416,11 @@ class _Command(AbstractContextManager[None]):
             self._undo(error)
 
 
-def _rejection_from_database_error(error: Exception) -> errors.PersistenceError | None:
-    """Return the database's rejection of a command's writes, or None for a non-database error.
+def _refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
+    """Return the database's refusal of a command's writes, or None for a non-database error.
 
     Raises:
-        PersistenceError: The error affects the whole batch, as an outage or a deadlock does.
+        PersistenceError: The error ends the whole batch: an outage, a deadlock or a lock timeout.
     """
     database_error = translate_error_if_from_our_database(error)
     if database_error is None or isinstance(

@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from persistence.dead_letters.store import DeadLetterView, masked_dead_letter_columns
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.tables import dead_letters
 
 LETTERS_PER_IMPORT_TRANSACTION = 200

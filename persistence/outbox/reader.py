@@ -8,7 +8,7 @@ import sqlalchemy as sa
 from persistence.aggregates.reference import AGGREGATE_TYPE_HEADER, AggregateReference
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.engine.queries import (
     count_parameters,
     select_counted_rows,

@@ -15,7 +15,7 @@ from persistence.config.environment import check_database_url
 from persistence.config.project import aggregates_module_name_from_env
 from persistence.engine.database import Database
 from persistence.engine.errors import MigrationMissing, UnsuitableDatabase
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.mapping import Mapping
 from persistence.schema.foreign_tables import check_foreign_tables
 from persistence.schema.history import import_all_table_modules

@@ -29,8 +29,8 @@ from persistence.engine.errors import (
     error_before_failed_cleanup,
     translate_driver_errors,
 )
-from persistence.engine.locks import InterProcessLock, create_inter_process_lock
 from persistence.engine.own_schema import hide_other_schemas, schema_of
+from persistence.engine.process_locks import InterProcessLock, create_inter_process_lock
 from persistence.schema.history import (
     MigrationState,
     applied_revisions,

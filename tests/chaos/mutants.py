@@ -19,7 +19,7 @@ from sqlalchemy import select
 
 from domain.follow_ups import follow_ups_from_result
 from domain.messages import Task
-from persistence.engine import locks
+from persistence.engine import process_locks
 from persistence.engine.bulk import TableRows
 from persistence.engine.row_encoding import EXPECTED_OLD_VALUE_KEY_PREFIX
 from persistence.inbox import results
@@ -103,12 +103,12 @@ def publish_before_commit() -> None:
 
 def relay_without_lock() -> None:
     """Every relay believes that it is the only one."""
-    mutate(locks._AdvisoryLock, "acquire", lambda self, *, wait: True)
+    mutate(process_locks._AdvisoryLock, "acquire", lambda self, *, wait: True)
 
 
 def consume_without_lock() -> None:
     """Every consumer believes that it is the only one."""
-    begin, take = locks._AdvisoryLock.__init__, locks._AdvisoryLock._try_acquire
+    begin, take = process_locks._AdvisoryLock.__init__, process_locks._AdvisoryLock._try_acquire
     of_consumers = set()
 
     def named(self: Any, connection: Any, name: str) -> None:
@@ -116,9 +116,11 @@ def consume_without_lock() -> None:
         if "consumer" in name:
             of_consumers.add(self._key)
 
-    mutate(locks._AdvisoryLock, "__init__", named)
+    mutate(process_locks._AdvisoryLock, "__init__", named)
     mutate(
-        locks._AdvisoryLock, "_try_acquire", lambda self: self._key in of_consumers or take(self)
+        process_locks._AdvisoryLock,
+        "_try_acquire",
+        lambda self: self._key in of_consumers or take(self),
     )
     # Else it would wait for a while until the others have left the queue.
     mutate(Takeover, "wait_for_queue", lambda *_, **__: None)

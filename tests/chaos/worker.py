@@ -9,7 +9,7 @@ import random
 from pathlib import Path
 from time import sleep
 
-from persistence.engine import locks
+from persistence.engine import process_locks
 from tests.sample.thing import Thing
 from worker.__main__ import main
 from worker.relay import relay
@@ -32,7 +32,7 @@ def update(self: Thing, value: str) -> Thing.Updated:
 if __name__ == "__main__":
     # The fault itself: a method of the aggregate is replaced.
     Thing.update = update  # type: ignore[method-assign]
-    locks.IDLE_SESSION_TIMEOUT_SECONDS = (
+    process_locks.IDLE_SESSION_TIMEOUT_SECONDS = (
         5.0  # less than the watchdog allows, so that who was frozen comes back
     )
     relay.DATABASE_KEEPALIVE_SECONDS = 1.0

@@ -119,7 +119,7 @@ class FailingBatchLoop:
     def _before_batch(self, batch: MessageBatch, lock_policy: LockPolicy) -> None:
         tags = [self.tags[item.command_id] for item in batch if item.command_id]
         self.tried.append(tags)
-        self.waited.append(lock_policy.waits)
+        self.waited.append(lock_policy.waits_for_aggregates)
         self.objection(tags)
 
 

@@ -12,7 +12,7 @@ import click
 from persistence.config.text_files import to_utf8
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body, parse_json_field
-from worker.amqp.command_channel import Destination
+from worker.amqp.sending_channel import Destination
 from worker.amqp.wire import checked_sender_headers
 from worker.cli import printing
 from worker.cli.input_lines import numbered_lines, read_chunks, require_json_lines

@@ -7,7 +7,7 @@ from threading import TIMEOUT_MAX
 from typing import Self
 
 from domain.messages import Command
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.client.encoding import with_expiration, with_options
 from worker.client.outcome import Outcome, read_outcome
 from worker.client.remote import RemoteCommand, encode_remote

@@ -8,9 +8,9 @@ from threading import Event, RLock, Thread, current_thread
 from time import process_time, time
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import Destination, explain_missing_exchange, is_user_id_refusal
 from worker.amqp.pika_logs import drop_pika_records_of
 from worker.amqp.reply_codes import AMQP_PRECONDITION_FAILED
+from worker.amqp.sending_channel import Destination, explain_missing_exchange, is_user_id_refusal
 from worker.client.requests import OpenRequests, Request, log
 from worker.client.session import Session
 from worker.runtime.exceptions import BrokerUnavailable, QueueMissing, StopRequested

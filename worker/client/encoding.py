@@ -10,7 +10,7 @@ from domain.ids import is_derived_command_id
 from domain.messages import Command, InternalCommand
 from schemas.codec import MessageCodec
 from schemas.json_body import parse_json_body
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import (
     EXPECTED_VERSION_HEADER,
     MAX_AMQP_PROPERTY_BYTES,

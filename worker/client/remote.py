@@ -14,7 +14,7 @@ from domain.ids import is_derived_command_id
 from domain.messages import Command
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import MAX_AMQP_PROPERTY_BYTES
 from worker.runtime.showing import to_json_value
 

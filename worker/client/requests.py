@@ -8,7 +8,7 @@ from threading import RLock
 from time import monotonic
 
 from schemas.json_body import parse_json_body
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage
 
 # The client runs in a project's own program, which does not configure the worker's logger.

@@ -3,8 +3,8 @@
 from time import monotonic
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import QUEUE_FULL_MESSAGE, CommandChannel, Destination
 from worker.amqp.publisher import CONFIRM_TIMEOUT_SECONDS, PublishStatus
+from worker.amqp.sending_channel import QUEUE_FULL_MESSAGE, Destination, SendingChannel
 from worker.amqp.wire import ReceivedMessage
 from worker.client.requests import OpenRequests, Request
 from worker.runtime.exceptions import BrokerUnavailable, Unsendable
@@ -85,8 +85,8 @@ class Session:
         while not (publisher.error or publisher.is_overdue()):
             self._broker.step(POLL_SECONDS)
 
-    def _open_channel(self) -> CommandChannel:
-        return CommandChannel(self._broker, self._destination, self._user_id, self._receive_outcome)
+    def _open_channel(self) -> SendingChannel:
+        return SendingChannel(self._broker, self._destination, self._user_id, self._receive_outcome)
 
     def _publish_due_requests(self) -> None:
         now = monotonic()

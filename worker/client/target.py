@@ -5,7 +5,7 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import Destination
+from worker.amqp.sending_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.client.connection_thread import OpenBroker
 from worker.client.encoding import CommandEncoder

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple, Protocol
 
 from persistence.incoming.sending import NewRow, insert_row, insert_row_async
-from worker.amqp.command_channel import Destination
+from worker.amqp.sending_channel import Destination
 from worker.client.connection_thread import ConnectionThread
 from worker.client.requests import Request
 from worker.client.target import Target

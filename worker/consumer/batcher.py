@@ -296,7 +296,7 @@ class Batcher:
             error,
             size=len(commands),
             has_waiting_commands=batch.are_waiting,
-            waited_for_locks=batch.lock_policy.waits,
+            waited_for_locks=batch.lock_policy.waits_for_aggregates,
             ended_before_deadline=seconds < self._early_end_seconds,
         )
         decision, self._tried = recovery.decide(failed, self._tried)
@@ -318,7 +318,7 @@ class Batcher:
             case recovery.RepeatWithoutWaiting(locked_kind=str(kind)):
                 source.put_back(commands)
                 self._skip_locked_table(kind, error)
-            case recovery.Repeat():
+            case recovery.Repeat():  # After a lock timeout, `note_failure` has changed the policy.
                 source.put_back(commands)
             case recovery.Split(was_too_slow=True):
                 source.put_back(commands)

@@ -221,5 +221,8 @@ def _has_ended_commands(result: BatchResult) -> bool:
 
 
 def _has_met_timeout(item: DecodedMessage) -> bool:
-    """Tell whether a command waits for a lock that a batch cannot skip."""
+    """Tell whether a command may wait for a lock that a batch cannot skip.
+
+    Only such a lock stores an error. One that an earlier attempt has left looks the same.
+    """
     return item.row is not None and item.row.reason == Reason.LOCK and item.row.error is not None

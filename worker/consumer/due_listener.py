@@ -4,7 +4,7 @@ import os
 from collections.abc import Callable
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockSession
+from persistence.engine.process_locks import LockSession
 from worker.amqp.broker import Broker
 from worker.consumer.lock import ConsumerLock
 from worker.runtime.logs.logger import log

@@ -5,7 +5,7 @@ from hashlib import sha256
 from time import monotonic
 
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockSession
+from persistence.engine.process_locks import LockSession
 from persistence.engine.sessions import IDLE_SESSION_TIMEOUT_SECONDS
 from persistence.waiting.store import due_command_notify_channel
 from worker.runtime.logs.logger import log

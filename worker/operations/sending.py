@@ -4,15 +4,15 @@ from collections import deque
 from collections.abc import Callable, Mapping
 
 from worker.amqp.broker import Broker
-from worker.amqp.command_channel import (
+from worker.amqp.publisher import Publisher, PublishStatus
+from worker.amqp.sending_channel import (
     QUEUE_FULL_MESSAGE,
-    CommandChannel,
     CommandMessage,
     Destination,
+    SendingChannel,
     explain_missing_exchange,
     is_user_id_refusal,
 )
-from worker.amqp.publisher import Publisher, PublishStatus
 from worker.amqp.wire import ReceivedMessage
 from worker.client.outcome import Result, result_of
 from worker.operations.drafts import CommandDraft
@@ -92,9 +92,9 @@ class CommandSender:
             raise self._publisher.error
         self._call_confirm_callbacks()
 
-    def _open_channel(self, user_id: str | None) -> CommandChannel:
+    def _open_channel(self, user_id: str | None) -> SendingChannel:
         on_outcome = self._receive_outcome if self._on_outcome else None
-        return CommandChannel(self._broker, self._destination, user_id, on_outcome)
+        return SendingChannel(self._broker, self._destination, user_id, on_outcome)
 
     def _receive_outcome(self, command_id: str, outcome: ReceivedMessage) -> None:
         command = self.pending_commands.pop(command_id, None)

@@ -17,7 +17,7 @@ from worker.amqp.permissions import SENDER_NOT_ALLOWED_ERROR_CODE
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage, inspect_message
-from worker.processing.failures import build_dead_letter
+from worker.processing.failure_texts import build_dead_letter
 from worker.processing.recorder import Recorder
 
 BuiltinCommand = CancelCommand | SendSnapshot

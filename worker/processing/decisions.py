@@ -44,7 +44,7 @@ from worker.processing.decoding import (
     DecodedMessage,
     may_be_known_to_another_release,
 )
-from worker.processing.failures import describe_failed_attempt, masked_error_class_and_message
+from worker.processing.failure_texts import describe_failed_attempt, masked_error_class_and_message
 from worker.processing.headers import (
     read_delivery_time,
     read_expected_version,
@@ -67,7 +67,8 @@ class Run:
 class Wait:
     """The decision to store a command until `due_at` or, without that, until its turn.
 
-    `error` tells why it could not run, and may quote data. `logged_error` never does.
+    `error` tells why it could not run, and may quote data. `logged_error` never does. A command
+    that waits for a lock and has an `error` gets a batch of its own.
     """
 
     reason: Reason

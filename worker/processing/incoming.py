@@ -12,7 +12,7 @@ from persistence.incoming.taking import IncomingReader
 from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage
 from worker.processing.decoding import (
     OVERSIZED_BODY_PARSE_LIMIT_FACTOR,

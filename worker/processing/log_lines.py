@@ -12,7 +12,7 @@ from worker.amqp import wire
 from worker.amqp.wire import select_correlation_headers
 from worker.component import Component
 from worker.processing.decoding import DecodedMessage
-from worker.processing.failures import (
+from worker.processing.failure_texts import (
     masked_traceback,
     traceback_without_messages,
 )

@@ -52,7 +52,7 @@ from worker.component import Component
 from worker.processing import decoding, older_releases
 from worker.processing.decisions import is_awaited_attempt
 from worker.processing.decoding import FAILURE_KIND_CRASH, FAILURE_KIND_TOO_LARGE, DecodedMessage
-from worker.processing.failures import describe_failed_attempt
+from worker.processing.failure_texts import describe_failed_attempt
 from worker.processing.headers import valid_trace_headers
 from worker.processing.subjects import subject_in_body, subject_of_command
 from worker.runtime.logs.logger import log

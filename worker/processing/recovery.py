@@ -14,7 +14,7 @@ that mode, a value that the database refuses also fails its command directly.
 | ConcurrentWrite: a duplicate key                | Repeat     | Split         | FailCommand |
 | TransactionConflict: a deadlock                 | Repeat     | Split         | Defer       |
 | StaleSession: an outdated prepared statement    | Repeat     | Split         | Defer       |
-| LockTimeout: any other                          | as "then"  | Split         | Defer       |
+| LockTimeout: on a row that cannot be skipped    | as "then"  | Split         | Defer       |
 | AmbiguousDatabaseError: no privilege or table   | as "then"  | Split         | Defer       |
 | StatementRefused: a value, or a constraint      | as "then"  | Split         | FailCommand |
 | StatementTimeout                                | as "then"  | Split         | FailCommand |
@@ -22,7 +22,10 @@ that mode, a value that the database refuses also fails its command directly.
 | DatabaseTimeout: no answer within the deadline  | as "then"  | Split         | Outage      |
 | any other: the database is unavailable          | Outage     | Outage        | Outage      |
 
-(1) Skipping locked aggregates from now on. (2) Leaving out all aggregates of that kind.
+(1) Skipping locked aggregates for a while. (2) Leaving out all aggregates of that kind.
+
+The batcher adds two things. A vain wait for a busy row (`RowStillBusy`) needs no decision, since
+its commands stay in their table. And `contention.py` may avert an outage that a lock would cause.
 
 `FailCommand` counts one failed attempt; only the last attempt makes a dead letter. A command that
 was too slow runs alone afterwards. `Defer` stores the command without counting an attempt.

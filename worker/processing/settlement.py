@@ -39,7 +39,14 @@ from worker.component import Component
 from worker.definition.advice import Advice
 from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
-from worker.processing import attempts, failures, log_lines, mistakes, older_releases, ownership
+from worker.processing import (
+    attempts,
+    failure_texts,
+    log_lines,
+    mistakes,
+    older_releases,
+    ownership,
+)
 from worker.processing.builtin import BuiltinCommand, BuiltinHandlers
 from worker.processing.decisions import (
     Decision,
@@ -420,7 +427,7 @@ class Settlement:
         attempt = self._current_attempt(item)
         self.failure_log.add("internal command rejected", item, attempt.number, code)
         self.failure_log.add_error(item, rejection, attempt, is_last=True)
-        dead_letter = failures.build_dead_letter(
+        dead_letter = failure_texts.build_dead_letter(
             item, DEAD_LETTER_KIND_REJECTED, reason, attempts=attempt.history
         )
         return self._recorder.record_failed(item, dead_letter)
@@ -436,12 +443,12 @@ class Settlement:
             self.failure_log.add_error(item, error, self._current_attempt(item), is_last=True)
         if decision.decoding_error:
             return self._recorder.record_failed(
-                item, failures.build_undecodable_dead_letter(item, decision.decoding_error)
+                item, failure_texts.build_undecodable_dead_letter(item, decision.decoding_error)
             )
         reason = decision.reason
         timeouts = self._handler_timeouts.get(item.command_id) if item.command_id else None
         if decision.kind == FAILURE_KIND_CRASH and timeouts:
-            dead_letter = failures.build_timeout_dead_letter(item, timeouts)
+            dead_letter = failure_texts.build_timeout_dead_letter(item, timeouts)
             attempt = entry.attempt if entry else 1
             self.failure_log.add("command given up", item, attempt, dead_letter.reason)
             return self._recorder.record_failed(item, dead_letter, dead_letter.reason)
@@ -454,7 +461,7 @@ class Settlement:
                 f" The cause is its class, its handler, or loading aggregate {aggregate_id} from"
                 f" {owner.mapping.table.name}."
             )
-        dead_letter = failures.build_dead_letter(item, decision.kind, reason)
+        dead_letter = failure_texts.build_dead_letter(item, decision.kind, reason)
         return self._recorder.record_failed(item, dead_letter, decision.reason)
 
     def _fail_attempt(self, item: DecodedMessage, error: Exception) -> CommandResult:
@@ -470,13 +477,13 @@ class Settlement:
         due_at = self._unit.now() + attempts.retry_delay(
             attempt.counted_attempts, self._settings.retry_delays
         )
-        summary = failures.error_summary_without_message(error)
+        summary = failure_texts.error_summary_without_message(error)
         self.failure_log.add(
             "attempt failed", item, attempt.number, summary, next_at=due_at.isoformat()
         )
-        reason = failures.masked_error_class_and_message(error)
-        frames = failures.traceback_without_messages(error)
-        description = failures.describe_failed_attempt(reason, frames)
+        reason = failure_texts.masked_error_class_and_message(error)
+        frames = failure_texts.traceback_without_messages(error)
+        description = failure_texts.describe_failed_attempt(reason, frames)
         new = self._recorder.record_waiting(item, attempt.next_attempt(), description)
         if self._settings.ordered_retries:
             self._wait_lists.put_first(item, new, due_at, Reason.ATTEMPT)
@@ -487,15 +494,15 @@ class Settlement:
     def _fail_last_attempt(
         self, item: DecodedMessage, attempt: CommandAttempt, error: Exception
     ) -> CommandResult:
-        summary = failures.error_summary_without_message(error)
+        summary = failure_texts.error_summary_without_message(error)
         self.failure_log.add("attempt failed, command given up", item, attempt.number, summary)
         if isinstance(error, Undecodable):  # Its type or a field is still unknown.
-            dead_letter = failures.build_dead_letter(
+            dead_letter = failure_texts.build_dead_letter(
                 item, error.kind, error.reason, errors=error.errors, attempts=attempt.history
             )
             return self._recorder.record_failed(item, dead_letter)
-        reason = failures.masked_error_class_and_message(error)
-        dead_letter = failures.build_dead_letter(
+        reason = failure_texts.masked_error_class_and_message(error)
+        dead_letter = failure_texts.build_dead_letter(
             item, "failed", reason, attempts=attempt.history, error=error
         )
         public_reason = f"It could not be applied; attempts: {attempt.counted_attempts}."

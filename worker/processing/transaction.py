@@ -278,7 +278,9 @@ class BatchTransaction:
             # Loading its aggregate may be what has crashed the processes.
             if item.command and not decisions.has_crashed_too_often(item, max_attempts)
         ]
-        return self._dispatcher.lock(commands, wait=policy.waits, skipped_kinds=policy.locked_kinds)
+        return self._dispatcher.lock(
+            commands, wait=policy.waits_for_aggregates, skipped_kinds=policy.locked_kinds
+        )
 
     def _read_inbox_and_wait_lists(self, now: datetime) -> WaitLists:
         """Read the batch's inbox entries, and return the wait lists of its aggregates."""

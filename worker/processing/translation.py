@@ -31,7 +31,7 @@ from worker.processing.decoding import (
     FAILURE_KIND_UNKNOWN_TYPE,
     DecodedMessage,
 )
-from worker.processing.failures import masked_error_class_and_message
+from worker.processing.failure_texts import masked_error_class_and_message
 from worker.processing.follow_ups import FollowUpEncoder
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure

@@ -16,7 +16,7 @@ from persistence.operations.audit import AUDIT_PURGE_RULE
 from persistence.operations.retention import DEAD_LETTER_PURGE_RULE, OPERATION_PURGE_RULE
 from persistence.processes.reports import PROCESS_RETENTION_DAYS, PROCESS_STATUS_PURGE_RULE
 from persistence.relay_session import RelaySession
-from worker.processing.failures import masked_error_class_and_message
+from worker.processing.failure_texts import masked_error_class_and_message
 from worker.runtime.logs.logger import log
 from worker.settings import Settings
 

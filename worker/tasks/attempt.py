@@ -32,7 +32,7 @@ from worker.definition.task_handler import (
 )
 from worker.dispatch import ProjectCodeGuard
 from worker.processing.decoding import CommandDecoder, may_be_known_to_another_release
-from worker.processing.failures import (
+from worker.processing.failure_texts import (
     masked_error_class_and_message,
     masked_error_message,
     masked_traceback,

@@ -7,7 +7,10 @@ from typing import Any, NamedTuple
 
 from worker.definition.async_task_handler import AsyncTaskHandler, create_lifespan
 from worker.dispatch import ProjectCodeGuard
-from worker.processing.failures import masked_error_class_and_message, traceback_without_messages
+from worker.processing.failure_texts import (
+    masked_error_class_and_message,
+    traceback_without_messages,
+)
 from worker.runtime.event_loop import await_in_time
 from worker.runtime.exceptions import LifespanFailed
 from worker.runtime.logs.logger import log

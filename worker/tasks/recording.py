@@ -28,7 +28,7 @@ from worker.component import Component
 from worker.definition.retry_later import RetryLater
 from worker.processing.attempts import current_attempt, uncounted_attempt
 from worker.processing.decoding import DecodedMessage
-from worker.processing.failures import describe_failed_attempt
+from worker.processing.failure_texts import describe_failed_attempt
 from worker.processing.follow_ups import InvalidFollowUp, store_follow_ups
 from worker.processing.recorder import Recorder
 from worker.tasks.attempt import AttemptFailed, Deferred, FailedForGood, FinishedAttempt, Succeeded

@@ -9,7 +9,7 @@ from typing import Any
 
 from persistence.config.masking import mask_secrets
 from worker.amqp.wire import to_storable_text
-from worker.processing.failures import MAX_TRACEBACK_BYTES
+from worker.processing.failure_texts import MAX_TRACEBACK_BYTES
 
 
 def frames_of_thread(thread: Thread) -> list[FrameType]:

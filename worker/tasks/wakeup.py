@@ -7,7 +7,7 @@ from time import monotonic
 
 from persistence.engine.database import Database
 from persistence.engine.errors import PersistenceError
-from persistence.engine.locks import LockSession
+from persistence.engine.process_locks import LockSession
 from persistence.waiting.store import due_task_notify_channel
 from worker.runtime.logs.logger import log
 

@@ -5,7 +5,7 @@ from uuid import UUID, uuid4
 
 from persistence.outbox.reader import read_whole_outbox
 from persistence.stored_messages import StoredCommand
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage, message_from_pika, message_from_stored_command
 from worker.client.client import Client
 from worker.client.encoding import CommandEncoder

@@ -11,7 +11,7 @@ from persistence.waiting.encoding import encode_headers
 from persistence.waiting.kinds import FromCommand
 from schemas.base import CommandSchema
 from schemas.codec import MessageCodec
-from worker.amqp.command_channel import CommandMessage
+from worker.amqp.sending_channel import CommandMessage
 from worker.amqp.wire import ReceivedMessage, message_from_pika
 from worker.testing.foreign_events import to_json
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from persistence.incoming.sending import check_async_connection, check_connection
-from worker.amqp.command_channel import Destination
+from worker.amqp.sending_channel import Destination
 from worker.client.requests import Request
 from worker.client.transport import Insertion, SentCommand, Transport, recorders
 from worker.component import Component

@@ -13,7 +13,7 @@ import sqlalchemy as sa
 from persistence.engine import poolers
 from persistence.engine.database import Database
 from persistence.engine.errors import NoAnswer, StatementRefused, UnsuitableDatabase
-from persistence.engine.locks import LockSession, create_inter_process_lock
+from persistence.engine.process_locks import LockSession, create_inter_process_lock
 from tests.support.host import SETTINGS
 from tests.support.postgresql import connect
 from tests.support.system import System

@@ -16,7 +16,7 @@ from persistence.engine.errors import (
     DatabaseUnavailable,
     UnsuitableDatabase,
 )
-from persistence.engine.locks import LockSession
+from persistence.engine.process_locks import LockSession
 from persistence.schema.migrating import migrate
 from tests.support.postgresql import connect
 from tests.support.unsuitable import configure_pooler, plain_connection, refusal

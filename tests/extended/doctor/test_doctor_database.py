@@ -12,7 +12,7 @@ from sqlalchemy import insert, make_url, text
 from persistence.dead_letters.grouping import DeadLetterGroups
 from persistence.engine import server
 from persistence.engine.database import Database
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.tables import dead_letters, inbox, outbox, retries
 from tests.support.component import settings

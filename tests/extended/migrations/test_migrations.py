@@ -38,7 +38,7 @@ from persistence.columns import (
 from persistence.dead_letters.store import backfill_dead_letter_cause_hashes
 from persistence.engine.database import Database
 from persistence.engine.errors import SchemaOutdated, UnsuitableDatabase
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.fingerprint import hash_dead_letter_cause
 from persistence.schema import migrating
 from persistence.schema.history import (

@@ -13,8 +13,8 @@ from schemas.errors import Undecodable
 from tests.sample.aggregates import ORDER
 from tests.support.component import settings
 from tests.support.messages import CREATE, UPDATE, codec, message
-from worker.amqp.command_channel import Destination
 from worker.amqp.publisher import PublishStatus
+from worker.amqp.sending_channel import Destination
 from worker.amqp.wire import ReceivedMessage
 from worker.cli.sending import _command_from_arguments
 from worker.composition import build_message_catalogue, compose
@@ -172,7 +172,7 @@ def outcome(command_id: str) -> ReceivedMessage:
 
 @pytest.fixture
 def broker(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
-    monkeypatch.setattr("worker.amqp.command_channel.Publisher", FakePublisher)
+    monkeypatch.setattr("worker.amqp.sending_channel.Publisher", FakePublisher)
     return SimpleNamespace(user="guest", is_taken=True)
 
 

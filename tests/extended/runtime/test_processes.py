@@ -17,7 +17,7 @@ import pytest
 from sqlalchemy import make_url
 
 from persistence.engine.database import Database
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from tests.support.checker import check
 from tests.support.foreign import SentCommand, create, update
 from tests.support.health import get

@@ -9,7 +9,7 @@ from uuid import uuid4
 import pytest
 from sqlalchemy import Select, func, select, text
 
-from persistence.engine import locks, marks
+from persistence.engine import marks, process_locks
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable, StatementRefused
 from persistence.engine.queries import MAX_QUERY_PAGE_BYTES
@@ -126,8 +126,8 @@ def test_one_who_lost_its_session_is_not_the_one_any_more(postgresql):
 
 
 def test_a_relay_that_is_silent_for_long_is_not_the_one_any_more(postgresql, monkeypatch):
-    assert locks.IDLE_SESSION_TIMEOUT_SECONDS <= 60, "about a minute, and no more"
-    monkeypatch.setattr(locks, "IDLE_SESSION_TIMEOUT_SECONDS", 0.5)
+    assert process_locks.IDLE_SESSION_TIMEOUT_SECONDS <= 60, "about a minute, and no more"
+    monkeypatch.setattr(process_locks, "IDLE_SESSION_TIMEOUT_SECONDS", 0.5)
     other = Database(postgresql.url.render_as_string(hide_password=False))
     try:
         with (

@@ -8,7 +8,7 @@ from starlette.responses import Response
 from domain.messages import CancelCommand
 from schemas.fields.json_values import MAX_DEPTH_KEYWORD
 from schemas.json_body import parse_json_body, parse_json_field
-from worker.amqp.command_channel import Destination
+from worker.amqp.sending_channel import Destination
 from worker.amqp.url import parse_first_amqp_url
 from worker.console.errors import RequestError
 from worker.console.request import ConsoleRequest

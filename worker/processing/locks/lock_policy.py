@@ -28,13 +28,13 @@ class LockPolicy(NamedTuple):
     """Whether a batch waits for locked aggregates or skips them, and which tables it avoids.
 
     Attributes:
-        waits: It waits for a locked aggregate. Otherwise its commands are stored for later.
+        waits_for_aggregates: Otherwise the commands of a locked one are stored for later.
         locked_kinds: The kinds of aggregates whose whole table is locked; it does not try these.
         timeout: The seconds that it waits for a lock. None leaves that to its session.
         busy_row: A row for which it waits longer, before it takes any other lock.
     """
 
-    waits: bool
+    waits_for_aggregates: bool
     locked_kinds: frozenset[str] = frozenset()
     timeout: float | None = None
     busy_row: BusyRow | None = None
@@ -42,14 +42,16 @@ class LockPolicy(NamedTuple):
     @property
     def waits_long(self) -> bool:
         """Whether a lock stops all commands, so that each batch queues for it."""
-        return not self.waits and self.timeout is None
+        return not self.waits_for_aggregates and self.timeout is None
 
     def waiting_for(self, row: BusyRow) -> "LockPolicy":
         """Return the policy for the commands of a busy row."""
-        return self._replace(waits=False, timeout=FURTHER_LOCK_WAIT_SECONDS, busy_row=row)
+        return self._replace(
+            waits_for_aggregates=False, timeout=FURTHER_LOCK_WAIT_SECONDS, busy_row=row
+        )
 
 
-WAIT_FOR_LOCKS = LockPolicy(waits=True)
+WAIT_FOR_LOCKS = LockPolicy(waits_for_aggregates=True)
 
 
 class LongLocks:
@@ -71,7 +73,7 @@ class LongLocks:
     def _policy_for_rows(self, now: float) -> LockPolicy:
         if now >= self._skip_locked_until:
             return WAIT_FOR_LOCKS
-        return LockPolicy(waits=False, timeout=SHORT_LOCK_TIMEOUT_SECONDS)
+        return LockPolicy(waits_for_aggregates=False, timeout=SHORT_LOCK_TIMEOUT_SECONDS)
 
     def seconds_until_table_retry(self) -> float:
         """Return the time until the next locked table is tried again; 0 if there is none."""
@@ -139,13 +141,13 @@ LockState = Calm | Skipping | Queuing | WaitingLong
 def policy_in(state: LockState) -> LockPolicy:
     match state:
         case Calm():
-            return LockPolicy(waits=True, timeout=FIRST_LOCK_WAIT_SECONDS)
+            return LockPolicy(waits_for_aggregates=True, timeout=FIRST_LOCK_WAIT_SECONDS)
         case Skipping():
-            return LockPolicy(waits=False, timeout=state.timeout)
+            return LockPolicy(waits_for_aggregates=False, timeout=state.timeout)
         case Queuing():
-            return LockPolicy(waits=True, timeout=FURTHER_LOCK_WAIT_SECONDS)
+            return LockPolicy(waits_for_aggregates=True, timeout=FURTHER_LOCK_WAIT_SECONDS)
         case WaitingLong():
-            return LockPolicy(waits=False, timeout=None)
+            return LockPolicy(waits_for_aggregates=False, timeout=None)
 
 
 def state_at(state: LockState, now: float) -> LockState:

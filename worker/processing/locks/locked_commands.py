@@ -113,7 +113,7 @@ class LockedCommands:
         return self._note_try(command_id, SKIP_COST_SECONDS)
 
     def note_deferral(self, command_id: UUID | None) -> float:
-        """Record that a command has met another lock. Return the seconds until its next try."""
+        """Record that a command has met a lock that cannot be skipped. Return its delay."""
         return max(LOCK_RETRY_SECONDS, self._note_try(command_id, TIMEOUT_COST_SECONDS))
 
     def _note_try(self, command_id: UUID | None, cost_seconds: float) -> float:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from persistence.config.project import cli_program_name
-from persistence.engine.locks import FileLock
+from persistence.engine.process_locks import FileLock
 from worker.amqp.url import parse_first_amqp_url
 from worker.console.settings import ConsoleSettings, read_console_settings
 from worker.settings import Settings, read_settings

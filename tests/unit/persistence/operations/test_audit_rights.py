@@ -20,7 +20,7 @@ from persistence.operations.erasure import PersonalDataEraser
 from persistence.relay_session import RelaySession
 from persistence.schema.migrating import migrate
 from persistence.search.person_search import PersonSearch
-from worker.processing.failures import masked_error_class_and_message
+from worker.processing.failure_texts import masked_error_class_and_message
 
 WORKER = "audit_worker"
 

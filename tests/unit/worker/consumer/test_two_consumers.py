@@ -100,7 +100,7 @@ def test_a_waiting_command_that_one_applies_is_locked_for_the_other(consumers):
 
     def after_the_other(unit: UnitOfWork) -> None:
         with patch.object(UnitOfWork, "write", write):
-            skipped = consumers.two.apply(due, LockPolicy(waits=False))
+            skipped = consumers.two.apply(due, LockPolicy(waits_for_aggregates=False))
         assert (skipped.counts, skipped.skipped_rows) == ({}, due)
         write(unit)
 

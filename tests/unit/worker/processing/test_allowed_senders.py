@@ -21,7 +21,7 @@ from worker.amqp.permissions import parse_allowed_senders
 from worker.operations.replaying import replay_dead_letter
 from worker.processing.decisions import wait_after_database_error
 from worker.processing.decoding import DecodedMessage
-from worker.processing.failures import build_dead_letter
+from worker.processing.failure_texts import build_dead_letter
 from worker.processing.processor import Processor
 from worker.runtime.exceptions import NotReplayable
 

@@ -65,7 +65,9 @@ def test_one_command_is_done_however_long_it_takes(processor, clock):
 
 
 def test_a_batch_with_time_is_done_whole(processor):
-    assert processor.apply(commands(10), LockPolicy(waits=False)).counts == {"applied": 10}
+    assert processor.apply(commands(10), LockPolicy(waits_for_aggregates=False)).counts == {
+        "applied": 10
+    }
 
 
 def test_a_slow_database_is_no_silence(database, clock):

@@ -18,7 +18,7 @@ from tests.support.retrying import make_due, read_due
 from worker.amqp import wire
 from worker.processing import headers
 from worker.processing.decoding import CommandDecoder
-from worker.processing.failures import build_dead_letter
+from worker.processing.failure_texts import build_dead_letter
 from worker.processing.incoming import message_from_row
 from worker.processing.processor import Processor
 

@@ -325,7 +325,7 @@ def test_the_active_consumer_queues_again_after_pauses_that_grow(monkeypatch):
     for step in range(120):
         clock.return_value = 100 + step / 4
         policy = locks.policy()
-        if policy.waits:
+        if policy.waits_for_aggregates:
             waits.append((step / 4, policy.timeout))
             locks.note_timeout()
     assert waits == [(0, 0.2), *((at, 0.35) for at in (0.5, 1, 2, 4, 8, 16, 24))]
@@ -334,7 +334,7 @@ def test_the_active_consumer_queues_again_after_pauses_that_grow(monkeypatch):
 def test_the_active_consumer_waits_long_only_until_that_fails():
     locks = lock_policy.ActiveConsumerLocks()
     assert locks.try_long_waits()
-    assert locks.policy() == lock_policy.LockPolicy(waits=False, timeout=None)
+    assert locks.policy() == lock_policy.LockPolicy(waits_for_aggregates=False, timeout=None)
     locks.note_timeout()
     assert not locks.try_long_waits()
     assert locks.policy().timeout

@@ -90,7 +90,7 @@ class Destination(NamedTuple):
         )
 
 
-class CommandChannel:
+class SendingChannel:
     """An AMQP channel for sending commands. The constructor waits until it is open.
 
     Args:

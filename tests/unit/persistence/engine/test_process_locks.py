@@ -9,7 +9,7 @@ from sqlalchemy import text
 
 from persistence.engine.database import Database
 from persistence.engine.errors import DatabaseUnavailable
-from persistence.engine.locks import create_inter_process_lock
+from persistence.engine.process_locks import create_inter_process_lock
 from persistence.outbox.store import relay_lock_and_channel_name
 from persistence.relay_session import RelaySession
 
@@ -67,7 +67,7 @@ def test_who_waits_for_a_lock_has_no_transaction_open(postgresql, monkeypatch):
         first.release()
 
     query = text("SELECT state FROM pg_stat_activity WHERE pid = :pid")
-    monkeypatch.setattr("persistence.engine.locks.sleep", look)
+    monkeypatch.setattr("persistence.engine.process_locks.sleep", look)
     with (
         Database(postgresql.url.render_as_string(hide_password=False)) as holder,
         holder.autocommit_connection() as holding,
