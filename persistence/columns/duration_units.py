@@ -28,6 +28,8 @@ def check_statement(statement: Any) -> None:
 
 def parameter_types(element: Any) -> dict[Any, sa.TypeDecorator[Any]]:
     """Return the type of each `timedelta` beside a duration. Raise if anything else is there."""
+    if isinstance(element, sa.Over):  # Its function is checked by itself.
+        return {}
     if _has_duration(_plain_arguments(element)):
         raise _refusal(element)
     parameters: dict[Any, sa.TypeDecorator[Any]] = {}

@@ -146,6 +146,13 @@ def test_sql_that_sqlite_would_get_wrong_runs_only_on_postgresql(database):
             database.read(sa.select(expression))
 
 
+def test_sqlite_takes_the_type_of_a_window_function_from_the_program(sqlite):
+    store_periods(sqlite, 1, 2)
+    microseconds = sa.type_coerce(PERIOD, sa.BigInteger)
+    total = sa.func.sum(microseconds, type_=Duration()).over()
+    assert sqlite.read(sa.select(total))[0][0] == 3 * HOUR
+
+
 def test_sqlite_stores_no_difference_of_times_as_a_duration(sqlite):
     store_periods(sqlite, 1)
     with pytest.raises(TypeError, match="would be wrong on SQLite"):

@@ -41,7 +41,7 @@ def shared_client_advice(handler: type[Any]) -> Advice:
         " share an async client, such as an async engine of SQLAlchemy, writes can be lost, and"
         " calls can fail after they have taken effect."
     )
-    return Advice("shared-client", problem, _REMEDY)
+    return Advice("shared-client", problem, f"{_REMEDY} Only the first ends this warning.")
 
 
 @contextmanager
