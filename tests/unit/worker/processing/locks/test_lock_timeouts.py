@@ -33,7 +33,7 @@ from worker.consumer.pending import BatchSizer
 from worker.definition.aggregate import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing import settlement, transaction
-from worker.processing.locks import lock_policy
+from worker.processing.locks import lock_policy, locked_commands
 from worker.processing.locks.lock_policy import LOCKED_TABLE_RETRY_SECONDS
 from worker.processing.locks.locked_commands import BusyRow
 from worker.processing.recovery import MIN_CONFLICTS_FOR_OUTAGE
@@ -92,6 +92,7 @@ def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     passed, thing, lock = [0.0], uuid4(), Dispatcher.lock
     monkeypatch.setattr(lock_policy, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
+    monkeypatch.setattr(locked_commands, "lock_retry_delay", lambda *_: 600.0)  # due only by hand
     harness.deliver(create(thing))
     harness.go_on(fine)
     locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
