@@ -93,6 +93,7 @@ def test_nobody_waits_again_for_a_row_that_stays_locked(harness, monkeypatch):
     monkeypatch.setattr(lock_policy, "monotonic", lambda: monotonic() + passed[0])
     monkeypatch.setattr(settlement, "LONG_LOCK_MICROSECONDS", 0)
     monkeypatch.setattr(locked_commands, "lock_retry_delay", lambda *_: 600.0)  # due only by hand
+    monkeypatch.setattr(locked_commands, "WATCH_HOLDERS_AFTER_SECONDS", float("inf"))
     harness.deliver(create(thing))
     harness.go_on(fine)
     locked = lambda *given, **how: {("thing", thing)} | lock(*given, **how)  # noqa: E731 - once
