@@ -18,7 +18,7 @@ RUNBOOKS = {
     for section in ALERTS_SECTION.split("\n### ")[1:]
 }
 # Functions whose first argument is the event of a log line that appears at the default level.
-LOGGING_CALL = re.compile(r"log\.(info|warning|error)|.*failures\.add|.*\._log_and_back_off")
+LOGGING_CALL = re.compile(r"log\.(info|warning|error)|.*failure_log\.add|.*\._log_and_back_off")
 
 
 def quoted_log_events(runbook: str) -> list[str]:
