@@ -104,6 +104,7 @@ def require_trips(shop: Shop, reply_to: str | None, pause: float, **limits: int)
 
 def test_an_order_at_an_idle_consumer_waits_for_few_round_trips(shop):
     require_trips(shop, None, pause=0.05, event=6, payment=19)
-    require_trips(shop, shop.replies.queue, pause=0.05, event=6, reply=7, payment=19)
+    # For a `reply_to`, the consumer first looks for incoming commands.
+    require_trips(shop, shop.replies.queue, pause=0.05, event=7, reply=8, payment=20)
     # Now the relay first discards its plans.
-    require_trips(shop, shop.replies.queue, pause=PLAN_LIFETIME_SECONDS, event=7, reply=8)
+    require_trips(shop, shop.replies.queue, pause=PLAN_LIFETIME_SECONDS, event=8, reply=9)

@@ -16,7 +16,7 @@ from worker.runtime.metrics import ThroughputSummary
 
 START = """
 import os, sys, warnings, logging, threading
-from worker.runtime import output
+from worker.runtime.logs import output
 from worker.runtime.logs.logger import configure_logs
 import structlog
 output.make_output_nonblocking(include_stdout=True)
