@@ -1,6 +1,7 @@
 """Finds a project's hooks: the functions that it has registered for events of SQLAlchemy."""
 
 from collections.abc import Iterable
+from operator import attrgetter
 from typing import Any
 
 from sqlalchemy import Connection
@@ -14,6 +15,7 @@ def _names_of(events: type) -> list[str]:
 
 _CONNECTION_EVENTS = _names_of(ConnectionEvents)
 _SESSION_EVENTS = _names_of(SessionEvents)
+_get_registrations = attrgetter(*_SESSION_EVENTS)
 _MAPPER_EVENTS = [
     f"{moment}_{operation}"
     for moment in ("before", "after")
@@ -26,6 +28,11 @@ _KNOWN_MODULES = (
     "sqlalchemy.ext.mutable",
     "sqlalchemy.orm.descriptor_props",
 )
+
+
+def registrations(session: Session) -> object:
+    """Return a value that changes when a session gets its first hook for an event."""
+    return _get_registrations(session.dispatch)
 
 
 def find_session_hook(session: Session) -> str | None:

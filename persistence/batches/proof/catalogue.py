@@ -95,6 +95,12 @@ class TableFacts:
     converted: set[str] = field(default_factory=set)
     _of_other_kind: dict[sa.Table, list[str]] = field(default_factory=dict)
 
+    @property
+    def only_stores(self) -> bool:
+        """Whether a write runs no code that counts, and has no constraint but NOT NULL."""
+        has_code = self.code or self.version_triggers
+        return not (has_code or self.keys or self.checked or self.converted)
+
     def differing(self, declared: sa.Table, *differences: Difference) -> list[str]:
         """Return the columns that have one of the given differences from their declared type."""
         declared_types = {column.name.lower(): column.type for column in declared.columns}

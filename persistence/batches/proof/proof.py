@@ -9,7 +9,7 @@ as with a filled column. The segment then goes on until a command needs that agg
 """
 
 from collections.abc import Collection, Iterator
-from contextvars import Context
+from contextvars import Context, copy_context
 from itertools import chain
 from typing import Any
 
@@ -19,15 +19,17 @@ from domain.ids import AggregateId
 from persistence.aggregates import hooks
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.orm_session import UnitOfWorkSession
-from persistence.aggregates.row_changes import RowChange
+from persistence.aggregates.row_changes import RowChange, change_of_row
 from persistence.batches.proof import context_variables, doubts
 from persistence.batches.proof.catalogue import Catalogue, CatalogueUnreadable, Kind, TableFacts
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.proof.footprints import Footprint, Footprints
 from persistence.batches.proof.layouts import layout_of
+from persistence.batches.proof.precedents import Precedents
 from persistence.batches.proof.references import References
 from persistence.engine.database import Transaction
 from persistence.engine.errors import PersistenceError
+from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import (
     Name,
     Operation,
@@ -46,8 +48,10 @@ class Proof:
 
     def __init__(self, catalogue: Catalogue, transaction: Transaction) -> None:
         self._footprints = Footprints(catalogue, transaction)
+        self._precedents = Precedents()
         self.stale: set[tuple[str, AggregateId]] = set()
         self._references = References()
+        self._rows_of_precedents: list[NewRow] = []  # whose references are not noted yet
         self._tables_of_objects: set[Name] = set()
         self._tables_with_removals: set[Name] = set()
         self._tables_with_chosen_keys: set[Name] = set()  # where the database would fill them
@@ -64,6 +68,9 @@ class Proof:
         if session and (session.use.has_failed or session.delayed.failure or not session.is_active):
             return doubts.FAILED_STATEMENT  # The transaction may answer no further query.
         try:
+            if self._has_precedent(identity_maps, session, variables):
+                self._rows_of_precedents += session.use.rows if session else ()
+                return None
             return self._prove(self._footprints.collect(identity_maps, session, variables))
         except PersistenceError:
             raise
@@ -72,15 +79,33 @@ class Proof:
         except Exception as error:  # A project's odd value or mapping must not fail its command.
             return doubts.ERROR.about(type(error).__name__)
 
+    def _has_precedent(
+        self,
+        identity_maps: Collection[IdentityMap[Any]],
+        session: UnitOfWorkSession | None,
+        variables: Context,
+    ) -> bool:
+        if self.stale or variables != copy_context():
+            return False
+        if session and not self._precedents.cover_session(session):
+            return False
+        return self._precedents.cover_aggregates(identity_maps)
+
     def _prove(self, command: Footprint) -> Doubt | None:
+        for row in self._rows_of_precedents:
+            self._references.add(self._footprints.facts_of(row.table), change_of_row(row))
+        self._rows_of_precedents.clear()
         doubt = self._find_doubt(command)
         if doubt is None:
             self._remember(command)
+            if not self.stale:  # Otherwise no precedent counts.
+                self._precedents.add(command)
         return doubt
 
     # The conditions
 
     def _find_doubt(self, command: Footprint) -> Doubt | None:
+        """Check the conditions. `Precedents` must cover nothing that could fail one of them."""
         found = chain(
             self._check_sql(command),
             self._check_hidden_code(command),

@@ -1,0 +1,72 @@
+"""Saves the time of a proof for a command that does only what an earlier one was proven to do.
+
+It covers what is harmless whatever the values are. Any other command gets the whole proof.
+"""
+
+from collections.abc import Iterable
+from typing import Any
+
+import sqlalchemy as sa
+
+from persistence.aggregates import hooks
+from persistence.aggregates.identity_map import IdentityMap
+from persistence.aggregates.orm_session import UnitOfWorkSession
+from persistence.batches.proof.footprints import Footprint
+from persistence.batches.proof.layouts import layout_of
+from persistence.engine.statements import Statement
+
+
+class Precedents:
+    """The statements, rows and kinds of aggregates of the harmless commands of one segment."""
+
+    def __init__(self) -> None:
+        self._statements: set[Statement] = set()
+        self._hooks: object = None  # of the session, when it ran those
+        self._tables_of_rows: set[sa.Table] = set()
+        self._required_fields: dict[type, list[str]] = {}  # by the class of a DTO
+        self._only_updates: set[type] = set()  # A new aggregate of these needs the whole proof.
+
+    def add(self, command: Footprint) -> None:
+        """Note what a harmless command has done."""
+        if command.session and command.use.statements:
+            self._statements |= command.use.statements
+            self._hooks = hooks.registrations(command.session)
+        for table, row in command.new_rows:
+            if not (table.referrers or table.of_other_kind(row.table)):
+                self._tables_of_rows.add(row.table)
+        for table, change in command.changes:
+            dto_class = table.aggregates[0].dto_class
+            if not table.only_stores or layout_of(dto_class).orm_mappers:
+                continue
+            required = table.required & change.keys.keys()
+            self._required_fields[dto_class] = [change.keys[column] for column in required]
+            if table.referrers or table.has_harmless_trigger:
+                self._only_updates.add(dto_class)
+
+    def cover_aggregates(self, identity_maps: Iterable[IdentityMap[Any]]) -> bool:
+        """Tell whether a command has only put plain values into tables that only store them."""
+        for identity_map in identity_maps:
+            for entry in identity_map.touched:
+                required = self._required_fields.get(identity_map.dto_class)
+                if required is None or not entry.is_fetched or identity_map.needs_load(entry):
+                    return False
+                if entry.stored is None and identity_map.dto_class in self._only_updates:
+                    return False
+                for name in required if entry.is_saved else ():
+                    if entry.dto.__dict__.get(name) is None:
+                        return False
+        return True
+
+    def cover_session(self, session: UnitOfWorkSession) -> bool:
+        """Tell whether a command has only run known statements, and added rows to known tables."""
+        use = session.use
+        if use.has_unknown_sql or session.has_lent_connection:
+            return False
+        if use.uses_objects or session.delayed.has_had_objects:
+            return False
+        for row in use.rows:
+            if row.table not in self._tables_of_rows:
+                return False
+        if not use.statements:
+            return True
+        return use.statements <= self._statements and hooks.registrations(session) == self._hooks
