@@ -1,7 +1,7 @@
 """The base class of command handlers, their decorator, and how they create public events."""
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field, fields, is_dataclass
+from dataclasses import dataclass, field, is_dataclass
 from datetime import datetime, timedelta
 from typing import (
     TYPE_CHECKING,
@@ -18,16 +18,14 @@ from typing import (
 
 from domain.aggregate_root import A, HasID
 from domain.context import CommandContext
+from domain.event_factory import PublicEventFactory, factories_by_domain_event
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
-from domain.introspection.annotations import qualified_class_name
 from domain.introspection.public_events import (
-    candidate_keys,
     generate_missing_public_events,
-    public_events_by_domain_event,
 )
 from domain.introspection.reflection import aggregate_class_of, methods_decorated_with_handles
-from domain.messages import Command, CommandAccepted, CommandID, Event
+from domain.messages import Command, CommandAccepted, Event
 from domain.repository import Repository
 
 Listener: TypeAlias = Callable[[Event], None]
@@ -191,7 +189,7 @@ class CommandHandler(Generic[A]):
         context = FallbackAttribute(lambda handler: handler.repository.command_context())
     events: ClassVar[tuple[type[Event], ...]] = ()
     _methods: ClassVar[dict[type[Command], HandlerMethod]] = {}
-    _event_factories: ClassVar[dict[type[Any], "_PublicEventFactory"]] = {}
+    _event_factories: ClassVar[dict[type[Any], PublicEventFactory]] = {}
 
     def __init_subclass__(cls) -> None:
         """Collect the methods under `@handles`, and generate the missing public events."""
@@ -203,10 +201,7 @@ class CommandHandler(Generic[A]):
         aggregate_class = aggregate_class_of(cls)
         if aggregate_class:
             cls.events = generate_missing_public_events(aggregate_class, cls.events, cls._methods)
-        cls._event_factories = {
-            domain_event: _PublicEventFactory(public_event, domain_event)
-            for domain_event, public_event in public_events_by_domain_event(cls.events).items()
-        }
+        cls._event_factories = factories_by_domain_event(cls.events)
 
     def __init__(self, repository: Repository[A]) -> None:
         self.repository = repository
@@ -382,60 +377,3 @@ def _unknown_event_error(handler: type[Any], event: type[Any]) -> TypeError:
         " event in its aggregate as a class under `@message` that no other event extends, or list"
         " its public event in `events`."
     )
-
-
-class _PublicEventFactory:
-    """A factory that builds public events of one class from domain events, adding the ids.
-
-    Args:
-        public_event: The class of the events to create.
-        domain_event: The class that `public_event` extends, and whose values it copies.
-    """
-
-    def __init__(self, public_event: type[Event], domain_event: type[Any]) -> None:
-        self._public_event = public_event
-        # An event without an id field is refused later, when the component starts.
-        self._id_field = next(iter(candidate_keys(public_event)), "")
-        names = [field.name for field in fields(domain_event)]
-        self._domain_event_has_id = self._id_field in names
-
-        parameters = {field.name for field in fields(public_event) if field.init}
-        self._constructor_fields = tuple(name for name in names if name in parameters)
-        self._fields_set_afterwards = tuple(name for name in names if name not in parameters)
-        post_init = getattr(domain_event, "__post_init__", None)
-        if post_init is not None and post_init is getattr(public_event, "__post_init__", None):
-            # `__post_init__` runs again for the public event, and may change any value.
-            self._fields_set_afterwards = tuple(names)
-
-    def create(self, source: object, aggregate_id: Any, command_id: CommandID) -> Event:
-        """Create the public event for a domain event.
-
-        Args:
-            source: The domain event.
-            aggregate_id: The id of the aggregate that it happened to.
-            command_id: The id of the command that caused it.
-
-        Returns:
-            An event with the values of `source`, and both ids.
-
-        Raises:
-            ValueError: The domain event has a field of the key's name, with another value.
-        """
-        if self._domain_event_has_id:
-            self._check_aggregate_id(source, aggregate_id)
-        values = {"command_id": command_id, self._id_field: aggregate_id}
-        for name in self._constructor_fields:
-            values[name] = getattr(source, name)
-        event = self._public_event(**values)
-        for name in self._fields_set_afterwards:
-            object.__setattr__(event, name, getattr(source, name))
-        return event
-
-    def _check_aggregate_id(self, source: object, aggregate_id: Any) -> None:
-        value = getattr(source, self._id_field)
-        if value != aggregate_id:
-            raise ValueError(
-                f"{qualified_class_name(type(source))}.{self._id_field} is {value}, but the id of"
-                f" its aggregate is {aggregate_id}. Subscribers read that field as the"
-                " aggregate's id: set it to the id, or rename the field."
-            )

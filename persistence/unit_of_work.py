@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
 from sqlalchemy import Table
+from sqlalchemy.orm import Session
 
 from domain.aggregate_root import D
 from domain.context import CommandContext
 from domain.fallback import FallbackAttribute
 from domain.follow_ups import FollowUp
 from persistence.aggregates.identity_map import IdentityMap, SavedEvent
-from persistence.aggregates.orm_session import UnitOfWorkSession
 from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.batch import Batch
-from persistence.batches.segment import Savepoints
+from persistence.batches.segment import ProjectSession, Savepoints, Segment
 from persistence.engine import errors
 from persistence.engine.database import Database
 from persistence.engine.errors import translate_driver_errors
@@ -98,7 +98,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
                 raise
 
     @property
-    def session(self) -> UnitOfWorkSession:
+    def session(self) -> Session:
         """The SQLAlchemy session for a handler's or listener's own SQL in this transaction.
 
         If a command fails, its writes through the session are undone with it. Queries see all that
@@ -112,9 +112,14 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
         Undoing a write needs a savepoint for each command, which is slow. A command that has only
         read needs none. A read is a `select` without SQL text or a writing CTE. It calls only
         common functions such as `count`, `sum` and `coalesce`, and loads no ORM object.
+
+        For a command of an application service, it is the `session` of the `ServiceHandler`.
         """
+        return self._request_session()
+
+    def _request_session(self) -> ProjectSession:
         self._batch.session_request_count += 1
-        return self._batch.segment.session
+        return self._batch.segment.project_session
 
     def insert(self, table: Table | type[Any], values: Mapping[str, Any]) -> None:
         """Add a row to a table. This is much faster than an INSERT through `session`.
@@ -141,7 +146,7 @@ class UnitOfWork(AbstractContextManager["UnitOfWork"]):
             TypeError: `table` is neither, or a value is an SQL expression.
             ValueError: The table has no column for a value.
         """
-        self.session.insert_later(table, values)
+        self._request_session().insert_later(table, values)
 
     @property
     def follow_ups(self) -> list[FollowUp]:
@@ -304,13 +309,13 @@ def batch_of(unit: UnitOfWork) -> Batch:
     return unit._batch
 
 
-def begin_next_segment(unit: UnitOfWork) -> UnitOfWork:
+def begin_next_segment(unit: UnitOfWork, kind: type[Segment] = Segment) -> UnitOfWork:
     """Write the current segment of a unit's batch, and return the unit of work of the next.
 
     That is another object, because a project may cache what it has loaded by its unit of work. An
     earlier unit that a project has kept acts on the new segment, too.
     """
-    unit._batch.begin_next_segment()
+    unit._batch.begin_next_segment(kind)
     successor = object.__new__(UnitOfWork)
     successor._join(unit._batch)
     return successor

@@ -208,7 +208,7 @@ def _json_name_of_event_key(message: type[Any], messages: Iterable[type[Any]]) -
         The name by the key's attribute, if all public commands give the key the same
         `Meta(name=...)`. Otherwise, and for any other message, an empty dictionary.
     """
-    if not is_generated_event(message):
+    if not (is_generated_event(message) and candidate_keys(message)):
         return {}
     key = candidate_keys(message)[0]
     json_names = {

@@ -22,6 +22,8 @@ __all__ = [
     "Result",
     "RetryLater",
     "Schedule",
+    "Service",
+    "ServiceHandler",
     "Settings",
     "Subscription",
     "TaskHandler",
@@ -49,6 +51,8 @@ _MODULE_BY_LAZY_EXPORT = {
     "Result": "worker.client.outcome",
     "RetryLater": "worker.definition.retry_later",
     "Schedule": "worker.definition.schedule",
+    "Service": "worker.definition.service",
+    "ServiceHandler": "worker.definition.service",
     "Settings": "worker.settings",
     "Subscription": "worker.definition.subscription",
     "TaskHandler": "worker.definition.task_handler",
@@ -75,6 +79,7 @@ if TYPE_CHECKING:
     from worker.definition.rate import Rate
     from worker.definition.retry_later import RetryLater
     from worker.definition.schedule import Schedule
+    from worker.definition.service import Service, ServiceHandler
     from worker.definition.subscription import Subscription
     from worker.definition.task_handler import TaskHandler
     from worker.runtime.exceptions import QueueMissing

@@ -16,6 +16,8 @@ from worker import dispatch
 from worker.amqp import permissions
 from worker.definition.aggregate import Aggregate
 from worker.definition.component import ComponentDefinition, as_definition
+from worker.definition.entry import Entry
+from worker.definition.service import ONLY_KEY, describe_missing_view
 from worker.definition.task_handler import TaskHandlerClass
 from worker.runtime.project import wrong_component_hint
 from worker.runtime.tracing import Tracing
@@ -37,6 +39,7 @@ class Component:
     Attributes:
         settings: The settings of the process.
         aggregates: The entries of `AGGREGATES`.
+        entries: Those, and then the entries of `SERVICES`.
         database: The database that commands change. It connects when it is first used.
 
     Example:
@@ -57,6 +60,7 @@ class Component:
         self.settings = settings
         self.definition = definition
         self.aggregates = definition.aggregates
+        self.entries = definition.entries
         self.handler_by_task = {
             task: handler for handler in definition.task_handlers for task in handler.tasks()
         }
@@ -94,7 +98,7 @@ class Component:
                 return None
         return f"Only users in ALLOWED_SENDERS may send commands; your user_id is {user!r}."
 
-    def aggregate_for(self, command: Command | None) -> Aggregate | None:
+    def aggregate_for(self, command: Command | None) -> Entry | None:
         """Return the definition of the aggregate whose handler takes a given command object.
 
         Args:
@@ -105,7 +109,7 @@ class Component:
         """
         return self.aggregate_by_command.get(type(command))  # type: ignore[arg-type]  # NoneType is never a key
 
-    def aggregate_for_type(self, type: str, version: int) -> Aggregate | None:
+    def aggregate_for_type(self, type: str, version: int) -> Entry | None:
         """Find the aggregate that handles a type of command.
 
         Args:
@@ -162,6 +166,8 @@ class Component:
         aggregate = self.aggregate_for_type(type, version)
         if aggregate is None:
             return None
+        if not aggregate.keys:
+            return ONLY_KEY
         return self.codec.read_id_field(
             type, version, content, aggregate.keys[0], aggregate.id_type
         )
@@ -212,7 +218,7 @@ class Component:
             An object that passes each command to its handler.
         """
         return dispatch.Dispatcher(
-            self.aggregates, self.aggregate_by_command, self.settings, unit_of_work, heartbeat
+            self.entries, self.aggregate_by_command, self.settings, unit_of_work, heartbeat
         )
 
     def read_database(self) -> Database:
@@ -277,8 +283,15 @@ class Component:
             return self._aggregate_with_name(name)
         return self._aggregate_with_view(name)
 
+    def entry_with_name_or_view(self, name: str | type[Any]) -> Entry:
+        """Do as `aggregate_with_name_or_view` does, but also find an application service."""
+        services = (entry for entry in self.definition.services if entry.name == name)
+        return next(services, None) or self.aggregate_with_name_or_view(name)
+
     def _aggregate_with_name(self, name: str) -> Aggregate:
         aggregates_by_name = {aggregate.name: aggregate for aggregate in self.aggregates}
+        if any(entry.name == name for entry in self.definition.services):
+            raise KeyError(describe_missing_view(name))
         if name not in aggregates_by_name:
             names = ", ".join(aggregates_by_name) or "none"
             raise KeyError(

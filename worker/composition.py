@@ -30,6 +30,7 @@ from worker.definition.component import (
 from worker.definition.give_up import give_up_type
 from worker.definition.reaction import Reaction, check_reactions
 from worker.definition.schedule import Schedule, check_schedules
+from worker.definition.service import Service
 from worker.definition.subscription import (
     Subscription,
     check_subscription_queue_name,
@@ -41,6 +42,7 @@ from worker.definition.task_handler import (
     derive_task_schemas,
     tasks_with_give_up_method,
 )
+from worker.runtime.exceptions import SettingsError
 from worker.runtime.logs.logger import log
 from worker.settings import Settings, import_aggregates_module
 
@@ -49,6 +51,7 @@ def compose(
     settings: Settings,
     aggregates: Iterable[Aggregate] | None = None,
     *,
+    services: Iterable[Service] = (),
     task_handlers: Iterable[TaskHandlerClass] = (),
     schedules: Iterable[Schedule] = (),
     subscriptions: Iterable[Subscription] = (),
@@ -61,6 +64,7 @@ def compose(
         settings: The settings of the process.
         aggregates: The aggregates to serve. By default, all parts are read from the module that
             the environment variable `AGGREGATES` names, and the following arguments are ignored.
+        services: The application services. For a component with only these, pass `aggregates=()`.
         task_handlers: The classes that run the tasks of these aggregates.
         schedules: The schedules that create commands and tasks at planned times.
         subscriptions: The subscriptions that turn foreign events into commands.
@@ -90,6 +94,7 @@ def compose(
         tuple(schedules),
         tuple(subscriptions),
         tuple(map(Reaction, reactions)),
+        services=tuple(services),
         harmless_triggers=checked_trigger_names(harmless_triggers),
     )
     return compose_definition(settings, definition)
@@ -103,6 +108,11 @@ def compose_definition(settings: Settings, definition: ComponentDefinition) -> C
         check_task_handler_settings(task_handler, settings)
     if definition.subscriptions:
         check_subscription_queue_name(settings)
+    if definition.services and not settings.keeps_order:
+        raise SettingsError(
+            "SERVICES needs SINGLE_ACTIVE_CONSUMER=true, because parallel consumers would deadlock"
+            " on the application's rows. To use several processes, see docs/how-to/shards.md."
+        )
     check_sender_rule_command_types(settings.allowed_senders, component.restrictable_command_types)
     for entry in entries:
         warn_of_hidden_methods(entry)
@@ -120,7 +130,7 @@ def _try_factories(component: Component) -> None:
     """Create the handlers and listeners, unless one needs a database that is busy or away."""
     try:
         with component.unit_of_work() as unit, errors.translate_errors_of_our_database():
-            for entry in component.aggregates:
+            for entry in component.entries:
                 factory = entry.dependencies
                 check_handler_dependencies(
                     entry, factory(unit, component.settings) if factory else {}
@@ -179,7 +189,7 @@ def build_message_codec(definition: ComponentDefinition) -> MessageCodec:
     """
     catalogue = build_message_catalogue(definition)
     _add_schema_of_runs(catalogue, definition)
-    aggregates = definition.aggregates
+    aggregates = definition.entries
     id_types = {entry.name: entry.id_type for entry in aggregates}
     checked_keys: dict[type[Command], IdTypesByField] = {}
     for entry in aggregates:
@@ -213,7 +223,7 @@ def build_message_catalogue(
         DefinitionError: An id, a key or a command's `timestamp` has the wrong type.
     """
     definition = as_definition(parts)
-    entries = definition.aggregates
+    entries = definition.entries
     check_schedules(definition.schedules)
     check_subscriptions(definition.subscriptions)
     check_task_definitions(definition)

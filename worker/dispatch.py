@@ -14,12 +14,15 @@ from persistence.aggregates.repository import ORMRepository
 from persistence.columns.copies import unshared
 from persistence.engine.errors import LockTimeout, SegmentRefused, translate_errors_of_our_database
 from persistence.unit_of_work import UnitOfWork, batch_of
-from worker.definition.aggregate import Aggregate, AggregateKindAndId
+from worker.definition.aggregate import Aggregate
+from worker.definition.entry import AggregateKindAndId, Entry
+from worker.definition.service import Service, ServiceHandler
 from worker.runtime.exceptions import Quit, as_failure
 from worker.settings import Settings
 
 # Called between the steps of a batch, each of which may be slow. It may raise to end the batch.
 Heartbeat = Callable[[], None]
+Handler = CommandHandler[Any] | ServiceHandler
 ListenerFactory = Callable[[UnitOfWork], Listener]
 
 MAX_LISTENER_ROUNDS = 10  # of events that listeners save in answer to each other
@@ -40,8 +43,8 @@ class Dispatcher:
 
     def __init__(
         self,
-        aggregates: Collection[Aggregate],
-        aggregate_by_command: Mapping[type[Command], Aggregate],
+        entries: Collection[Entry],
+        aggregate_by_command: Mapping[type[Command], Entry],
         settings: Settings,
         unit_of_work: UnitOfWork,
         heartbeat: Heartbeat,
@@ -50,11 +53,12 @@ class Dispatcher:
         """Create the handlers. A test's `replacements` override dependencies, by aggregate name."""
         self._heartbeat = heartbeat
         self._aggregate_by_command = aggregate_by_command
-        self._aggregates = {aggregate.name: aggregate for aggregate in aggregates}
+        self._entries = entries
+        self._aggregates = {each.name: each for each in entries if isinstance(each, Aggregate)}
         self._settings = settings
         self._replacements = replacements or {}
-        self._has_listeners = any(aggregate.listeners for aggregate in aggregates)
-        self._eager_handlers: list[Aggregate] = []
+        self._has_listeners = any(entry.listeners for entry in entries)
+        self._eager_handlers: list[Entry] = []
         self._eager_listeners: list[ListenerFactory] = []
         self._use(unit_of_work)
         with translate_errors_of_our_database():
@@ -63,7 +67,7 @@ class Dispatcher:
     def _use(self, unit_of_work: UnitOfWork) -> None:
         self._unit = unit_of_work
         self._repositories: dict[str, ORMRepository[Any]] = {}
-        self._handlers: dict[str, CommandHandler[Any]] = {}
+        self._handlers: dict[str, Handler] = {}
         self._listeners = _Listeners(self._aggregates, unit_of_work)
 
     def _call_all_factories(self) -> None:
@@ -74,11 +78,11 @@ class Dispatcher:
             has_cache = batch.is_unit_a_key or len(vars(self._unit)) > attribute_count
             return has_cache or batch.session_request_count > earlier_request_count
 
-        for aggregate in self._aggregates.values():
+        for entry in self._entries:
             request_count = batch.session_request_count
-            self.handler_of(aggregate)
+            self.handler_of(entry)
             if may_affect_others(request_count):
-                self._eager_handlers.append(aggregate)
+                self._eager_handlers.append(entry)
         for aggregate in self._aggregates.values():
             for factory in aggregate.listeners:
                 request_count = batch.session_request_count
@@ -90,8 +94,8 @@ class Dispatcher:
         """Go on with the unit of work of a later segment. May raise `SegmentRefused`."""
         self._use(unit_of_work)
         with _calling_factories_again():
-            for aggregate in self._eager_handlers:
-                self.handler_of(aggregate)
+            for entry in self._eager_handlers:
+                self.handler_of(entry)
             for factory in self._eager_listeners:
                 self._listeners.created_by(factory)
 
@@ -149,23 +153,25 @@ class Dispatcher:
             skipped.update((kind, aggregate_id) for aggregate_id in locked_by_others)
         return skipped
 
-    def handler_of(self, aggregate: Aggregate) -> CommandHandler[Any]:
-        """Return the command handler of an entry."""
-        if aggregate.name not in self._handlers:
-            self._handlers[aggregate.name] = self._create_handler(aggregate)
-        return self._handlers[aggregate.name]
+    def handler_of(self, entry: Entry) -> Handler:
+        """Return the handler of an entry."""
+        if entry.name not in self._handlers:
+            self._handlers[entry.name] = self._create_handler(entry)
+        return self._handlers[entry.name]
 
-    def _create_handler(self, aggregate: Aggregate) -> CommandHandler[Any]:
-        repository = self._repository(aggregate.name)
-        dependencies = {}
-        if aggregate.dependencies:
-            dependencies = aggregate.dependencies(self._unit, self._settings)
-        dependencies = {**dependencies, **self._replacements.get(aggregate.name, {})}
-        handler = aggregate.handler(repository, **dependencies)
-        if self._has_listeners and aggregate.handler.commands():
+    def _create_handler(self, entry: Entry) -> Handler:
+        if isinstance(entry, Service):
+            return entry.create_handler(self._unit, self._dependencies_of(entry))
+        repository = self._repository(entry.name)
+        handler: CommandHandler[Any] = entry.handler(repository, **self._dependencies_of(entry))
+        if self._has_listeners and entry.handler.commands():
             # Through the class, because a method under `@handles` may be named `register`.
             CommandHandler.register(handler, self._listeners.notify)
         return handler
+
+    def _dependencies_of(self, entry: Entry) -> dict[str, Any]:
+        dependencies = entry.dependencies(self._unit, self._settings) if entry.dependencies else {}
+        return {**dependencies, **self._replacements.get(entry.name, {})}
 
     def _repository(self, kind: str) -> ORMRepository[Any]:
         if kind not in self._repositories:
@@ -177,7 +183,7 @@ class Dispatcher:
         if not command:
             return None
         aggregate = self._aggregate_by_command.get(type(command))
-        if aggregate is None:
+        if aggregate is None or aggregate.name not in self._aggregates:
             return None
         return self._repository(aggregate.name).version(aggregate.key(command))
 

@@ -78,6 +78,16 @@ def generate_missing_public_events(
     return (*listed, *(_generate_public_event(event, key, origin) for event in missing))
 
 
+def generate_service_events(
+    handler: type[Any], key: str | None, id_type: AggregateIdType
+) -> list[type[Event]]:
+    """Generate a public event for each domain event in the handler of an application service."""
+    origin = _GeneratedEventOrigin(handler, id_type, has_commands=True)
+    nested = _domain_event_classes_of(handler, listed=())
+    events = [event for event in nested if not issubclass(event, Command)]
+    return [_generate_public_event(event, key, origin) for event in events]
+
+
 def event_with_key(event: type[Event], key: str, id_type: AggregateIdType) -> type[Event]:
     """Return a variant of a generated event that carries the aggregate's id in the field `key`."""
     generated: Any = event
@@ -200,7 +210,7 @@ def _regenerate_event_with_key(
 
 
 def _generate_public_event(
-    domain_event: type[Any], key: str, origin: _GeneratedEventOrigin
+    domain_event: type[Any], key: str | None, origin: _GeneratedEventOrigin
 ) -> type[Event]:
     options: Any = {"frozen": True, "kw_only": True}
     namespace: dict[str, Any] = {
@@ -212,7 +222,8 @@ def _generate_public_event(
         # It has run on the domain event. A second run could change the values again.
         namespace["__post_init__"] = lambda *_: None
     try:
-        keyed = make_dataclass("Keyed", [(key, origin.id_type)], bases=(Event,), **options)
+        key_fields = [(key, origin.id_type)] if key else []
+        keyed = make_dataclass("Keyed", key_fields, bases=(Event,), **options)
         bases = (domain_event, keyed)
         event = make_dataclass(
             domain_event.__name__, (), bases=bases, namespace=namespace, **options

@@ -31,16 +31,19 @@ class _AggregateData(PersonalData):
         return sa.true()
 
 
-def aggregate_tables(mappings: Iterable[Mapping]) -> list[sa.Table]:
-    """Return the project's own tables, and the foreign tables of these mappings."""
+def project_tables(
+    mappings: Iterable[Mapping], service_metadata: Iterable[sa.MetaData]
+) -> list[sa.Table]:
+    """Return the project's own tables, and the foreign ones of its mappings and its services."""
     own = [table for table in metadata.sorted_tables if table not in WORKER_TABLES]
-    foreign = [mapping.table for mapping in foreign_mappings(mappings)]
-    return list(dict.fromkeys(own + foreign))
+    mapped = [mapping.table for mapping in foreign_mappings(mappings)]
+    of_services = [table for owner in service_metadata for table in owner.tables.values()]
+    return list(dict.fromkeys(own + mapped + of_services))
 
 
-def unsearchable_columns(mappings: Iterable[Mapping]) -> list[str]:
+def unsearchable_columns(tables: Iterable[sa.Table]) -> list[str]:
     """Return the columns with custom types. A search misses a text that such a type encodes."""
-    columns = (column for table in aggregate_tables(mappings) for column in table.columns)
+    columns = (column for table in tables for column in table.columns)
     return [str(column) for column in columns if is_custom(column.type)]
 
 

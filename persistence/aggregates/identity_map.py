@@ -35,12 +35,12 @@ from persistence.engine.queries import ColumnInListCondition
 
 
 class SavedEvent(NamedTuple):
-    """An event, with its aggregate and the version that the event gave it."""
+    """An event, with its aggregate and the version that the event gave it, if it has versions."""
 
     event: Event
     aggregate_type: str
     aggregate_id: AggregateId
-    aggregate_version: int
+    aggregate_version: int | None
 
 
 class SavepointMark(NamedTuple):

@@ -15,6 +15,7 @@ from sqlalchemy.orm.attributes import instance_state
 from persistence.aggregates.delayed_writes import DelayedWrites
 from persistence.aggregates.identity_map import IdentityMap
 from persistence.aggregates.own_writes import OwnWrites
+from persistence.engine import control_statements
 from persistence.engine.bulk import check_affected_row_count
 from persistence.engine.database import Transaction
 from persistence.engine.errors import StatementRefused
@@ -22,10 +23,6 @@ from persistence.engine.refused_values import mark_refusing_column
 from persistence.engine.row_buffer import NewRow
 from persistence.engine.statements import Statement, describe
 
-# Matches a SET statement that would outlast the transaction, and affect later commands.
-_SESSION_WIDE_SET_PATTERN = re.compile(
-    r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
-)
 _SAVEPOINT_PATTERN = re.compile(
     r"\s*(SAVEPOINT|((?P<release>RELEASE)|(?P<rollback>ROLLBACK)(\s+\w+)?\s+TO)(\s+SAVEPOINT)?)"
     r'\s+"?(?P<name>\w+)',
@@ -45,6 +42,7 @@ class SessionUse:
         has_unknown_sql: It has run text or an unknown function.
         has_failed: One of its statements has raised.
         uses_objects: It has loaded, flushed or discarded ORM objects.
+        has_run_commit: It has run the text COMMIT.
     """
 
     statements: set[Statement] = field(default_factory=set)
@@ -54,6 +52,7 @@ class SessionUse:
     has_unknown_sql: bool = False
     has_failed: bool = False
     uses_objects: bool = False
+    has_run_commit: bool = False
 
 
 def _discarding(method: Callable[..., None]) -> Any:
@@ -112,6 +111,11 @@ class UnitOfWorkSession(Session):
             return True
         # No identity map knows what happens to a DTO that a query has returned.
         return self.use.uses_objects and bool(self.dirty or self.new or self.deleted)
+
+    @property
+    def has_committed(self) -> bool:
+        """Whether the project has committed the batch's transaction behind the session's back."""
+        return self.use.has_run_commit or self.shared_transaction.was_ended
 
     def has_command_written(self) -> bool:
         """Tell whether the running command has changed a row, or is about to."""
@@ -238,10 +242,7 @@ class UnitOfWorkSession(Session):
 
     def _run_statement(self, sql: str, context: Any, execute: Callable[[], None]) -> None:
         """Run a statement of the transaction, also one that does not pass the session."""
-        if _SESSION_WIDE_SET_PATTERN.match(sql):
-            raise RuntimeError(
-                f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
-            )
+        control_statements.refuse_session_wide_setting(sql)
         self.use.writes.end_statement()
         savepoint = _SAVEPOINT_PATTERN.match(sql)
         if savepoint and savepoint["rollback"]:
@@ -267,6 +268,7 @@ class UnitOfWorkSession(Session):
         statement = describe(context.compiled)
         if statement is None or context.compiled.schema_translate_map:
             self.use.has_unknown_sql = True
+            self.use.has_run_commit |= control_statements.commits(context.statement)
         else:
             self.use.statements.add(statement)
         if statement is None or statement.target:

@@ -70,14 +70,14 @@ class Batch:
         self._catalogue = catalogue
         self.segment.require_proofs(catalogue)
 
-    def begin_next_segment(self) -> None:
+    def begin_next_segment(self, kind: type[Segment]) -> None:
         """Write the current segment, and replace it by one that has nothing in memory."""
         self.segment.write()
         self.segment.check_versions()
         self._earlier_lost_parts += self.segment.lost_parts
         self._earlier_needed_savepoints |= self.segment.needed_savepoints
         with translate_driver_errors():
-            self.segment = self.segment.hand_over(self._refuse_earlier_segment)
+            self.segment = self.segment.hand_over(self._refuse_earlier_segment, kind)
         if self._catalogue:
             self.segment.require_proofs(self._catalogue)
 

@@ -31,10 +31,13 @@ from persistence.aggregates.unknown_parts import DroppedJsonKeys
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.proof.doubts import Doubt
 from persistence.batches.proof.proof import Proof
+from persistence.batches.service_session import ServiceSession
 from persistence.engine import errors
 from persistence.engine.bulk import TableRows
 from persistence.engine.database import Transaction
 from persistence.engine.errors import translate_error_if_from_our_database, translate_write_errors
+
+ProjectSession = UnitOfWorkSession | ServiceSession
 
 _KEPT_OBJECT_MESSAGE = (
     "An ORM object was kept beyond its segment. Cache it by the unit of work, or in `session.info`."
@@ -117,6 +120,11 @@ class Segment:
             )
         return self._session
 
+    @property
+    def project_session(self) -> ProjectSession:
+        """The session that a project gets from its unit of work."""
+        return self.session
+
     def identity_map(self, dto_class: type[D], name: str, *, removable: bool) -> IdentityMap[D]:
         if dto_class not in self._map_by_class:
             identity_map = self._create_identity_map(dto_class, name, removable)
@@ -198,6 +206,9 @@ class Segment:
         """Tell whether the running command has changed rows other than by a repository."""
         return self._session is not None and self._session.has_command_written()
 
+    def has_command_committed(self) -> bool:
+        return self._session is not None and self._session.has_committed
+
     def _examine_command(self) -> None:
         """Look for a doubt. A failed command needs a proof too: it may have read an old value."""
         if self._proof is None:
@@ -232,7 +243,7 @@ class Segment:
     def _undo_command_in_memory(self, error: Exception) -> None:
         """Restore the aggregates after a command has raised or was discarded, without SQL."""
         self._refuse_load_for_earlier_object(error)
-        refusal = _refusal_or_raise(error)
+        refusal = refusal_or_raise(error)
         if refusal and self._session:
             raise errors.SavepointsRequired("The database has refused a statement.") from error
         if not self._is_undoable_in_memory():
@@ -294,7 +305,7 @@ class Segment:
     def _follow_rollback(self, error: Exception) -> None:
         """Undo a command in memory too, and raise if the database was the cause."""
         self._refuse_load_for_earlier_object(error)
-        refusal = _refusal_or_raise(error)
+        refusal = refusal_or_raise(error)
         if self._transaction.connection.invalidated:  # SQLAlchemy's answer to a `SystemExit`
             reason = f"A statement has raised {type(error).__name__}."
             raise refusal or errors.StatementRefused(reason) from None
@@ -370,7 +381,7 @@ class Segment:
                 if problem:
                     raise error_class(problem)
 
-    def hand_over(self, refuse_use: Callable[[], None]) -> "Segment":
+    def hand_over(self, refuse_use: Callable[[], None], kind: type["Segment"]) -> "Segment":
         """Close this written segment, and return the next one of its transaction."""
         if self._session:
             self._earlier_objects += self._session.identity_map.all_states()
@@ -384,7 +395,7 @@ class Segment:
                 )
         for identity_map in self._identity_maps:
             identity_map.retire(refuse_use)
-        return Segment(self._transaction, self._component_name, self._alive, previous=self)
+        return kind(self._transaction, self._component_name, self._alive, previous=self)
 
     def close(self) -> None:
         """Drop all that was loaded, so that a reference cycle cannot keep it in memory."""
@@ -416,7 +427,7 @@ class _Command(AbstractContextManager[None]):
             self._undo(error)
 
 
-def _refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
+def refusal_or_raise(error: Exception) -> errors.PersistenceError | None:
     """Return the database's refusal of a command's writes, or None for a non-database error.
 
     Raises:

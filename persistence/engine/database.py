@@ -9,7 +9,7 @@ from functools import partial
 from math import inf
 from pathlib import Path
 from time import monotonic, time
-from typing import Any, cast
+from typing import Any, Protocol, cast
 
 import psycopg
 import sqlalchemy as sa
@@ -267,6 +267,8 @@ class Database(AbstractContextManager["Database"]):
         if not isinstance(error, sa.exc.DBAPIError):
             return
         error.is_from_own_database = True  # type: ignore[attr-defined]  # our mark on a library's error
+        if context.connection and (watcher := _watcher_of(context.connection)):
+            watcher.note_error(cast(Exception, context.original_exception))
         error_class = errors.classify_database_error(error)
         if issubclass(error_class, errors.DatabaseUnavailable | errors.StaleSession):
             # After a switchover, for example, the connection would stay read-only.
@@ -418,13 +420,32 @@ def _send_savepoints_as_text(dialect: Any) -> None:
 
 
 def _execute_if_intercepted(method_name: str, cursor: Any, sql: str, *rest: Any) -> bool:
-    """Pass a statement to its connection's interceptor. Return False if that has none."""
+    """Pass a statement to its connection's watcher and interceptor. False if it has not run."""
     context = rest[-1]
-    interceptor = context and context.root_connection.get_execution_options().get("interceptor")
+    if not context:
+        return False
+    options = context.root_connection.get_execution_options()
+    if watcher := options.get("watcher"):
+        watcher.before_statement(sql)
+    interceptor = options.get("interceptor")
     if not interceptor:
         return False
     interceptor(sql, context, partial(getattr(context.dialect, method_name), cursor, sql, *rest))
     return True
+
+
+class Watcher(Protocol):
+    """Sees the statements of a transaction, and the errors of the driver."""
+
+    def before_statement(self, sql: str) -> None:
+        """Take a statement of SQLAlchemy. An exception keeps it from running."""
+
+    def note_error(self, error: Exception) -> None:
+        """Take an error, perhaps twice, before it is raised."""
+
+
+def _watcher_of(connection: sa.Connection) -> Watcher | None:
+    return connection.get_execution_options().get("watcher")
 
 
 class Transaction(AbstractContextManager["Transaction"]):
@@ -434,6 +455,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         self.database = database
         self.is_postgresql = database.is_postgresql
         self._connection: sa.Connection | None = None
+        self._root: sa.RootTransaction | None = None
 
     def __exit__(self, *error: object) -> None:
         self.close()
@@ -442,8 +464,13 @@ class Transaction(AbstractContextManager["Transaction"]):
     def connection(self) -> sa.Connection:
         if self._connection is None:
             self._connection = self.database.engine.connect()
-            self._connection.begin()
+            self._root = self._connection.begin()
         return self._connection
+
+    @property
+    def was_ended(self) -> bool:
+        """Whether somebody has called `commit` or `rollback` on its connection."""
+        return self._root is not None and not self._root.is_active
 
     def intercept_statements(self, run: Callable[[str, Any, Callable[[], None]], None]) -> None:
         """Have `run` called with the SQL, the context and the execution of each further statement.
@@ -454,6 +481,35 @@ class Transaction(AbstractContextManager["Transaction"]):
 
     def stop_intercepting(self) -> None:
         self.connection.execution_options(interceptor=None)
+
+    @contextmanager
+    def watched_by(self, watcher: Watcher) -> Iterator[None]:
+        driver = self.driver  # The block may lose the connection.
+        self.connection.execution_options(watcher=watcher)
+        if self.is_postgresql:
+            driver.report_errors_to(watcher.note_error)
+        try:
+            yield
+        finally:
+            self.connection.execution_options(watcher=None)
+            if self.is_postgresql:
+                driver.report_errors_to(None)
+
+    @property
+    def driver(self) -> Any:
+        """The connection of psycopg or sqlite3."""
+        return self.connection.connection.driver_connection
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether it is open. On PostgreSQL, it is not usable between an error and its rollback."""
+        if self.connection.invalidated or self.was_ended:
+            return False
+        if self.is_postgresql:
+            return bool(
+                self.driver.pgconn.transaction_status == psycopg.pq.TransactionStatus.INTRANS
+            )
+        return bool(self.driver.in_transaction)
 
     def execute(self, statement: sa.Executable, values: Any = None) -> Any:
         try:
@@ -476,19 +532,15 @@ class Transaction(AbstractContextManager["Transaction"]):
         """
         if not self.is_postgresql:
             return self.read(query, values)
-        with translate_driver_errors(), self._session.joining_begin():
+        with translate_driver_errors(), self.driver.joining_begin():
             return self.connection.execute(query, values).all()
 
     def set_lock_timeout(self, seconds: float) -> None:
         """Limit each further wait for a row or a table. Do nothing on SQLite."""
         if self.is_postgresql:
-            with translate_driver_errors(), self._session.joining_begin():
+            with translate_driver_errors(), self.driver.joining_begin():
                 self.connection.exec_driver_sql(f"SET LOCAL lock_timeout = {int(seconds * 1000)}")
-            self._session.note_short_lock_timeout()
-
-    @property
-    def _session(self) -> sessions.PostgresConnection:
-        return cast(sessions.PostgresConnection, self.connection.connection.driver_connection)
+            self.driver.note_short_lock_timeout()
 
     def commit(self) -> None:
         try:
@@ -502,6 +554,7 @@ class Transaction(AbstractContextManager["Transaction"]):
         """Roll back uncommitted work and release the connection. Discard it if that fails."""
         connection = self._connection
         self._connection = None
+        self._root = None
         if connection is None:
             return
         try:

@@ -3,6 +3,7 @@
 Code outside `persistence` never sees an exception of SQLAlchemy, psycopg or sqlite3.
 """
 
+import re
 import signal
 import sqlite3
 from collections.abc import Iterator
@@ -135,6 +136,18 @@ class CommandRefused(Exception):
         self.place = refusal.place
 
 
+class CommandLocked(Exception):
+    """The SQL of an application service has met a lock. Only that command was rolled back.
+
+    Attributes:
+        row_version: What `awaited_row_version` says.
+    """
+
+    def __init__(self, row_version: str | None) -> None:
+        super().__init__("Its SQL has met a lock of another transaction.")
+        self.row_version = row_version
+
+
 class MappingError(Exception):
     """The mapping of a DTO to its table is invalid. Raised at startup."""
 
@@ -190,6 +203,9 @@ _SQLITE_UTF8_ERROR_MESSAGE_PREFIX = (
     "Could not decode to UTF-8"  # the sqlite3 module's error for one stored text
 )
 _PLPGSQL_RAISE_SOURCE_FUNCTION = "exec_stmt_raise"  # reported for a RAISE in a trigger
+
+_TIMEOUT_SOURCE_FUNCTION = "ProcessInterrupts"
+_ROW_PLACE_PATTERN = re.compile(r"\(\d+,\d+\)")  # its page and its line, in any language
 
 _METRIC_LABEL_BY_ERROR_CLASS: dict[type[PersistenceError], str] = {
     DatabaseUnavailable: "storage-unavailable",
@@ -256,7 +272,7 @@ def translate_driver_errors() -> Iterator[None]:
         # The error and SQLAlchemy's frames form a cycle that would keep the batch in memory.
         error.__traceback__ = None
         # Do not chain the original error: its message may quote rows.
-        raise _to_persistence_error(error) from None
+        raise to_persistence_error(error) from None
 
 
 @contextmanager
@@ -291,7 +307,7 @@ def translate_error_if_from_our_database(error: Exception) -> PersistenceError |
     if isinstance(error, PersistenceError):
         return error
     if isinstance(error, exc.DBAPIError) and getattr(error, "is_from_own_database", False):
-        return _to_persistence_error(error)
+        return to_persistence_error(error)
     return None
 
 
@@ -323,6 +339,22 @@ def is_database_failure(error: BaseException) -> bool:
 def is_write_to_read_only(error: BaseException) -> bool:
     """Tell whether a driver's error says that a read-only session has tried to write."""
     return _database_error_code(error) in ("25006", "SQLITE_READONLY")
+
+
+def is_lock_timeout_or_deadlock(error: BaseException) -> bool:
+    """Tell whether a driver's error has ended a wait for a lock. That of NOWAIT has not."""
+    code = _database_error_code(error)
+    source_function = _postgresql_error_field(error, "source_function")
+    return code == "40P01" or (code == "55P03" and source_function == _TIMEOUT_SOURCE_FUNCTION)
+
+
+def awaited_row_version(error: BaseException) -> str | None:
+    """Return a text that stays the same until the row of a lock timeout is updated.
+
+    It is None if the lock was no row's, or if others were ahead in the queue for the row.
+    """
+    innermost, _, _ = (_postgresql_error_field(error, "context") or "").partition("\n")
+    return innermost if _ROW_PLACE_PATTERN.search(innermost) else None
 
 
 def is_ctrl_c(error: BaseException) -> bool:
@@ -376,7 +408,7 @@ def _database_error_code(error: BaseException) -> str | None:
     return getattr(error, "sqlstate", None) or getattr(error, "sqlite_errorname", None)
 
 
-def _to_persistence_error(error: Exception) -> PersistenceError:
+def to_persistence_error(error: Exception) -> PersistenceError:
     """Build the `PersistenceError` for a driver's error, with a message that quotes no data."""
     cause = underlying_error(error)
     code = _database_error_code(cause)

@@ -199,6 +199,7 @@ class PostgresConnection(psycopg.Connection[Any]):
     _discard_plans_at = inf
     _joins_begin = False  # to the next statement
     _has_own_begin = False  # The driver is in autocommit mode only so that it sends no BEGIN.
+    _note_error: Callable[[Exception], None] | None = None
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
@@ -324,7 +325,19 @@ class PostgresConnection(psycopg.Connection[Any]):
         self.autocommit = was_autocommit
         return row and row[0]
 
+    def report_errors_to(self, note_error: Callable[[Exception], None] | None) -> None:
+        """Have a function called with each further error, also those of a project's own cursor."""
+        self._note_error = note_error
+
     def wait(self, gen: Any, interval: float = 0.1, timeout: float | None = None) -> Any:
+        try:
+            return self._wait_until_deadline(gen, interval, timeout)
+        except psycopg.Error as error:
+            if self._note_error:
+                self._note_error(error)
+            raise
+
+    def _wait_until_deadline(self, gen: Any, interval: float, timeout: float | None) -> Any:
         if self._process_id != os.getpid():
             raise psycopg.InterfaceError("the connection belongs to the parent of this process")
         if timeout is not None:

@@ -93,7 +93,8 @@ class HistoryRow(NamedTuple):
 
 
 def _by_version(events: Sequence[OutgoingMessage]) -> list[OutgoingMessage]:
-    return sorted(events, key=lambda event: event.headers[AGGREGATE_VERSION_HEADER])
+    """Sort events. Those of an application service have no version, and keep their order."""
+    return sorted(events, key=lambda event: event.headers.get(AGGREGATE_VERSION_HEADER, 0))
 
 
 class CommandReader:

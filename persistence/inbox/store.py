@@ -1,7 +1,7 @@
 """The inbox: the known commands, so that each takes effect once, even if it is repeated."""
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import cache
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -53,6 +53,7 @@ class Inbox:
         self._recorded: set[UUID] = set()
         self._further_subjects: list[tuple[UUID, Subject]] = []
         self._written_at: datetime | None = None
+        self._later_by: dict[UUID, timedelta] = {}
 
     def read(self, command_ids: Iterable[UUID]) -> None:
         """Load the inbox entries of these commands into the transaction's cache."""
@@ -105,6 +106,10 @@ class Inbox:
         self._recorded.add(entry.command_id)
         self._entries[entry.command_id] = entry
 
+    def order_by_time(self, command_id: UUID) -> None:
+        """Have a command without a version recorded a microsecond after the last such command."""
+        self._later_by.setdefault(command_id, timedelta(microseconds=len(self._later_by)))
+
     def discard(self, command_id: UUID) -> None:
         """Treat a command as unknown in this transaction. Its next entry replaces the old row."""
         del self._entries[command_id]
@@ -154,6 +159,7 @@ class Inbox:
     def _build_rows_to_write(self, command_ids: set[UUID]) -> list[dict[str, Any]]:
         component_name = self._component_name
         now = self._time_of_write()
+        later_by = self._later_by
         entries = map(self._entries.__getitem__, sorted(command_ids, key=uuid_sort_key))
         return [
             {
@@ -163,7 +169,7 @@ class Inbox:
                 "status": status,
                 "attempt": attempt,
                 "outcome": outcome and encode_outcome(outcome, subject, details),
-                "recorded_at": now,
+                "recorded_at": now + later_by[command_id] if command_id in later_by else now,
                 "type": type_,
                 "subject_type": subject and subject.type,
                 "subject_id": subject and subject.id,

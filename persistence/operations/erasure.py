@@ -10,7 +10,6 @@ import sqlalchemy as sa
 
 from persistence.aggregates.erasure import (
     aggregate_personal_data,
-    aggregate_tables,
     count_rows_of_aggregate,
 )
 from persistence.aggregates.reference import AggregateReference
@@ -146,11 +145,11 @@ class PersonalDataEraser:
         """Count the person's incoming and waiting commands, and unsent messages."""
         return self._find(_PENDING, self._incoming_rows()).rows.total()
 
-    def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
+    def count_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Counter[str]:
         """Count the rows that mention the person in aggregate tables, which are never erased."""
         with translate_driver_errors(), self._read_database.engine.connect() as connection:
-            tables = [each for each in aggregate_tables(mappings) if has_table(connection, each)]
-        return self._find(aggregate_personal_data(tables)).rows
+            existing = [each for each in tables if has_table(connection, each)]
+        return self._find(aggregate_personal_data(existing)).rows
 
     def erase(self) -> None:
         """Erase the person's rows, except waiting and unsent messages, and redact all others."""
@@ -212,7 +211,7 @@ class AggregateDataEraser(PersonalDataEraser):
         read_database: The same database, opened for long reads.
         incoming: The search in the component's incoming commands.
         aggregate: The aggregate.
-        mapping: The mapping of its kind.
+        mapping: The mapping of its kind. An application service has none.
         letters: The selection of the dead letters that name it.
         is_task_naming: Tells whether a waiting task names the aggregate.
     """
@@ -225,7 +224,7 @@ class AggregateDataEraser(PersonalDataEraser):
         incoming: IncomingSearch,
         *,
         aggregate: AggregateReference,
-        mapping: Mapping,
+        mapping: Mapping | None,
         letters: DeadLetterSelection,
         is_task_naming: Callable[[StoredCommand], bool] | None = None,
     ) -> None:
@@ -237,8 +236,10 @@ class AggregateDataEraser(PersonalDataEraser):
         self._waiting = RowsOfAggregate(*self._scope, aggregate, is_task_naming)
         self._letters = SelectedDeadLetters(*self._scope, letters)
 
-    def count_in_aggregate_tables(self, mappings: Iterable[Mapping]) -> Counter[str]:
+    def count_in_aggregate_tables(self, tables: Iterable[sa.Table]) -> Counter[str]:
         """Count the aggregate's own row, or the record of its removal. Neither is erased."""
+        if self._mapping is None:
+            return Counter()
         return count_rows_of_aggregate(*self._scope, self._aggregate, self._mapping)
 
     def erase(self) -> None:

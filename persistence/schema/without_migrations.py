@@ -51,8 +51,10 @@ def create_missing_tables(database: Database, mappings: Iterable[Mapping]) -> No
                 existing.add(table.name)
 
 
-def create_foreign_tables(database: Database, mappings: Sequence[Mapping]) -> list[str]:
-    """Create the tables in the `MetaData` of each foreign table, as far as that is possible.
+def create_foreign_tables(
+    database: Database, mappings: Sequence[Mapping], service_metadata: Iterable[sa.MetaData] = ()
+) -> list[str]:
+    """Create the tables in the `MetaData` of each foreign table and application service.
 
     Tables without a mapping are created too, because a handler's own SQL may use them.
 
@@ -62,7 +64,7 @@ def create_foreign_tables(database: Database, mappings: Sequence[Mapping]) -> li
     Raises:
         UnsuitableDatabase: A mapped table cannot be created, or one that it refers to.
     """
-    tables = _tables_of_other_programs(mappings)
+    tables = _tables_of_other_programs(mappings, service_metadata)
     causes: dict[object, str] = {}
     for owner in {table.metadata for table in tables}:
         owned = [table for table in tables if table.metadata is owner]
@@ -140,18 +142,23 @@ def _cause_of(error: Exception) -> str:
     return f"{type(cause).__name__}: {first_line}"
 
 
-def why_sqlite_is_unfit(mappings: Sequence[Mapping]) -> str | None:
+def why_sqlite_is_unfit(
+    mappings: Sequence[Mapping], service_metadata: Iterable[sa.MetaData] = ()
+) -> str | None:
     """Return why SQLite cannot hold the tables of `create_foreign_tables`, or None if it can."""
     columns = {each.table: tuple(used_columns(each)) for each in foreign_mappings(mappings)}
-    for table in _tables_of_other_programs(mappings):
+    for table in _tables_of_other_programs(mappings, service_metadata):
         is_aggregate = any(mapping.table is table for mapping in mappings)
         if reason := _why_sqlite_cannot_hold(table, columns.get(table, ()), is_aggregate):
             return f"SQLite cannot hold the table {table.fullname}: {reason}."
     return None
 
 
-def _tables_of_other_programs(mappings: Iterable[Mapping]) -> list[sa.Table]:
+def _tables_of_other_programs(
+    mappings: Iterable[Mapping], service_metadata: Iterable[sa.MetaData]
+) -> list[sa.Table]:
     owners = {mapping.table.metadata for mapping in foreign_mappings(mappings)}
+    owners.update(service_metadata)
     if not owners:
         return []
     # A project may also create a table outside `metadata` by a migration of its own.

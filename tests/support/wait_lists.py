@@ -25,7 +25,7 @@ from tests.support.messages import CREATE, UPDATE, create, message, update
 from tests.support.retrying import make_due
 from worker.amqp.intake import Delivery
 from worker.amqp.wire import ReceivedMessage
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing import scheduler
 

@@ -31,7 +31,8 @@ def print_aggregates(words: tuple[str, ...], after: str | None, limit: int) -> N
     """Print the aggregates that match the filters, and say how to get the next page."""
     component = compose(load_settings_and_logging())
     type_words = words[:1] if words and "=" not in words[0] else ()
-    type_name = resolve_aggregate_type(type_words, [each.name for each in component.aggregates])
+    known = component.aggregates or component.entries  # An application service gets its error.
+    type_name = resolve_aggregate_type(type_words, [each.name for each in known])
     filters = [_split_filter(word) for word in words[len(type_words) :]]
     with invalid_input_as_usage_error(), component.read_database() as database:
         aggregate = aggregate_of_type(component, type_name)

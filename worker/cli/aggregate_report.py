@@ -62,7 +62,8 @@ def print_entry(command: CommandView, within: Subject | None) -> None:
         owner = f" of {' '.join(event.subject)}" if event.subject != within else ""
         fields = ", ".join(f"{name} {text}" for name, text in event.summarise())
         remark = " (not published yet)" if event.is_waiting else ""
-        print_line(f"v{event.version}{owner} {event.type}{remark}  {fields}".rstrip(), indent)
+        version = "" if event.version is None else f"v{event.version}"
+        print_line(f"{version}{owner} {event.type}{remark}  {fields}".strip(), indent)
     print_line(str(command.id), indent, style="dim")
 
 

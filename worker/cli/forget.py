@@ -4,7 +4,7 @@ from collections import Counter
 
 import click
 
-from persistence.aggregates.erasure import unsearchable_columns
+from persistence.aggregates.erasure import project_tables, unsearchable_columns
 from persistence.config.project import cli_program_name
 from persistence.inbox.encoding import Subject
 from persistence.operations.erasure import Findings
@@ -16,6 +16,7 @@ from worker.cli.shared_options import (
     is_json_requested,
     require_confirmation,
 )
+from worker.definition.component import ComponentDefinition
 from worker.operations.erasure import count_commands_by_aggregate
 from worker.operations.tasks import cancelled_tasks_notice
 from worker.runtime.showing import escape_line, json_text
@@ -52,7 +53,8 @@ def erase_personal_data(
         rows (object): The number of matching rows in each table of the component.
         errors (object): The number of other rows, in which only an error matches, by table.
         words (object): The ten commonest words that match, with their numbers.
-        aggregates (object): The number of matching rows in each table of an aggregate. These stay.
+        aggregates (object): The number of matching rows in each table of an aggregate or of an
+            application service. These stay.
         unsearched (array of string): The columns of such tables in which data may remain unseen,
             because they have a custom type.
         waiting (array of object): The aggregates whose commands the erasure cancels.
@@ -73,17 +75,19 @@ def erase_personal_data(
         )
     unsent_count = None  # stays None if no erasure is attempted
     with open_operator_actions(is_audited=not dry_run) as actions:
-        mappings = actions.component.definition.mappings
+        definition = actions.component.definition
+        tables = project_tables(definition.mappings, definition.service_metadata)
         if aggregate_type is None:
             traces = actions.find_personal_data(search_text)
-            unsearched = unsearchable_columns(mappings)
+            unsearched = unsearchable_columns(tables)
         else:
             unsearched = []
             with invalid_input_as_usage_error():
                 traces = actions.find_aggregate_data(aggregate_type, text)
+            _warn_if_service(definition, aggregate_type)
         with printing.console.status("Searching"):  # takes minutes for millions of rows
             findings = traces.find()
-            aggregate_counts = traces.count_in_aggregate_tables(mappings)
+            aggregate_counts = traces.count_in_aggregate_tables(tables)
             waiting_ids = findings.waiting_ids
             owners = count_commands_by_aggregate(actions.component, actions.waiting, waiting_ids)
             owners += findings.incoming
@@ -135,6 +139,15 @@ def erase_personal_data(
             f"Messages that the relay has yet to send: {unsent_count}. That includes commands that"
             " have arrived meanwhile. Matching incoming and waiting commands were cancelled, but"
             " nothing else was erased. Run this command again when the messages have been sent."
+        )
+
+
+def _warn_if_service(definition: ComponentDefinition, name: str) -> None:
+    if any(service.name == name for service in definition.services):
+        click.echo(
+            f"The tables of {name} were not searched, since only its SQL knows the rows of a key."
+            " The data may remain there. To search them for a text, leave out --aggregate-type.",
+            err=True,
         )
 
 

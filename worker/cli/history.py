@@ -4,6 +4,7 @@ from worker.cli import printing
 from worker.cli.aggregate_report import print_entry, print_line
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
+from worker.component import Component
 from worker.composition import compose
 from worker.operations.history import Historian
 
@@ -11,11 +12,17 @@ from worker.operations.history import Historian
 def show_history(type_words: tuple[str, ...], id_text: str, limit: int) -> None:
     """Print the timeline of the aggregate that has this id, or a command with this id."""
     component = compose(load_settings_and_logging())
+    print_history(component, " ".join(type_words) or None, id_text, limit)
+
+
+def print_history(
+    component: Component, aggregate_type: str | None, id_text: str, limit: int
+) -> None:
     with (
         open_read_only_database(component.settings) as (database, _),
         invalid_input_as_usage_error(),
     ):
-        history = Historian(component, database, limit).find(id_text, " ".join(type_words) or None)
+        history = Historian(component, database, limit).find(id_text, aggregate_type)
     if history.entries:
         audit_message_content_access(**history.audit_parameters)
     if not printing.is_human_output():

@@ -10,22 +10,28 @@ from persistence.aggregates.reference import AggregateReference
 from persistence.schema.migrating import check_migrations_applied
 from worker.cli import printing
 from worker.cli.aggregate_report import print_aggregate_report
+from worker.cli.history import print_history
 from worker.cli.resources import load_settings_and_logging, open_read_only_database
 from worker.cli.shared_options import audit_message_content_access, invalid_input_as_usage_error
 from worker.component import Component
 from worker.composition import compose
+from worker.definition.service import Service
 from worker.operations.aggregate_lookup import parse_aggregate_id
 from worker.operations.aggregate_report import build_aggregate_report
+from worker.operations.history import DEFAULT_HISTORY_LIMIT
 from worker.runtime.showing import escape_line
 
 
 def show_aggregate(type_words: tuple[str, ...], id_text: str) -> None:
     """Print the current state of one aggregate, read by id through its query handler."""
     component = compose(load_settings_and_logging())
-    aggregates_by_type = {aggregate.name: aggregate for aggregate in component.aggregates}
+    aggregates_by_type = {aggregate.name: aggregate for aggregate in component.entries}
     aggregate_type = resolve_aggregate_type(type_words, aggregates_by_type)
     with invalid_input_as_usage_error():
         (reference,) = parse_aggregate_id(component, id_text, aggregate_type)
+    if isinstance(aggregates_by_type[aggregate_type], Service):
+        print_history(component, aggregate_type, id_text, DEFAULT_HISTORY_LIMIT)
+        return
     if printing.is_human_output():
         _print_report(component, reference)
         return

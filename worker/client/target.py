@@ -11,6 +11,7 @@ from worker.client.connection_thread import OpenBroker
 from worker.client.encoding import CommandEncoder
 from worker.client.import_cycles import unfinished_modules, would_close_cycle
 from worker.composition import build_message_codec, import_definition
+from worker.definition.component import lists_entries
 from worker.runtime.exceptions import SettingsError
 from worker.runtime.project import aggregates_module_name
 from worker.settings import (
@@ -65,7 +66,7 @@ def _remote_target(settings: Settings | None, queue: str) -> Target:
 
 def _import_own_target(given: Settings | None) -> Target:
     name = aggregates_module_name()
-    if name in unfinished_modules() and not hasattr(import_aggregates_module(), "AGGREGATES"):
+    if name in unfinished_modules() and not lists_entries(import_aggregates_module()):
         raise SettingsError(
             f"{name} is still being imported, so its name and its commands are not known yet. In a"
             " module that it imports, create `Client()` without settings, and send only from"

@@ -1,14 +1,13 @@
 """An entry of `AGGREGATES`, and how its table, key, events and schemas are derived."""
 
-import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, make_dataclass, replace
 from functools import cache, cached_property
 from types import ModuleType
 from typing import Any
 
 from domain import CommandHandler, Listener
-from domain.ids import AggregateId, AggregateIdType, parse_aggregate_id
+from domain.ids import AggregateIdType
 from domain.introspection import DefinitionError, class_checks
 from domain.introspection.annotations import qualified_class_name, resolve_dataclass_field_types
 from domain.introspection.keys import find_key
@@ -21,7 +20,7 @@ from domain.introspection.public_events import (
     public_events_by_domain_event,
 )
 from domain.introspection.reflection import aggregate_class_of, dto_class_of, nested_classes
-from domain.messages import Command, Event, Snapshot, Task
+from domain.messages import Event, Snapshot
 from persistence.aggregates.id_columns import id_type_of_dto
 from persistence.aggregates.repository import ORMRepository
 from persistence.aggregates.views import SQLViews
@@ -31,12 +30,10 @@ from persistence.mapping import register_aggregate_mapping
 from persistence.table_derivation import plural, table
 from persistence.unit_of_work import UnitOfWork
 from schemas import CommandSchema, EventSchema
-from schemas.catalogue import derive_missing_schemas_and_fields, limit_length_of_text_keys
-from worker.definition.give_up import check_give_up_methods
+from worker.definition.entry import Entry, command_module_of, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
 from worker.settings import Settings
 
-AggregateKindAndId = tuple[str, AggregateId]  # the kind of an aggregate, and its id
 CommandHandlerClass = type[CommandHandler[Any]]
 _EventReplacements = Mapping[type[Event], type[Event]]
 
@@ -46,7 +43,7 @@ _NAMES_THAT_THE_WORKER_USES = frozenset({"commands", "events", "handle"})
 
 
 @dataclass(frozen=True, kw_only=True)
-class Aggregate:
+class Aggregate(Entry):
     """Registers one kind of aggregate with the component, as an entry of `AGGREGATES`.
 
     Only `name` and `handler` are required. The table, the schemas, the view and the key are derived
@@ -132,6 +129,9 @@ class Aggregate:
         MappingError: A field of the DTO cannot be stored.
     """
 
+    list_name = "AGGREGATES"
+    leading_parameters = ("repository",)
+
     name: str
     handler: type[CommandHandler[Any]]
     commands: ModuleType = DERIVED
@@ -169,23 +169,6 @@ class Aggregate:
         id_column = mapping.properties.get("id", mapping.table.c.get("id"))
         return id_type_of_dto(mapping.dto, id_column)
 
-    def parse_id(self, text: str) -> AggregateId:
-        """Convert text, such as a part of a URL or the header `aggregate-id`, to an id.
-
-        Args:
-            text: The id as text. A text id is taken as it is, including its case and spaces.
-
-        Returns:
-            The id, as a `UUID`, an `int` or a `str`.
-
-        Raises:
-            ValueError: No aggregate of this kind can have that id.
-        """
-        try:
-            return parse_aggregate_id(text, self.id_type)
-        except ValueError as error:
-            raise ValueError(f"{text!r} is not a valid {self.name} id. {error}") from None
-
     @property
     def snapshot_class(self) -> type[Snapshot] | None:
         """The class of this aggregate's snapshot messages, or None if it offers none."""
@@ -197,6 +180,11 @@ class Aggregate:
         """The public events of this aggregate. Its handler may also publish those of others."""
         public = public_events_by_domain_event(self.handler.events)
         return [public[cls] for cls in nested_classes(self.aggregate) if cls in public]
+
+    @property
+    def handler_events(self) -> Sequence[type[Event]]:
+        """The public events that its handler may save, also those of other aggregates."""
+        return self.handler.events
 
     def repository(self, unit_of_work: UnitOfWork) -> ORMRepository[Any]:
         """Create the repository of this kind of aggregate.
@@ -235,37 +223,6 @@ class Aggregate:
         """
         return SQLViews(database, self.view, self.mapping, self.name)
 
-    def key(self, command: Command) -> AggregateId:
-        """Return the id of the aggregate that a command is for.
-
-        Args:
-            command: A command that this entry's handler accepts.
-
-        Returns:
-            The value of the first field in `keys`.
-        """
-        aggregate_id: AggregateId = getattr(command, self.keys[0])
-        return aggregate_id
-
-    def referenced_aggregates(self, command: Command) -> Iterable[AggregateKindAndId]:
-        """Yield the kind and id of each aggregate that a command's id fields refer to.
-
-        Args:
-            command: A command that this entry's handler accepts.
-
-        Yields:
-            The kind and id of each aggregate. Fields that are missing or None are skipped.
-        """
-        for name, kind in self.aggregate_kind_by_id_field.items():
-            aggregate_id = getattr(command, name, None)
-            if aggregate_id is not None:
-                yield kind, aggregate_id
-
-    @cached_property
-    def aggregate_kind_by_id_field(self) -> dict[str, str]:
-        """The kind of aggregate that each field in `keys` and `others` refers to."""
-        return {**dict.fromkeys(self.keys, self.name), **self.others}
-
     def _check_tuple_arguments(self) -> None:
         """Reject a single value where a tuple is required, as in `("account_id")` with no comma."""
         sequences = {
@@ -298,13 +255,9 @@ class Aggregate:
             )
 
     def _derive_commands_and_root_class(self) -> None:
-        class_checks.check_handler_methods(self.handler)
-        class_checks.check_handler_methods_are_synchronous(self.handler)
-        check_give_up_methods(self.handler, handled=())
-        for command in sorted_command_classes(self.handler):
-            class_checks.check_command_class(command)
+        self._check_handler()
         if self.commands is DERIVED:
-            self._set_frozen_field("commands", _command_module_of(self.handler))
+            self._set_frozen_field("commands", command_module_of(self.handler))
         if self.aggregate is DERIVED:
             self._set_frozen_field("aggregate", aggregate_class_of(self.handler))
         if self.aggregate is None:
@@ -361,39 +314,14 @@ class Aggregate:
             )
         return {event: event_with_key(event, key, self.id_type) for event in generated}
 
-    def _check_events(self) -> None:
-        for event in self.handler.events:
-            class_checks.check_public_event_class(event, self.handler)
-        for event in self.events:
-            class_checks.check_event_id_type(event, self.id_type)
-
     def _derive_schemas(self, rekeyed: _EventReplacements) -> None:
-        handled = self.handler.commands()
-        commands = [cls for cls in command_classes_in_module(self.commands) if cls in handled]
         snapshots = [self.snapshot_class] if self.snapshot_class else []
-        messages: list[type[Command | Event]] = [*commands, *self.events, *snapshots]
-        types = {message: f"{self.name}.{message.__name__}" for message in messages}
         # A written schema may name a domain event, or the event that the handler has generated.
         published = {**public_events_by_domain_event(self.handler.events), **rekeyed}
-        schemas = derive_missing_schemas_and_fields(self.schemas, types, published)
-        if self.id_type is str:
-            schemas = tuple(limit_length_of_text_keys(schema, self.keys) for schema in schemas)
-        self._set_frozen_field("schemas", schemas)
+        self._set_frozen_field("schemas", self._complete_schemas(published, snapshots))
 
     def _set_frozen_field(self, name: str, value: object) -> None:
         object.__setattr__(self, name, value)
-
-
-def sorted_command_classes(handler: CommandHandlerClass) -> list[type[Command]]:
-    """Return the command classes that a command handler accepts, sorted by qualified name."""
-    return sorted(handler.commands(), key=qualified_class_name)
-
-
-def command_classes_in_module(module: ModuleType) -> list[type[Command]]:
-    """Return the command classes that a module defines, in source order, without its tasks."""
-    classes = (value for value in vars(module).values() if isinstance(value, type))
-    commands = (cls for cls in classes if issubclass(cls, Command) and not issubclass(cls, Task))
-    return [command for command in commands if command.__module__ == module.__name__]
 
 
 def rekey_events_of_other_aggregates(entries: Sequence[Aggregate]) -> tuple[Aggregate, ...]:
@@ -432,13 +360,6 @@ def _handler_with_events(
         "events": events,
     }
     return type(handler.__name__, (handler,), namespace)
-
-
-def _command_module_of(handler: CommandHandlerClass) -> ModuleType:
-    """Return the module that defines a handler's command classes, or else the handler's module."""
-    commands = sorted_command_classes(handler)
-    defining_class = commands[0] if commands else handler
-    return sys.modules[defining_class.__module__]
 
 
 @cache

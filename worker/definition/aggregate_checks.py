@@ -27,7 +27,8 @@ from schemas.base import MessageSchema
 from schemas.catalogue import SchemaCatalogue
 from schemas.errors import CatalogueError
 from schemas.fields.scalar_types import SCALAR_TYPES
-from worker.definition.aggregate import Aggregate, command_classes_in_module, sorted_command_classes
+from worker.definition.aggregate import Aggregate
+from worker.definition.entry import Entry, command_classes_in_module, sorted_command_classes
 from worker.runtime.exceptions import SettingsError
 
 _SCHEMA_FIELD_BY_ID_TYPE = {each: SCALAR_TYPES[each].own for each in (UUID, int, str)}
@@ -35,7 +36,7 @@ _SCHEMA_FIELD_BY_ID_TYPE = {each: SCALAR_TYPES[each].own for each in (UUID, int,
 _NAMES_THAT_HANDLERS_CALL = frozenset({"register", "removed", "saved", "unchanged", "unregister"})
 
 
-def check_aggregate_definitions(entries: Sequence[Aggregate], catalogue: SchemaCatalogue) -> None:
+def check_aggregate_definitions(entries: Sequence[Entry], catalogue: SchemaCatalogue) -> None:
     """Validate the aggregate definitions against each other and against their message schemas.
 
     Raises:
@@ -47,7 +48,8 @@ def check_aggregate_definitions(entries: Sequence[Aggregate], catalogue: SchemaC
         raise CatalogueError(mistake)
     entries_by_name = {entry.name: entry for entry in entries}
     for entry in entries:
-        _require_supported_id_type(entry)
+        if isinstance(entry, Aggregate):
+            _require_supported_id_type(entry)
     for entry in entries:
         for command in sorted_command_classes(entry.handler):
             schema = catalogue.by_class[command]
@@ -57,21 +59,21 @@ def check_aggregate_definitions(entries: Sequence[Aggregate], catalogue: SchemaC
                     _require_key_of_id_type(command, key, schema, entries_by_name[kind])
 
 
-def check_handler_dependencies(entry: Aggregate, dependencies: Mapping[str, Any]) -> None:
+def check_handler_dependencies(entry: Entry, dependencies: Mapping[str, Any]) -> None:
     """Raise `SettingsError` unless a handler's constructor fits its configured dependencies."""
     try:
-        signature(entry.handler).bind(None, **dependencies)
+        signature(entry.handler).bind(*entry.leading_parameters, **dependencies)
     except TypeError as error:
         _, _, quoted = str(error).partition("'")
         parameter, _, _ = quoted.partition("'")
-        if not parameter:
+        if not parameter and entry.leading_parameters:
             problem = "must take the repository as its first parameter."
         elif parameter in dependencies:
             problem = f"does not take {parameter!r}, which `dependencies` gives."
         else:
             problem = f"needs {parameter!r}: name it in `dependencies`."
         handler = f"{qualified_class_name(entry.handler)}, the handler of {entry.name},"
-        raise SettingsError(f"AGGREGATES: {handler} {problem}") from error
+        raise SettingsError(f"{entry.list_name}: {handler} {problem}") from error
 
 
 def warn_of_hidden_methods(entry: Aggregate) -> None:
@@ -88,34 +90,42 @@ def warn_of_hidden_methods(entry: Aggregate) -> None:
 
 
 def _describe_definition_mistakes(
-    entries: Sequence[Aggregate], catalogue: SchemaCatalogue
+    entries: Sequence[Entry], catalogue: SchemaCatalogue
 ) -> Iterator[str]:
     """Yield an error message for each mistake in the aggregate definitions, in a stable order."""
     for entry in entries:
-        for message in (*sorted_command_classes(entry.handler), *entry.handler.events):
+        for message in (*sorted_command_classes(entry.handler), *entry.handler_events):
             if message not in catalogue.by_class:
                 yield f"{qualified_class_name(message)} has no schema"
 
-    name_counts = Counter(entry.name for entry in entries)
+    yield from _describe_shared_names(entries)
+    kinds = {entry.name for entry in entries if isinstance(entry, Aggregate)}
     handler_counts = Counter(
         command for entry in entries for command in sorted_command_classes(entry.handler)
     )
-    for name, count in name_counts.items():
-        if count > 1:
-            yield f"two aggregates are named {name}"
     for entry in entries:
         for command in command_classes_in_module(entry.commands):
             if command not in handler_counts:
                 yield f"{qualified_class_name(command)} has no handler"
         for kind in entry.others.values():
-            if kind not in name_counts:
+            if kind not in kinds:
                 yield f"{entry.name} names the unknown aggregate {kind} in `others`"
-        yield from _describe_non_dataclass_events(entry)
-        yield from _describe_missing_keys(entry)
-        yield from _describe_invalid_public_events(entry)
+        if isinstance(entry, Aggregate):
+            yield from _describe_non_dataclass_events(entry)
+            yield from _describe_missing_keys(entry)
+            yield from _describe_invalid_public_events(entry)
     for command, count in handler_counts.items():
         if count > 1:
             yield f"{command.__qualname__} has two handlers"
+
+
+def _describe_shared_names(entries: Sequence[Entry]) -> Iterator[str]:
+    for name, count in Counter(entry.name for entry in entries).items():
+        namesakes = [entry for entry in entries if entry.name == name]
+        if count > 1 and all(isinstance(entry, Aggregate) for entry in namesakes):
+            yield f"two aggregates are named {name}"
+        elif count > 1:
+            yield f"an application service and another entry are both named {name}"
 
 
 def _describe_non_dataclass_events(entry: Aggregate) -> Iterator[str]:
@@ -174,7 +184,7 @@ def _require_supported_id_type(entry: Aggregate) -> None:
 
 
 def _require_key_of_id_type(
-    command: type[Command], key: str, schema: MessageSchema, target: Aggregate
+    command: type[Command], key: str, schema: MessageSchema, target: Entry
 ) -> None:
     expected_field = _SCHEMA_FIELD_BY_ID_TYPE[target.id_type]
     wire_field = _schema_field_for_attribute(schema, key)

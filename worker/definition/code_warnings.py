@@ -35,7 +35,7 @@ def definition_warnings(definition: ComponentDefinition) -> list[Advice]:
 @never_raising
 def unpublished_field_warnings(definition: ComponentDefinition) -> list[Advice]:
     """Warn of event schemas that have a hook, and so publish only their declared fields."""
-    schemas = [each for entry in definition.aggregates if entry.publish for each in entry.schemas]
+    schemas = [each for entry in definition.entries if entry.publish for each in entry.schemas]
     advices = [
         Advice(
             "fields-not-published",
@@ -53,7 +53,7 @@ def unpublished_field_warnings(definition: ComponentDefinition) -> list[Advice]:
 @never_raising
 def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
     """Return a warning for each field that has a limit of another library."""
-    schemas = [schema for entry in definition.aggregates for schema in entry.schemas]
+    schemas = [schema for entry in definition.entries for schema in entry.schemas]
     for handler in definition.task_handlers:
         schemas += _task_schemas(handler)
     limits: list[IgnoredLimit] = []
@@ -63,10 +63,10 @@ def ignored_limit_warnings(definition: ComponentDefinition) -> list[Advice]:
     for subscription in definition.subscriptions:
         limits += _limits_of_class(subscription.event_class)
     advice_by_limit = {limit: _advise(limit) for limit in limits}
-    for entry in definition.aggregates:
-        for cls in (*entry.handler.events, entry.mapping.dto):
-            for limit in _limits_of_class(cls):
-                advice_by_limit.setdefault(limit, _advise(limit, _ONLY_COMMANDS))
+    events = [event for entry in definition.entries for event in entry.handler_events]
+    for cls in (*events, *(mapping.dto for mapping in definition.mappings)):
+        for limit in _limits_of_class(cls):
+            advice_by_limit.setdefault(limit, _advise(limit, _ONLY_COMMANDS))
     return list(advice_by_limit.values())
 
 

@@ -11,14 +11,17 @@ from domain.introspection import DefinitionError
 from domain.introspection.annotations import qualified_class_name
 from domain.introspection.functions import called_function, check_is_synchronous
 from domain.messages import Command, Task
+from persistence.application import MetaData
 from persistence.mapping import Mapping
 from schemas.errors import CatalogueError
 from worker.amqp.bindings import Binding
 from worker.definition.advice import Advice
 from worker.definition.aggregate import Aggregate, rekey_events_of_other_aggregates
+from worker.definition.entry import Entry
 from worker.definition.misnamed_lists import misnamed_list_warnings
 from worker.definition.reaction import Reaction
 from worker.definition.schedule import Schedule
+from worker.definition.service import Service, ServiceHandler
 from worker.definition.subscription import Subscription
 from worker.definition.task_checks import check_task_handler
 from worker.definition.task_handler import (
@@ -35,6 +38,7 @@ class ComponentDefinition:
 
     Attributes:
         aggregates: The entries of `AGGREGATES`.
+        services: The entries of `SERVICES`.
         task_handlers: The classes in `TASK_HANDLERS`.
         schedules: The entries of `SCHEDULES`.
         subscriptions: The entries of `SUBSCRIPTIONS`.
@@ -52,14 +56,35 @@ class ComponentDefinition:
     on_start: tuple[Callable[[], object], ...] = ()
     harmless_triggers: tuple[str, ...] = ()
     misnamed_lists: tuple[Advice, ...] = ()
+    services: tuple[Service, ...] = ()
 
     def __post_init__(self) -> None:
+        for entry in self.aggregates:
+            if isinstance(entry, Service):
+                raise SettingsError(
+                    f"AGGREGATES lists the application service {entry.name}. Move it to SERVICES."
+                )
         object.__setattr__(self, "aggregates", rekey_events_of_other_aggregates(self.aggregates))
 
     @property
-    def aggregate_by_command(self) -> dict[type[Command], Aggregate]:
-        """The entry of the aggregate that handles each command class."""
-        return {command: entry for entry in self.aggregates for command in entry.handler.commands()}
+    def entries(self) -> tuple[Entry, ...]:
+        """The entries of `AGGREGATES`, and then those of `SERVICES`."""
+        return (*self.aggregates, *self.services)
+
+    @property
+    def aggregate_by_command(self) -> dict[type[Command], Entry]:
+        """The entry that handles each command class."""
+        return {command: entry for entry in self.entries for command in entry.handler.commands()}
+
+    @cached_property
+    def service_commands(self) -> frozenset[type[object]]:
+        """The command classes of the application services."""
+        return frozenset(each for entry in self.services for each in entry.handler.commands())
+
+    @property
+    def service_metadata(self) -> list[MetaData]:
+        """The tables that others migrate for the application services."""
+        return list(dict.fromkeys(entry.metadata for entry in self.services))
 
     @cached_property
     def private_kinds(self) -> frozenset[str]:
@@ -74,7 +99,7 @@ class ComponentDefinition:
     @property
     def code_module_names(self) -> list[str]:
         """The names of the modules that define its handlers and functions."""
-        code: list[Any] = [entry.handler for entry in self.aggregates]
+        code: list[Any] = [entry.handler for entry in self.entries]
         code += self.task_handlers
         code += [called_function(each.function) for each in self.schedules]
         code += [called_function(each.function) for each in self.subscriptions]
@@ -97,13 +122,15 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
 
     Raises:
         DefinitionError: A function in `REACTIONS` or `ON_START` has a mistake.
-        SettingsError: The module has no `AGGREGATES`, or a list is not a tuple.
+        SettingsError: The module has neither `AGGREGATES` nor `SERVICES`, or a list is not a tuple.
     """
-    aggregates = getattr(module, "AGGREGATES", None)
-    if aggregates is None:
-        raise SettingsError(f"AGGREGATES: the module {module.__name__} has no AGGREGATES.")
+    if not lists_entries(module):
+        raise SettingsError(
+            f"AGGREGATES: the module {module.__name__} has no AGGREGATES and no SERVICES."
+        )
     return ComponentDefinition(
         aggregates=_read_entries(module, "AGGREGATES"),
+        services=read_services(module),
         task_handlers=_read_entries(module, "TASK_HANDLERS"),
         schedules=_read_entries(module, "SCHEDULES"),
         subscriptions=_read_entries(module, "SUBSCRIPTIONS"),
@@ -112,6 +139,37 @@ def read_definition(module: ModuleType) -> ComponentDefinition:
         harmless_triggers=checked_trigger_names(getattr(module, "HARMLESS_TRIGGERS", ())),
         misnamed_lists=tuple(misnamed_list_warnings(module)),
     )
+
+
+def lists_entries(module: ModuleType) -> bool:
+    """Tell whether a module has `AGGREGATES` or `SERVICES`."""
+    return getattr(module, "AGGREGATES", None) is not None or _has_services(module)
+
+
+def _has_services(module: ModuleType) -> bool:
+    """Tell whether `SERVICES` is meant for us. A project may use that name for something else."""
+    value = getattr(module, "SERVICES", None)
+    items = value if isinstance(value, tuple | list | set | frozenset) else [value]
+    if not items:
+        return True
+    return any(isinstance(each, Service) or _is_service_handler(each) for each in items)
+
+
+def _is_service_handler(value: object) -> bool:
+    return isinstance(value, type) and issubclass(value, ServiceHandler)
+
+
+def read_services(module: ModuleType) -> tuple[Service, ...]:
+    """Return the entries of `SERVICES`, or raise `SettingsError`."""
+    entries = _read_entries(module, "SERVICES") if _has_services(module) else ()
+    for entry in entries:
+        if not isinstance(entry, Service):
+            name = getattr(entry, "__name__", type(entry).__name__)
+            raise SettingsError(
+                f"SERVICES lists {name}. Each entry must have the form"
+                ' `Service(name="wallet", handler=Wallets, key="wallet_id")`.'
+            )
+    return entries
 
 
 def checked_trigger_names(names: Any) -> tuple[str, ...]:
@@ -152,7 +210,7 @@ def check_task_definitions(definition: ComponentDefinition) -> None:
         DefinitionError: A task or a handler class has a mistake.
         SettingsError: An entry of `TASK_HANDLERS` is not a task handler class.
     """
-    for entry in definition.aggregates:
+    for entry in definition.entries:
         for command in entry.handler.commands():
             if issubclass(command, Task):
                 raise DefinitionError(
@@ -194,7 +252,7 @@ def _check_task_types_are_unique(handlers: Iterable[TaskHandlerClass]) -> None:
 
 def _modules_that_create_tasks(definition: ComponentDefinition) -> Iterator[ModuleType]:
     """Yield the modules whose code returns follow-ups, and their imports from the same package."""
-    modules = [entry.commands for entry in definition.aggregates]
+    modules = [entry.commands for entry in definition.entries]
     modules += [sys.modules[name] for name in definition.code_module_names if name in sys.modules]
     for module in modules:
         yield module

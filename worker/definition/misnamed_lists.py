@@ -6,11 +6,13 @@ from types import ModuleType
 
 from worker.definition.advice import Advice, never_raising
 from worker.definition.schedule import Schedule
+from worker.definition.service import Service
 from worker.definition.subscription import Subscription
 
 # High enough to tell REACTIONS from ACTIONS, and SUBSCRIPTIONS from ALL_SUBSCRIPTIONS.
 _SIMILARITY_OF_TYPO = 0.88
 _IS_ENTRY_OF_LIST: dict[str, Callable[[object], bool]] = {
+    "SERVICES": lambda entry: isinstance(entry, Service),
     "TASK_HANDLERS": lambda entry: isinstance(entry, type),
     "SCHEDULES": lambda entry: isinstance(entry, Schedule),
     "SUBSCRIPTIONS": lambda entry: isinstance(entry, Subscription),

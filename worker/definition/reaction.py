@@ -17,7 +17,7 @@ from domain.introspection.functions import (
 )
 from domain.introspection.public_events import is_generated_event
 from persistence.aggregates.identity_map import SavedEvent
-from worker.definition.aggregate import Aggregate
+from worker.definition.entry import Entry
 from worker.runtime.exceptions import SettingsError
 
 _EXAMPLE = "`def reserve(event: Order.Paid, order_id: OrderID)`"
@@ -114,7 +114,7 @@ class Reaction:
         return hint if is_specific else None
 
 
-def check_reactions(reactions: Sequence[Reaction], aggregates: Sequence[Aggregate]) -> None:
+def check_reactions(reactions: Sequence[Reaction], aggregates: Sequence[Entry]) -> None:
     """Check that each reaction has a name of its own, and answers events that exist.
 
     Raises:
@@ -135,9 +135,9 @@ def check_reactions(reactions: Sequence[Reaction], aggregates: Sequence[Aggregat
 
 
 def _check_event_is_saved(
-    reaction: Reaction, event_class: type[Any], aggregates: Sequence[Aggregate]
+    reaction: Reaction, event_class: type[Any], aggregates: Sequence[Entry]
 ) -> None:
-    events = (event for entry in aggregates for event in entry.handler.events)
+    events = (event for entry in aggregates for event in entry.handler_events)
     if not any(issubclass(event, event_class) for event in events):
         raise DefinitionError(
             f"The reaction {reaction.name} takes {qualified_class_name(event_class)}, which is not"
@@ -146,9 +146,7 @@ def _check_event_is_saved(
         )
 
 
-def _check_id_type(
-    reaction: Reaction, event_class: type[Any], aggregates: Sequence[Aggregate]
-) -> None:
+def _check_id_type(reaction: Reaction, event_class: type[Any], aggregates: Sequence[Entry]) -> None:
     if reaction.id_type is None:
         return
     for entry in aggregates:

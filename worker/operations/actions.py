@@ -32,7 +32,7 @@ from persistence.waiting.tasks.pauses import pause_type, read_paused_types, resu
 from schemas.errors import Undecodable
 from schemas.json_body import parse_foreign_json_body
 from worker.amqp.wire import CAUSATION_HEADER
-from worker.component import Component
+from worker.component import Aggregate, Component
 from worker.operations.aggregate_lookup import parse_aggregate_id, restrict_to_aggregate
 from worker.operations.correcting import with_corrected_body
 from worker.operations.erasure import declarations_of
@@ -314,12 +314,13 @@ class OperatorActions:
         names_aggregate = partial(is_task_naming, component, aggregate)
         is_about = partial(is_about_aggregate, component, aggregate)
         letters = restrict_to_aggregate(DeadLetterSelection(), component, id_text, aggregate_type)
+        entry = component.entry_with_name_or_view(aggregate_type)
         return AggregateDataEraser(
             *self.scope,
             self.reader,
             open_incoming_search(component, self.reader),
             aggregate=aggregate,
-            mapping=component.aggregate_with_name_or_view(aggregate_type).mapping,
+            mapping=entry.mapping if isinstance(entry, Aggregate) else None,
             letters=replace(letters, is_of_aggregate=is_about),
             is_task_naming=names_aggregate,
         )

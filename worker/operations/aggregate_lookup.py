@@ -24,6 +24,8 @@ from schemas.errors import Undecodable
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
 from worker.component import Aggregate, Component
+from worker.definition.entry import Entry
+from worker.definition.service import ONLY_KEY, describe_missing_view
 from worker.operations.decoding import UNSAFE_DEAD_LETTER_KINDS, decode_stored_command
 from worker.operations.foreign_events import stored_foreign_event
 from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
@@ -179,7 +181,7 @@ def type_prefix(message_type: str) -> str:
     return message_type.rpartition(".")[0]
 
 
-def possible_owners(component: Component, message_type: str | None) -> list[Aggregate]:
+def possible_owners(component: Component, message_type: str | None) -> list[Entry]:
     """Return the kinds of aggregate that a command of this type may be for.
 
     A type that this release does not know counts for the kinds whose commands have its prefix.
@@ -188,7 +190,7 @@ def possible_owners(component: Component, message_type: str | None) -> list[Aggr
         return []
     owners = []
     namesakes = []
-    for aggregate in component.aggregates:
+    for aggregate in component.entries:
         types = {each.type for each in aggregate.schemas if issubclass(each, CommandSchema)}
         if message_type in types:
             owners.append(aggregate)
@@ -222,6 +224,8 @@ def _aggregate_in_json(component: Component, message: ReceivedMessage) -> Aggreg
     except Undecodable:  # A body that is no JSON names no aggregate.
         return None
     for aggregate in possible_owners(component, message.type):
+        if not aggregate.keys:
+            return _reference_to(component, aggregate, ONLY_KEY)
         value = content.get(_key_name_in_body(aggregate, message))
         if type(value) not in (int, str):
             continue
@@ -230,7 +234,7 @@ def _aggregate_in_json(component: Component, message: ReceivedMessage) -> Aggreg
     return None
 
 
-def _key_name_in_body(aggregate: Aggregate, message: ReceivedMessage) -> str:
+def _key_name_in_body(aggregate: Entry, message: ReceivedMessage) -> str:
     """Return the JSON key of the aggregate's id in a command, whose schema may have renamed it."""
     version = read_schema_version(message.headers)
     for schema in aggregate.schemas:
@@ -239,24 +243,32 @@ def _key_name_in_body(aggregate: Aggregate, message: ReceivedMessage) -> str:
     return aggregate.keys[0]
 
 
-def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Sequence[Aggregate]:
+def _aggregates_of_type(component: Component, aggregate_type: str | None) -> Sequence[Entry]:
     """Return the kind of aggregate with this name, or all kinds if no name is given."""
     if aggregate_type is None:
-        return component.aggregates
-    return [aggregate_of_type(component, aggregate_type)]
+        return component.entries
+    return [_entry_of_type(component, aggregate_type)]
 
 
 def aggregate_of_type(component: Component, aggregate_type: str) -> Aggregate:
     """Return the kind of aggregate with this name. Raise `InvalidInput` if there is none."""
-    for aggregate in component.aggregates:
+    entry = _entry_of_type(component, aggregate_type)
+    if not isinstance(entry, Aggregate):
+        raise InvalidInput(describe_missing_view(entry.name))
+    return entry
+
+
+def _entry_of_type(component: Component, aggregate_type: str) -> Entry:
+    for aggregate in component.entries:
         if aggregate.name == aggregate_type:
             return aggregate
-    choices = ", ".join(sorted(aggregate.name for aggregate in component.aggregates))
+    choices = ", ".join(sorted(aggregate.name for aggregate in component.entries))
     raise InvalidInput(f"There is no aggregate type {aggregate_type!r}. Choose from: {choices}.")
 
 
 def _reference_to(
-    component: Component, aggregate: Aggregate, aggregate_id: AggregateId
+    component: Component, aggregate: Entry, aggregate_id: AggregateId
 ) -> AggregateReference:
     owns_type = partial(_owns_type, component, aggregate.name)
-    return AggregateReference(aggregate.name, aggregate_id, aggregate.mapping.table.name, owns_type)
+    table_name = aggregate.mapping.table.name if isinstance(aggregate, Aggregate) else None
+    return AggregateReference(aggregate.name, aggregate_id, table_name, owns_type)

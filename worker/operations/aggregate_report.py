@@ -24,6 +24,7 @@ from persistence.waiting.kinds import Reason
 from persistence.waiting.reports.lock_waits import LockBlockedWaitList
 from persistence.waiting.reports.reader import WaitingCommands, WaitingCommandView
 from worker.component import Component
+from worker.definition.service import Service, describe_missing_view
 from worker.operations.aggregate_lookup import possible_aggregates, restrict_to_aggregate
 from worker.operations.command_json import Json, running_json, status_json, waiting_json
 from worker.operations.command_view import CommandView
@@ -50,6 +51,7 @@ class AggregateReport:
         id: Its id.
         view: The fields of its state; None if it does not exist, or if `is_view_unreadable`.
         is_view_unreadable: Whether the query for its state has timed out, as at a locked table.
+        is_service: Whether it is a key of an application service, which has no `view`.
         running: Its commands whose handlers are slow or have timed out.
         waiting: The next ones of its `waiting_count` waiting commands.
         waiting_count: The number of its waiting commands.
@@ -66,6 +68,7 @@ class AggregateReport:
     id: AggregateId
     view: dict[str, Any] | None
     is_view_unreadable: bool
+    is_service: bool
     running: list[CommandView]
     waiting: list[CommandView]
     waiting_count: int
@@ -95,6 +98,8 @@ class AggregateReport:
 
     @property
     def missing_view_notice(self) -> str:
+        if self.is_service:
+            return describe_missing_view(self.type)
         if self.is_view_unreadable:
             return "The state is unknown: the query timed out. Its table may be locked."
         return f"There is no {self.type} with this id."
@@ -166,8 +171,9 @@ def build_aggregate_report(
 
     view = None
     is_view_unreadable = False
+    is_service = isinstance(component.entry_with_name_or_view(aggregate.type), Service)
     try:
-        view = read_view_fields(component, aggregate)
+        view = None if is_service else read_view_fields(component, aggregate)
     except (LockTimeout, StatementTimeout):  # The rest of the report may name the lock.
         is_view_unreadable = True
 
@@ -176,6 +182,7 @@ def build_aggregate_report(
         id=aggregate.id,
         view=view,
         is_view_unreadable=is_view_unreadable,
+        is_service=is_service,
         running=[
             command
             for command_id, command in list_running_commands(processes).items()

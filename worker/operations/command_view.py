@@ -78,7 +78,7 @@ class HistoryEvent:
         event_id: The id of the event.
         aggregate_type: The type of its aggregate.
         aggregate_id: The id of that aggregate. Even an integer id is a string.
-        version: The version of the aggregate after the event.
+        version: The version of the aggregate after the event. An application service has none.
         body: The fields of the event.
         is_waiting: Whether it is still in the outbox.
     """
@@ -87,7 +87,7 @@ class HistoryEvent:
     event_id: str
     aggregate_type: str
     aggregate_id: str
-    version: int
+    version: int | None
     body: dict[str, Any] | None
     is_waiting: bool
 
@@ -287,6 +287,8 @@ def describe_outcome(message: Mapping[str, Any]) -> str:
     headers = message["headers"]
     if AGGREGATE_ID_HEADER in headers:
         aggregate = f"{headers[AGGREGATE_TYPE_HEADER]} {headers[AGGREGATE_ID_HEADER]}"
+        if "aggregate-version" not in headers:
+            return f"{message['type']} of {aggregate}"
         return f"{message['type']}, version {headers['aggregate-version']} of {aggregate}"
     if message["type"] != CommandAccepted.__name__:
         return str(message["type"])

@@ -31,7 +31,7 @@ def declarations_of(component: Component) -> Declarations:
     """Collect the names and the schemas of all messages. No code of the project sees a message."""
     definition = component.definition
     schema_classes = [*BUILTIN_SCHEMAS]
-    for aggregate in definition.aggregates:
+    for aggregate in definition.entries:
         schema_classes += aggregate.schemas
     for handler in definition.task_handlers:
         schema_classes += derive_task_schemas(handler)

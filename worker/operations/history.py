@@ -239,7 +239,8 @@ class Historian:
 def _versions(row: HistoryRow, subject: Subject) -> list[int]:
     """Return the versions that a command has given to an aggregate."""
     own_events = (event for event in row.events if subject_of_event(event) == subject)
-    return [event.headers[AGGREGATE_VERSION_HEADER] for event in own_events]
+    versions = (event.headers.get(AGGREGATE_VERSION_HEADER) for event in own_events)
+    return [version for version in versions if version is not None]
 
 
 def _version_after(row: HistoryRow, subject: Subject) -> tuple[float, bool]:

@@ -61,7 +61,7 @@ def has_id_among(
         return any(normalize_name(name) in own_names for name in names)
     foreign_names = {
         normalize_name(name)
-        for entry in component.aggregates
+        for entry in component.entries
         if entry.name != aggregate.type and entry.id_type is UUID
         for name in (entry.name, *id_field_names(component, entry.name))
     }

@@ -189,7 +189,7 @@ def describe_events(
             event_id=message.message_id,
             aggregate_type=message.headers[AGGREGATE_TYPE_HEADER],
             aggregate_id=message.headers[AGGREGATE_ID_HEADER],
-            version=message.headers[AGGREGATE_VERSION_HEADER],
+            version=message.headers.get(AGGREGATE_VERSION_HEADER),
             body=json.loads(message.body),
             is_waiting=message.message_id in unsent_ids,
         )

@@ -41,11 +41,12 @@ MAX_PAUSE_SECONDS = 1.0
 
 _CREATE_PLAN = "CREATE TABLE events (command_id, position, subject_type, subject_id, version)"
 # The events are in the order of their commits. But a batch has one time for all its commands, and
-# clocks differ. So an event moves behind all earlier versions of its aggregate.
+# clocks differ. So an event moves behind all earlier versions of its aggregate. The events of an
+# application service have no version, but their commands have times of their own.
 _SELECT_PLAN = """
     SELECT command_id, position FROM (
         SELECT *, rowid AS number, max(rowid) OVER (
-            PARTITION BY subject_type, subject_id ORDER BY version, rowid
+            PARTITION BY subject_type, subject_id, version IS NULL ORDER BY version, rowid
         ) AS turn
         FROM events
     ) ORDER BY turn, version, number
@@ -184,7 +185,7 @@ class Republication(AbstractContextManager["Republication"]):
             if subject.type in self._component.definition.private_kinds:
                 self._now_private_kinds.add(subject.type)
                 continue
-            values = row.id.bytes, position, *subject, event.headers[AGGREGATE_VERSION_HEADER]
+            values = row.id.bytes, position, *subject, event.headers.get(AGGREGATE_VERSION_HEADER)
             self._plan.execute("INSERT INTO events VALUES (?, ?, ?, ?, ?)", values)
             self.planned += 1
 

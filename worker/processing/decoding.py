@@ -19,7 +19,8 @@ from schemas.errors import Undecodable, UnknownFields
 from schemas.json_body import parse_json_body
 from worker.amqp import wire
 from worker.amqp.wire import ReceivedMessage, message_from_stored_command
-from worker.component import Aggregate, Component
+from worker.component import Component
+from worker.definition.entry import Entry
 from worker.processing.headers import describe_unsupported_content_type, read_schema_version
 from worker.runtime.exceptions import as_failure
 from worker.runtime.logs.logger import log
@@ -272,7 +273,7 @@ def inspect_message(component: Component, message: ReceivedMessage) -> DecodedMe
     return decoder.describe_crashing_message(message)._replace(error=NotDecoded())
 
 
-def aggregate_of_message_type(component: Component, message: ReceivedMessage) -> Aggregate | None:
+def aggregate_of_message_type(component: Component, message: ReceivedMessage) -> Entry | None:
     """Return the kind of aggregate that handles a message's type, without reading the body."""
     version = read_schema_version(message.headers)
     if version is None:

@@ -276,6 +276,7 @@ class FollowUpEncoder:
         elif self._component.aggregate_for(command) is None:
             raise InvalidFollowUp(
                 f"{_describe(command, noun)} is not a command of any aggregate in AGGREGATES."
+                " Nor has any entry of SERVICES a method for it."
             )
 
     def _inherited_headers(

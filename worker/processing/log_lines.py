@@ -53,7 +53,7 @@ def outgoing_message_log_line(
 
 def _aggregate_id_of_row(component: Component, row: OutboxRow) -> AggregateId | None:
     """Return the id of an outgoing message's aggregate, and never the hash that stands for it."""
-    id_types = {aggregate.name: aggregate.id_type for aggregate in component.aggregates}
+    id_types = {aggregate.name: aggregate.id_type for aggregate in component.entries}
     has_only_uuids = set(id_types.values()) <= {UUID}
     if row.aggregate_id is None or has_only_uuids or not may_be_hashed_id(row.aggregate_id):
         return row.aggregate_id

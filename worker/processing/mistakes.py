@@ -48,3 +48,12 @@ def undone_write(command_type: str | None) -> Advice:
         " That undoes the write, although the command counts as applied.",
         "To keep the write, return `saved(aggregate, event)`. Otherwise return before it.",
     )
+
+
+def early_commit(command_type: str | None) -> Advice:
+    return Advice(
+        "commit-in-batch",
+        f"A handler or listener of {command_type} has ended the transaction of its batch. So a"
+        " refused command can keep its writes, and a repeated one can write twice.",
+        "Remove the call of `commit` on the connection, or the text COMMIT. The worker commits.",
+    )

@@ -14,7 +14,7 @@ from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.shard_keys import remember_shard_keys
 from worker.amqp.shards import ROUTING_KEYS, format_keys, routing_key
 from worker.component import Component
-from worker.definition.aggregate import Aggregate, AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId, Entry
 from worker.runtime.logs.logger import log
 
 
@@ -33,7 +33,7 @@ def remember_keys(component: Component) -> None:
 
 
 def routing_key_of(
-    command: Command, aggregate_by_command: Mapping[type[Command], Aggregate]
+    command: Command, aggregate_by_command: Mapping[type[Command], Entry]
 ) -> str | None:
     """Return the routing key of a command's aggregate; None for a task or a built-in command."""
     aggregate = aggregate_by_command.get(type(command))
@@ -42,7 +42,7 @@ def routing_key_of(
 
 def owns(component: Component, name: str | type[Any], aggregate_id: AggregateId) -> bool:
     """Answer `TaskHandler.owns`, with its errors."""
-    aggregate = component.aggregate_with_name_or_view(name)
+    aggregate = component.entry_with_name_or_view(name)
     is_possible_id(aggregate_id, aggregate.id_type)  # The text of a UUID would have another key.
     return routing_key(aggregate_id) in _own_keys(component)
 

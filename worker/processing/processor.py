@@ -6,6 +6,7 @@ Begin with `Processor.apply` and `_run_transaction`. The five steps are in `tran
 from collections import deque
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 
 from persistence.batches.proof.catalogue import Catalogue
@@ -26,6 +27,7 @@ from worker.processing.locks.lock_policy import (
     LockPolicy,
 )
 from worker.processing.locks.locked_commands import LockedCommands
+from worker.processing.locks.service_locks import split_at_limit
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.repetition import Plan, Planner
 from worker.processing.settlement import Observer
@@ -82,7 +84,7 @@ class Processor:
             self._activity,
             heartbeat,
             mistakes or MistakeReporter(),
-            Planner(),
+            Planner(component.definition.service_commands),
             Catalogue(dto_classes, component.definition.harmless_triggers),
             self.locked_commands,
             self.unreported_errors,
@@ -93,12 +95,15 @@ class Processor:
 
     def apply(self, batch: MessageBatch, lock_policy: LockPolicy = WAIT_FOR_LOCKS) -> BatchResult:
         """Run the handlers of a batch of commands and commit. A failing one affects no other."""
+        batch, rest = split_at_limit(self._component, batch)
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
             run = partial(self._run_transaction, decoded, RunHandlers(lock_policy))
-            return self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
+            result = self._shared.planner.run(decoded, run)  # repeats it if a shortcut fails
+        return replace(result, unfinished=[*result.unfinished, *rest]) if rest else result
 
     def dry_run(self, batch: MessageBatch) -> BatchResult:
         """Apply commands and roll back, to learn whether the database would take them."""
+        batch, _ = split_at_limit(self._component, batch)
         with self._counting_crashes(batch) as decoded, self._batch_span(batch):
             run = partial(self._run_transaction, decoded, DryRun(WAIT_FOR_LOCKS))
             return self._shared.planner.run(decoded, run)

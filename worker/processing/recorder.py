@@ -73,6 +73,7 @@ class Recorder:
         self._unit = unit
         self._component = component
         self._settings = component.settings
+        self._service_commands = component.definition.service_commands
 
     # Results
 
@@ -226,6 +227,8 @@ class Recorder:
             events = outcome, *details.further_events, *details.private_events
             changed = map(subject_of_event, events)
             self._unit.inbox.add_subjects(command_id, set(filter(None, changed)) - {subject})
+        if type(item.command) in self._service_commands:
+            self._unit.inbox.order_by_time(command_id)
         type_ = item.message.type or ""
         self._unit.inbox.record(
             InboxEntry(command_id, digest, status, number, outcome, type_, subject, details)
@@ -248,8 +251,9 @@ class Recorder:
             encoded.append(self.encode_aggregate_event(saved, cause))
             saved_events.append(saved.event)
         outcome_messages = encoded[saved_events.index(outcome_event)]
-        for outgoing in outcome_messages:
-            outgoing.headers[wire.NEW_AGGREGATE_VERSION_HEADER] = new_version
+        if new_version is not None:
+            for outgoing in outcome_messages:
+                outgoing.headers[wire.NEW_AGGREGATE_VERSION_HEADER] = new_version
         # A reply has the oldest schema version, which all subscribers can read.
         return EncodedEvents(events, encoded, outcome_messages[0])
 
@@ -299,11 +303,12 @@ class Recorder:
         An old subscriber reads the first message. It ignores the others as repeats, because they
         have the same event id and aggregate version.
         """
-        aggregate_headers = {
+        aggregate_headers: dict[str, Any] = {
             "aggregate-type": saved.aggregate_type,
             "aggregate-id": format_id(saved.aggregate_id),
-            "aggregate-version": saved.aggregate_version,
         }
+        if saved.aggregate_version is not None:
+            aggregate_headers["aggregate-version"] = saved.aggregate_version
         messages = []
         for encoded in self._component.codec.encode_versions(saved.event):
             message = self._build_message(encoded, saved.event, cause, aggregate_headers)

@@ -2,7 +2,8 @@
 
 A batch is divided into segments, so that it ends as its commands would one by one. Harmless
 neighbours share a segment. Any other command *runs alone*: it has a segment of its own. Whether a
-command is harmless shows only after it has run, so its type serves as the forecast.
+command is harmless shows only after it has run, so its type serves as the forecast. A
+command of an application service always runs alone, and in a savepoint.
 
 A batch takes two shortcuts: its commands share memory, and they have no savepoints. If it finds
 that one of them may have changed a result, it raises a `ShortcutFailed` and is rolled back. That
@@ -19,7 +20,7 @@ Any other error, also `SegmentRefused`, ends the batch. `recovery.py` then decid
 commands, which may come back in other batches.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Set
 from dataclasses import dataclass
 from functools import partial
 from itertools import takewhile
@@ -27,11 +28,12 @@ from typing import TypeVar
 
 from persistence.batches.proof import context_variables
 from persistence.batches.proof.doubts import Doubt
-from persistence.batches.segment import Savepoints
+from persistence.batches.segment import Savepoints, Segment
+from persistence.batches.service_segment import ServiceSegment
 from persistence.engine import errors
 from persistence.engine.errors import StatementRefused, UnprovenCommand
 from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing.decoding import DecodedMessage, MessageBatch
 from worker.runtime.logs.logger import log
@@ -71,9 +73,14 @@ def next_plan(plan: Plan, finding: errors.PersistenceError) -> Plan | None:
 
 
 class Planner:
-    """Repeats batches, and remembers the reasons, so that later batches run only once."""
+    """Repeats batches, and remembers the reasons, so that later batches run only once.
 
-    def __init__(self) -> None:
+    Attributes:
+        service_commands: The classes of the commands of application services.
+    """
+
+    def __init__(self, service_commands: Set[type] = frozenset()) -> None:
+        self.service_commands = service_commands
         self._commands_left_with_savepoints = 0
         self._commands_left_alone: dict[type, int] = {}
         self._logged_types: set[type] = set()
@@ -162,6 +169,7 @@ class Segmenter:
         self._unit = unit
         self._segment = batch_of(unit).segment
         self._dispatcher = dispatcher
+        self._service_commands = planner.service_commands
         self._batch = batch
         self._runs_all_alone = plan.runs_all_alone
         self._planner = planner
@@ -212,10 +220,13 @@ class Segmenter:
         return self._dispatcher.aggregates_of(item.command)
 
     def _may_share(self, item: DecodedMessage) -> bool:
-        return not (self._runs_all_alone or self._planner.runs_alone(item))
+        if self._runs_all_alone or type(item.command) in self._service_commands:
+            return False
+        return not self._planner.runs_alone(item)
 
     def _begin_segment(self, position: int) -> None:
-        self._unit = begin_next_segment(self._unit)
+        is_service = type(self._batch[position].command) in self._service_commands
+        self._unit = begin_next_segment(self._unit, ServiceSegment if is_service else Segment)
         self._segment = batch_of(self._unit).segment
         self._dispatcher.begin_segment(self._unit)
         self._start = position

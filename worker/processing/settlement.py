@@ -17,8 +17,14 @@ from domain.plain_errors import rejection_code
 from persistence.aggregates.identity_map import SavedEvent
 from persistence.aggregates.load_errors import AggregateLoadError
 from persistence.batches.segment import Savepoints
+from persistence.batches.service_segment import ServiceSegment
 from persistence.dead_letters.store import DEAD_LETTER_KIND_REJECTED
-from persistence.engine.errors import ConcurrentWrite, PersistenceError, SavepointsRequired
+from persistence.engine.errors import (
+    CommandLocked,
+    ConcurrentWrite,
+    PersistenceError,
+    SavepointsRequired,
+)
 from persistence.inbox import results
 from persistence.inbox.encoding import NO_DETAILS, Details
 from persistence.inbox.results import CommandResult
@@ -37,6 +43,7 @@ from schemas.errors import Undecodable
 from worker.amqp.wire import ReceivedMessage, to_storable_text
 from worker.component import Component
 from worker.definition.advice import Advice
+from worker.definition.aggregate import Aggregate
 from worker.definition.schedule import find_schedule_of_run
 from worker.dispatch import Dispatcher, ProjectCodeGuard
 from worker.processing import (
@@ -73,6 +80,7 @@ from worker.processing.follow_ups import (
     store_follow_ups,
 )
 from worker.processing.headers import build_context
+from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.recorder import EncodedEvents, Recorder
 from worker.processing.subjects import subject_of_command
 from worker.processing.wait_lists import WaitLists
@@ -138,6 +146,7 @@ class Settlement:
         now: datetime,
         activity: Activity,
         observer: Observer | None = None,
+        service_locks: ServiceLocks | None = None,
     ) -> None:
         self._unit = unit
         self._component = component
@@ -146,6 +155,8 @@ class Settlement:
         self._wait_lists = wait_lists
         self._now = now
         self._observer = observer
+        self._service_locks = service_locks
+        self._service_commands = component.definition.service_commands
         self._reactions = component.definition.reactions
         self._private_kinds = component.definition.private_kinds
         self._hung_command_ids = activity.previously_hung_commands
@@ -217,6 +228,9 @@ class Settlement:
                 outcome = builtin.handle(command, item.message)
             elif isinstance(command, RunSchedule):
                 outcome, details = self._run_schedule(command, item.message)
+            elif type(command) in self._service_commands:
+                handled = self._run_service(command, item, expected_version)
+                outcome, details = self._record(command, item.message, handled)
             else:
                 handled = self._run_handler(command, item, expected_version)
                 outcome, details = self._record(command, item.message, handled)
@@ -224,6 +238,8 @@ class Settlement:
             return self._fail(item, None, fail_as_invalid(fault))
         except DomainError as rejection:
             return self._reject(item, rejection)
+        except CommandLocked as lock:
+            return self._wait_for_lock(item, lock)
         except PersistenceError:
             raise  # The batch has failed, not this command.
         except Exception as error:  # A bug in a handler can raise anything.
@@ -259,6 +275,30 @@ class Settlement:
             _require_nothing_saved(saved)
             unit.discard_command()
         return _Handled(events, self._dispatcher.version(command), follow_ups)
+
+    def _run_service(
+        self, command: Command, item: DecodedMessage, expected_version: int | None
+    ) -> _Handled:
+        """Do the same for an application service. It keeps its SQL unless it raises."""
+        if expected_version is not None:
+            raise VersionConflict(
+                "An application service has no versions. Leave out expected-version."
+            )
+        segment = batch_of(self._unit).segment
+        assert isinstance(segment, ServiceSegment)
+        assert self._service_locks is not None
+        with (
+            self._service_locks.running(item) as long_wait,
+            segment.service_command(partial(self._context_of, item), long_wait),
+            self._guard,
+        ):
+            events = self._dispatcher.handle(command)  # The project's handler runs here.
+            segment.write_command()
+            saved = segment.saved_events
+            follow_ups = self._collect_follow_ups(command, item.message, saved)
+            if not saved:
+                return _Handled(events, None, follow_ups)
+            return self._encode(command, item.message, events, saved, None, follow_ups)
 
     def _encode(
         self,
@@ -305,6 +345,8 @@ class Settlement:
             self.advices.append(mistakes.stray_attribute(stray))
         if is_unchanged and segment.has_command_written():
             self.advices.append(mistakes.undone_write(message.type))
+        if segment.has_command_committed():
+            self.advices.append(mistakes.early_commit(message.type))
 
     def _require_version(self, command: Command, expected_version: int) -> None:
         version = self._dispatcher.version(command)
@@ -455,7 +497,11 @@ class Settlement:
         if decision.kind in (FAILURE_KIND_CRASH, "expired"):
             self.failure_log.add("command given up", item, entry.attempt if entry else 1, reason)
         owner = aggregate_of_message_type(self._component, item.message)
-        if decision.kind == FAILURE_KIND_CRASH and item.crash_count and owner:
+        if (
+            decision.kind == FAILURE_KIND_CRASH
+            and item.crash_count
+            and isinstance(owner, Aggregate)
+        ):
             aggregate_id = aggregate_id_in_body(self._component, item.message)
             reason += (
                 f" The cause is its class, its handler, or loading aggregate {aggregate_id} from"
@@ -523,6 +569,14 @@ class Settlement:
             case _:
                 self._store_new_row(item, entry, wait)
         return results.RETRYING
+
+    def _wait_for_lock(self, item: DecodedMessage, lock: CommandLocked) -> CommandResult:
+        key = self._wait_lists.key_of(item)
+        assert key is not None
+        assert self._service_locks is not None
+        delay = self._service_locks.note_wait(item, key, lock)
+        wait = Wait(Reason.LOCK, self._unit.now() + delay, logged_error=str(lock))
+        return self._wait(item, self._unit.inbox.get(item.command_id), wait)
 
     def _store_new_row(self, item: DecodedMessage, entry: InboxEntry | None, wait: Wait) -> None:
         attempt = attempts.uncounted_attempt(item.message, entry)

@@ -20,7 +20,8 @@ from schemas.fields.fast_schema import FastSchema
 from schemas.fields.text import format_id
 from schemas.json_body import parse_json_body
 from worker.amqp.wire import ReceivedMessage
-from worker.component import Aggregate, Component
+from worker.component import Component
+from worker.definition.entry import Entry
 from worker.definition.task_handler import derive_task_schemas
 from worker.processing.decoding import aggregate_id_in_body, aggregate_of_message_type
 
@@ -85,9 +86,9 @@ def normalize_name(field_name: str) -> str:
 
 
 @lru_cache
-def _kinds_by_id_field(component: Component) -> dict[str, Aggregate]:
-    kinds: dict[str, Aggregate] = {}
-    for aggregate in component.aggregates:
+def _kinds_by_id_field(component: Component) -> dict[str, Entry]:
+    kinds: dict[str, Entry] = {}
+    for aggregate in component.entries:
         names = id_field_names(component, aggregate.name)
         if aggregate.id_type is UUID:  # A number in a field `order` might mean anything.
             names.add(aggregate.name)
@@ -119,7 +120,7 @@ def id_field_names(component: Component, aggregate_type: str) -> set[str]:
     """Return the names of the fields that can only hold ids of this kind, with their plurals."""
     own_keys: set[str] = set()
     ambiguous_keys = {"id"}
-    for entry in component.aggregates:
+    for entry in component.entries:
         keys = own_keys if entry.name == aggregate_type else ambiguous_keys
         keys.update(entry.keys)
         for name, kind in entry.others.items():

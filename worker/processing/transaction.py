@@ -13,11 +13,12 @@ from uuid import UUID
 
 from persistence.batches.proof.catalogue import Catalogue
 from persistence.batches.segment import Savepoints
+from persistence.batches.service_segment import ServiceSegment
 from persistence.inbox.results import RETRYING, CommandResult
-from persistence.unit_of_work import UnitOfWork, batch_of
+from persistence.unit_of_work import UnitOfWork, batch_of, begin_next_segment
 from persistence.waiting.kinds import WaitingCommand
 from worker.component import Component
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher, Heartbeat
 from worker.processing import decisions
 from worker.processing.decisions import (
@@ -31,6 +32,7 @@ from worker.processing.locks.lock_policy import (
     LockPolicy,
 )
 from worker.processing.locks.locked_commands import LockedCommands
+from worker.processing.locks.service_locks import ServiceLocks
 from worker.processing.log_lines import command_log_line
 from worker.processing.mistakes import MistakeReporter
 from worker.processing.ownership import foreign_reference_finder
@@ -177,6 +179,7 @@ class BatchTransaction:
         self._blocked_duplicates: MessageBatch = ()
         self._settled: list[tuple[DecodedMessage, CommandResult]] = []
         self._waited_seconds = 0.0
+        self._service_locks: ServiceLocks | None = None
 
     def lock(self) -> None:
         """Lock and load the aggregates, then lock the rows of waiting and incoming commands."""
@@ -184,6 +187,7 @@ class BatchTransaction:
             case RunHandlers(lock_policy=policy):
                 self._unit.savepoints = self._plan.savepoints
                 self._wait_if_busy(policy)  # first, since the project's factories may take locks
+                self._prepare_services(policy)
                 self._create_handlers()
                 if policy.timeout:
                     self._unit.set_lock_timeout(policy.timeout)
@@ -214,6 +218,7 @@ class BatchTransaction:
             self._context.now,
             activity,
             self._observer,
+            self._service_locks,
         )
         segmenter = self._divide()
         is_logged = self._observer is None and log.is_enabled_for(DEBUG)
@@ -228,6 +233,9 @@ class BatchTransaction:
                 self._settled.append((item, result))
                 if is_logged:
                     self._log_settled(item, result)
+        if self._service_locks:
+            self._service_locks.end()
+            self._waited_seconds += self._service_locks.waited_seconds
         self._watch_holders()
 
     def write(self) -> None:
@@ -265,6 +273,16 @@ class BatchTransaction:
             started_at = monotonic()
             wait_for_busy_row(self._component, self._unit, policy.busy_row, self._batch[0].command)
             self._waited_seconds += monotonic() - started_at
+
+    def _prepare_services(self, policy: LockPolicy) -> None:
+        service_commands = self._component.definition.service_commands
+        if not service_commands:
+            return
+        locked_commands = self._shared.locked_commands
+        self._service_locks = ServiceLocks(self._component, self._unit, policy, locked_commands)
+        # One command has no `Segmenter`, so that no factory is called twice for it.
+        if len(self._batch) == 1 and type(self._batch[0].command) in service_commands:
+            self._unit = begin_next_segment(self._unit, ServiceSegment)
 
     def _create_handlers(self) -> None:
         self._dispatcher = self._component.handlers(self._unit, self._shared.heartbeat)
@@ -320,6 +338,8 @@ class BatchTransaction:
             shared.heartbeat()
             shared.activity.begin_command(item.command_id)
             yield item
+            if self._service_locks:
+                deadline = min(deadline, self._service_locks.ends_at)
             if monotonic() > deadline or len(errors) >= MAX_FAILURES_PER_BATCH:
                 return
 

@@ -11,7 +11,7 @@ from persistence.waiting.store import WaitingCommandStore
 from persistence.waiting.wait_lists import WaitListHead
 from schemas.errors import Undecodable
 from worker.component import Component
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 from worker.processing.decisions import WaitListState
 from worker.processing.decoding import (
     DecodedMessage,

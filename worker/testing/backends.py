@@ -1,5 +1,6 @@
 """The databases on which test scenarios run, and the settings of a test."""
 
+import logging
 import shutil
 import weakref
 from collections.abc import Iterable, Iterator, Sequence
@@ -14,10 +15,13 @@ from unittest.mock import patch
 import pytest
 
 from domain import Repository, Views
+from persistence.application import MetaData
 from persistence.engine.database import Database
 from persistence.engine.sessions import PostgresConnection, SQLiteConnection
 from persistence.mapping import Mapping
 from persistence.schema.without_migrations import (
+    WORLD_DATABASE_ADVICE,
+    create_foreign_tables,
     create_missing_tables,
     create_sqlite_file,
     turn_off_fsync,
@@ -27,6 +31,8 @@ from persistence.unit_of_work import UnitOfWork
 from worker.composition import import_definition
 from worker.definition.aggregate import Aggregate
 from worker.settings import Settings, read_settings
+
+log = logging.getLogger(__name__)
 
 TEST_COMPONENT_NAME = "tests"  # the name of the component in tests
 
@@ -67,10 +73,18 @@ def open_reader(database: Database) -> Database:
     return PausableDatabase(url, read_only=True, refuses_writes=True, schema=database.schema)
 
 
-def skip_unless_sqlite_fits(mappings: Sequence[Mapping]) -> None:
-    """Skip the running test if the aggregates have foreign tables that need PostgreSQL."""
-    if reason := why_sqlite_is_unfit(mappings):
+def skip_unless_sqlite_fits(
+    mappings: Sequence[Mapping], service_metadata: Sequence[MetaData] = ()
+) -> None:
+    """Skip the running test if the component has foreign tables that need PostgreSQL."""
+    if reason := why_sqlite_is_unfit(mappings, service_metadata):
         pytest.skip(reason)
+
+
+def log_omissions(omissions: list[str]) -> None:
+    """Log what the database of a test lacks. pytest shows that if the test fails."""
+    if omissions:
+        log.warning("%s", "\n".join([*omissions, WORLD_DATABASE_ADVICE]))
 
 
 def _url_of(database: Database) -> str:
@@ -158,9 +172,11 @@ class MemoryBackend(Backend):
 
     def _create_file(self) -> None:
         if not self._path.exists():
-            aggregates = import_definition().aggregates
+            definition = import_definition()
+            skip_unless_sqlite_fits((), definition.service_metadata)
             create_sqlite_file(self._path)
-            self.prepare(aggregates)
+            log_omissions(create_foreign_tables(self._database, (), definition.service_metadata))
+            self.prepare(definition.aggregates)
 
 
 def _delete(folder: str, *databases: Database) -> None:

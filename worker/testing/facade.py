@@ -10,8 +10,9 @@ from uuid import UUID
 
 from domain import CommandHandler, QueryHandler, Repository
 from domain.exceptions import DomainError
+from domain.ids import AggregateIdType
 from domain.introspection.annotations import signature
-from domain.messages import Command, Event, Task
+from domain.messages import Command, CommandAccepted, Event, Task
 from persistence.engine.database import Database
 from persistence.inbox.results import DUPLICATE, IGNORED, RETRYING
 from persistence.unit_of_work import UnitOfWork
@@ -24,8 +25,10 @@ from worker.composition import build_message_codec, import_definition
 from worker.definition.aggregate import Aggregate
 from worker.definition.aggregate_checks import check_handler_dependencies
 from worker.definition.component import ComponentDefinition
+from worker.definition.service import ServiceHandler
 from worker.dispatch import Dispatcher, Heartbeat, noop_heartbeat
 from worker.processing.decoding import DecodedMessage
+from worker.processing.transaction import BatchResult
 from worker.runtime.exceptions import Quit
 from worker.settings import Settings
 from worker.testing.backends import Backend, read_test_settings
@@ -33,6 +36,7 @@ from worker.testing.commands import encode_command, has_derived_id
 from worker.testing.django_writes import DjangoWriteWatch
 from worker.testing.memory import MemoryRepository
 from worker.testing.restoring import restoring
+from worker.testing.service_watch import watching_service
 from worker.testing.timeline import Timeline
 
 
@@ -104,6 +108,12 @@ class Facade:
             )
         return self._kind
 
+    @property
+    def id_type(self) -> AggregateIdType:
+        """The type of the ids of `kind`, or else of the keys of the project's only entry."""
+        entries = self._definition.entries
+        return entries[0].id_type if len(entries) == 1 else self.kind.id_type
+
     @cached_property
     def queries(self) -> QueryHandler[Any]:
         """The query handler of `kind`, which sees committed changes."""
@@ -133,7 +143,7 @@ class Facade:
         timeline = self.timeline
         if timeline.component.aggregate_for(command) is None:
             error = TypeError(f"no command handler for {name}")
-            error.add_note("Check that its aggregate is in AGGREGATES.")
+            error.add_note("Check that its aggregate is in AGGREGATES, or its handler in SERVICES.")
             raise error
         own_headers = checked_sender_headers(headers)
         if has_derived_id(command):
@@ -149,7 +159,10 @@ class Facade:
         """Apply a message at once. An exception of the project's code propagates."""
         ending = Ending()
         with self.timeline.running(), self._django_writes.watching(item.message.type):
-            batch = self.timeline.create_processor().apply_at_once(item, ending)
+            if type(item.command) in self._definition.service_commands:
+                batch = self._apply_to_service(item, ending)
+            else:
+                batch = self.timeline.create_processor().apply_at_once(item, ending)
         ((_, result),) = batch.settled
         ending.has_ended = result not in (DUPLICATE, IGNORED, RETRYING)
         if ending.has_ended:
@@ -157,6 +170,15 @@ class Facade:
         elif result == DUPLICATE:
             ending.error = self._error_by_command_id.get(item.command_id)
         return ending
+
+    def _apply_to_service(self, item: DecodedMessage, ending: Ending) -> BatchResult:
+        with watching_service(self.backend.database, item.message.type):
+            batch = self.timeline.create_processor().apply_at_once(item, ending)
+        for event in ending.events:  # Its handler takes no listeners.
+            if self._kind is None and not isinstance(event, CommandAccepted):
+                for listener in self.commands._listeners:
+                    listener(event)
+        return batch
 
     @contextmanager
     def restoring(self) -> Iterator[None]:
@@ -169,16 +191,16 @@ class Facade:
         # An entry may hold a generated subclass of the project's handler.
         entries = [
             entry
-            for entry in self._definition.aggregates
+            for entry in self._definition.entries
             if isinstance(handler, type) and issubclass(entry.handler, handler)
         ]
         if not entries:
-            names = ", ".join(entry.handler.__qualname__ for entry in self._definition.aggregates)
+            names = ", ".join(entry.handler.__qualname__ for entry in self._definition.entries)
             raise LookupError(
                 f"No entry of AGGREGATES has the handler {handler!r}. Their handlers: {names}."
             )
         try:
-            signature(handler).bind_partial("repository", **dependencies)
+            signature(handler).bind_partial(*entries[0].leading_parameters, **dependencies)
         except TypeError as error:
             raise TypeError(f"The constructor of {handler.__qualname__} {error}.") from None
         for entry in entries:
@@ -207,7 +229,7 @@ class Facade:
     def _create_handlers(self, unit: UnitOfWork) -> Dispatcher:
         """Create the handlers for one transaction, with the test's dependencies and listeners."""
         component = self.timeline.component
-        entries = component.aggregates
+        entries = component.entries
         settings = component.settings
         if any(entry.dependencies for entry in entries):
             settings = read_test_settings(component.database)  # The test may have set a variable.
@@ -224,11 +246,13 @@ class Facade:
             entries = entries[:1]
             self.repository = self._kind.repository(unit)
         for entry in entries:
-            self._register_listeners(dispatcher.handler_of(entry))
+            handler = dispatcher.handler_of(entry)
+            if not isinstance(handler, ServiceHandler):
+                self._register_listeners(handler)
         return dispatcher
 
     def _check_dependencies(self, unit: UnitOfWork, settings: Settings) -> None:
-        for entry in self._definition.aggregates:
+        for entry in self._definition.entries:
             dependencies = entry.dependencies(unit, settings) if entry.dependencies else {}
             check_handler_dependencies(entry, {**dependencies, **self._replacements[entry.name]})
 

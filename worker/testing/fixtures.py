@@ -23,12 +23,12 @@ from persistence.engine.database import Database
 from persistence.schema.application_database import open_application_database
 from persistence.schema.migrating import migrate
 from persistence.schema.without_migrations import (
-    WORLD_DATABASE_ADVICE,
     create_foreign_tables,
     turn_off_fsync,
 )
 from worker.composition import import_aggregate_definitions, import_definition
 from worker.definition.aggregate import Aggregate
+from worker.definition.component import ComponentDefinition, lists_entries
 from worker.runtime.project import aggregates_module_name
 from worker.settings import read_settings
 from worker.testing.backends import (
@@ -36,6 +36,7 @@ from worker.testing.backends import (
     MemoryBackend,
     PausableDatabase,
     SQLBackend,
+    log_omissions,
     open_reader,
     skip_unless_sqlite_fits,
 )
@@ -249,7 +250,7 @@ def _defines_aggregates(module_name: str) -> bool:
     spec = None
     with suppress(ImportError, ValueError):  # raised if there is no such parent package
         spec = find_spec(module_name)
-    return spec is not None and hasattr(import_module(module_name), "AGGREGATES")
+    return spec is not None and lists_entries(import_module(module_name))
 
 
 @pytest.fixture(scope="session")
@@ -258,21 +259,19 @@ def _worker_omissions() -> dict[str, list[str]]:
     return defaultdict(list)
 
 
-def _log_omissions(omissions: list[str]) -> None:
-    """Log what the database of a test lacks. pytest shows that if the test fails."""
-    if omissions:
-        log.warning("%s", "\n".join([*omissions, WORLD_DATABASE_ADVICE]))
+def _create_foreign_tables(database: Database, definition: ComponentDefinition) -> list[str]:
+    return create_foreign_tables(database, definition.mappings, definition.service_metadata)
 
 
 @pytest.fixture(scope="session")
 def _worker_sqlite_template(
     tmp_path_factory: pytest.TempPathFactory, _worker_omissions: dict[str, list[str]]
 ) -> Path:
-    mappings = import_definition().mappings
-    skip_unless_sqlite_fits(mappings)
+    definition = import_definition()
+    skip_unless_sqlite_fits(definition.mappings, definition.service_metadata)
     path = tmp_path_factory.mktemp("template") / "migrated.db"
     with Database(f"sqlite:///{path}") as database:
-        _worker_omissions["sqlite"] = create_foreign_tables(database, mappings)
+        _worker_omissions["sqlite"] = _create_foreign_tables(database, definition)
         migrate(database)
     return path
 
@@ -282,7 +281,7 @@ def _worker_sqlite(
     request: pytest.FixtureRequest, tmp_path: Path, _worker_omissions: dict[str, list[str]]
 ) -> Iterator[Database]:
     template = _get_fixture(request, "sqlite_template", Path)
-    _log_omissions(_worker_omissions["sqlite"])
+    log_omissions(_worker_omissions["sqlite"])
     path = shutil.copy(template, tmp_path / "component.db")
     with Database(f"sqlite:///{path}") as database:
         turn_off_fsync(database)
@@ -291,10 +290,10 @@ def _worker_sqlite(
 
 @pytest.fixture(scope="session")
 def _worker_postgresql_template(_worker_omissions: dict[str, list[str]]) -> Iterator[str]:
-    mappings = import_definition().mappings
+    definition = import_definition()
     with _temporary_postgresql_database("template0") as database:
         with Database(database.configured_url) as without_schema:
-            _worker_omissions["postgresql"] = create_foreign_tables(without_schema, mappings)
+            _worker_omissions["postgresql"] = _create_foreign_tables(without_schema, definition)
         migrate(database)
         database.dispose()  # PostgreSQL cannot copy a database that has open connections.
         yield str(database.url.database)
@@ -305,7 +304,7 @@ def _worker_postgresql(
     request: pytest.FixtureRequest, _worker_omissions: dict[str, list[str]]
 ) -> Iterator[Database]:
     template = _get_fixture(request, "postgresql_template", str)
-    _log_omissions(_worker_omissions["postgresql"])
+    log_omissions(_worker_omissions["postgresql"])
     with _temporary_postgresql_database(template) as database:
         yield database
 

@@ -19,6 +19,7 @@ from worker.amqp.shards import ROUTING_KEYS, parse_shard_keys, routing_key
 from worker.client.client import Client
 from worker.composition import import_aggregate_definitions
 from worker.definition.aggregate import Aggregate
+from worker.definition.service import ServiceHandler, describe_missing_view
 from worker.operations.decoding import decode_stored_command
 from worker.processing.decoding import DecodedMessage
 from worker.processing.scheduler import encode_run
@@ -72,7 +73,7 @@ class _ExampleId:
         if world is None:
             return None  # the default of the field
         if vars(world).get(self._key) is None:
-            vars(world)[self._key] = self._create(world.facade.kind.id_type)
+            vars(world)[self._key] = self._create(world.facade.id_type)
         return vars(world)[self._key]
 
     def __set__(self, world: "World", value: Any) -> None:
@@ -103,10 +104,10 @@ class World(TimedScenario):
     In the run `memory`, a table of yours that needs PostgreSQL has only its columns and its keys.
     The run `postgresql` follows `DATABASE_SCHEMA`.
 
-    For a foreign table, each run creates all tables of its `MetaData`, without the triggers and
-    extensions of their migrations. If SQLite cannot hold one of them, as with a `Numeric` column,
-    both runs on SQLite are skipped in all tests. The run on PostgreSQL leaves out a table that it
-    cannot create, and the log of a failed test says why.
+    For a foreign table or an application service, each run creates all tables of its `MetaData`,
+    without the triggers and extensions of their migrations. If SQLite cannot hold one of them, as
+    with a `Numeric` column, both runs on SQLite are skipped in all tests. The run on PostgreSQL
+    leaves out a table that it cannot create, and the log of a failed test says why.
 
     With the fixture `world_database_url`, the component's tables are emptied before each test.
     These include the tables of your own migrations, also the rows that a migration has added. The
@@ -508,13 +509,15 @@ class World(TimedScenario):
         except DomainError as error:
             self.error = error
 
-    def replace(self, handler: type[CommandHandler[Any]], /, **dependencies: Any) -> None:
+    def replace(
+        self, handler: type[CommandHandler[Any] | ServiceHandler], /, **dependencies: Any
+    ) -> None:
         """Give a command handler other dependencies, for the rest of the scenario.
 
         The entry's function `dependencies` is still called, and provides the remaining values.
 
         Args:
-            handler: The class of the handler, as an entry of `AGGREGATES` names it.
+            handler: The class of the handler, as an entry of `AGGREGATES` or `SERVICES` names it.
             **dependencies: Values for parameters of its constructor.
 
         Raises:
@@ -580,8 +583,11 @@ class World(TimedScenario):
         return ScenarioTransport(self._timeline, self._apply_new)
 
     def _view_of_any_kind(self, aggregate_id: AggregateId) -> Any:
+        component = self._timeline.component
+        if component.entries and not component.aggregates:
+            raise LookupError(describe_missing_view(component.entries[0].name))
         views = {}
-        for entry in self._timeline.component.aggregates:
+        for entry in component.aggregates:
             if isinstance(aggregate_id, entry.id_type):
                 view = self.queries(entry.name).views.find(aggregate_id)
                 if view is not None:

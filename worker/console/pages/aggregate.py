@@ -1,7 +1,6 @@
 """The page of one aggregate: its state, its problems and its timeline."""
 
 from collections.abc import Sequence
-from operator import itemgetter
 from typing import Any
 
 import click
@@ -35,7 +34,7 @@ def show_aggregate(request: ConsoleRequest) -> Response:
     """
     state = request.app_state
     historian = Historian(state.component, state.read_database)
-    type_names = sorted(aggregate.name for aggregate in state.component.aggregates)
+    type_names = sorted(aggregate.name for aggregate in state.component.entries)
     type_name = request.field("type")
     id_text = request.field("id")
     if id_text and type_name and type_name not in type_names:
@@ -110,7 +109,7 @@ def _report_first_known_aggregate(
 
 def _list_events(history: History) -> list[dict[str, Any]]:
     """Return the aggregate's latest events, the newest first, for the key `events` of the JSON."""
-    events = [
+    events: list[dict[str, Any]] = [
         {
             "type": event.type,
             "version": event.version,
@@ -124,4 +123,6 @@ def _list_events(history: History) -> list[dict[str, Any]]:
         for event in entry.events
         if event.subject == history.subject
     ]
-    return sorted(events, key=itemgetter("version"), reverse=True)[:MAX_ITEMS_PER_REPORT_LIST]
+    # Those of an application service have no version, and keep the order of the history.
+    events.sort(key=lambda event: event["version"] or 0)
+    return events[::-1][:MAX_ITEMS_PER_REPORT_LIST]

@@ -99,7 +99,8 @@ function describeSuccess(reply) {
 function describeApplied(outcome) {
   if (!outcome) return "Applied.";
   if (outcome.type === "CommandAccepted") return "Applied: there was nothing to change, or to publish.";
-  return `Applied: ${outcome.type}, version ${outcome.headers["aggregate-version"]}.`;
+  const version = outcome.headers["aggregate-version"];
+  return version === undefined ? `Applied: ${outcome.type}.` : `Applied: ${outcome.type}, version ${version}.`;
 }
 
 const OUTCOME_TIMEOUT_MILLISECONDS = 15_000;

@@ -42,7 +42,7 @@ function renderEvent(event) {
   const facts = createElement("span", "facts", "");
   if (event.body?.timestamp) facts.append(new Date(event.body.timestamp).toLocaleString("sv", { timeZone: "UTC" }), " UTC ");
   if (id) {
-    const link = createElement("a", "", `${id} v${version}`);
+    const link = createElement("a", "", version === undefined ? id : `${id} v${version}`);
     link.href = `aggregate?${new URLSearchParams({ type: event.headers["aggregate-type"] ?? "", id })}`;
     facts.append(link);
   }

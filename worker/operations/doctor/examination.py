@@ -16,6 +16,7 @@ from worker.amqp.broker import Broker
 from worker.amqp.declarations import queue_and_exchange_declarations, subscription_queue_declaration
 from worker.amqp.management import ManagementClient
 from worker.amqp.reply_codes import AMQP_NOT_ALLOWED
+from worker.component import Component
 from worker.composition import compose, import_definition
 from worker.definition.code_warnings import code_warnings
 from worker.operations.aggregate_lookup import find_aggregate
@@ -33,6 +34,7 @@ from worker.operations.doctor.database import (
     check_parts_are_recorded,
     check_schema_version,
     check_stored_aggregates_can_load,
+    check_stored_functions,
     check_version_triggers,
     examine_read_database,
     explain_database_error,
@@ -158,6 +160,7 @@ def run_database_checks(
         yield from check_postgres_maintenance_needs(reader)
     if component and reader.is_postgresql:
         yield from check_version_triggers(component, reader)
+        yield from check_stored_functions(component, reader)
     if component:
         yield from check_stored_aggregates_can_load(component, reader)
 
@@ -287,10 +290,8 @@ def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterato
         )
     else:
         report.component = component
-        names = ", ".join(aggregate.name for aggregate in component.aggregates)
         yield SETTINGS_CHECK_SUBJECT.ok(
-            "settings-valid",
-            f"The settings are valid. Aggregates of {settings.component_name}: {names}.",
+            "settings-valid", f"The settings are valid. {_name_entries(component)}"
         )
         for advice in code_warnings(component.definition):
             yield SETTINGS_CHECK_SUBJECT.warning(advice.code, advice.problem, advice.remedy)
@@ -302,3 +303,12 @@ def examine_settings(settings: Settings, report: DoctorReport) -> FindingIterato
         yield SETTINGS_CHECK_SUBJECT.warning(
             "prefetch-too-low", sentence, "Set PREFETCH_COUNT to twice BATCH_SIZE."
         )
+
+
+def _name_entries(component: Component) -> str:
+    aggregates = ", ".join(entry.name for entry in component.aggregates)
+    services = ", ".join(entry.name for entry in component.definition.services)
+    owner = component.settings.component_name
+    if not services:
+        return f"Aggregates of {owner}: {aggregates}."
+    return f"Aggregates of {owner}: {aggregates or 'none'}. Application services: {services}."

@@ -10,7 +10,8 @@ from persistence.aggregates.row_locks import lock_row, read_holders
 from persistence.engine.errors import SLOW_QUERY_ERRORS, RowStillBusy
 from persistence.unit_of_work import UnitOfWork, batch_of
 from worker.component import Component
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.aggregate import Aggregate
+from worker.definition.entry import AggregateKindAndId
 from worker.processing.locks.lock_policy import FURTHER_LOCK_WAIT_SECONDS
 from worker.processing.locks.locked_commands import BusyRow, LockedCommands, SkippedCommand
 
@@ -30,7 +31,9 @@ def wait_for_busy_row(
         lock_row(batch_of(unit).transaction, _dto_class(component, kind), aggregate_id)
 
     owner = component.aggregate_for(command)
-    named = list(owner.referenced_aggregates(command)) if owner and command else []
+    if not (command and isinstance(owner, Aggregate)):  # An application service waits as it runs.
+        return
+    named = list(owner.referenced_aggregates(command))
     if row.aggregate not in named:  # An earlier command of the list has needed it.
         return
     try:

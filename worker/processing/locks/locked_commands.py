@@ -16,7 +16,7 @@ from time import monotonic
 from typing import NamedTuple
 from uuid import UUID
 
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 
 FIRST_LOCK_RETRY_SECONDS = 0.05
 LOCK_RETRY_SECONDS = 2.0
@@ -29,6 +29,7 @@ TIMEOUT_COST_SECONDS = 0.3
 PAUSE_FACTOR = 25
 FORGET_AFTER_SECONDS = 60.0  # beyond the time of a command's next try
 WATCH_HOLDERS_AFTER_SECONDS = 1.0
+TRUST_ROW_VERSION_SECONDS = 30.0  # A row can change hands without an update.
 FIRST_BUSY_ROW_WAIT_SECONDS = 2.0
 MAX_BUSY_ROW_WAIT_SECONDS = 5.0
 # A row's first wait need not wait until so much of other rows' waits in vain is paid for.
@@ -115,6 +116,19 @@ class LockedCommands:
     def note_deferral(self, command_id: UUID | None) -> float:
         """Record that a command has met a lock that cannot be skipped. Return its delay."""
         return max(LOCK_RETRY_SECONDS, self._note_try(command_id, TIMEOUT_COST_SECONDS))
+
+    def note_service_timeout(
+        self, command_id: UUID, list_key: UUID, key: AggregateKindAndId, row_version: str | None
+    ) -> float:
+        """Record that the SQL of an application service has met a lock. Return its delay.
+
+        Nobody knows who holds the row. So the version of the row stands for its holder.
+        """
+        delay = self._note_try(command_id, TIMEOUT_COST_SECONDS)
+        if self.is_watched(command_id):
+            is_trusted = monotonic() - self._commands[command_id].since < TRUST_ROW_VERSION_SECONDS
+            self.note_holders(command_id, list_key, {key: row_version if is_trusted else None})
+        return delay
 
     def _note_try(self, command_id: UUID | None, cost_seconds: float) -> float:
         now = monotonic()

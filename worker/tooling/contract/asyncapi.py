@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from schemas.contract import MessageDescription
-from worker.component import Aggregate
+from worker.definition.entry import Entry
 from worker.tooling.contract.differences import JsonObject
 
 AMQP_BINDING_VERSION = "0.3.0"
@@ -17,7 +17,7 @@ def asyncapi_message_key(message: MessageDescription) -> str:
     return name if message.version == 1 else f"{name}.v{message.version}"
 
 
-def asyncapi_tags_for_aggregate(aggregate: Aggregate | None) -> list[JsonObject]:
+def asyncapi_tags_for_aggregate(aggregate: Entry | None) -> list[JsonObject]:
     """Return the tag that groups a message: its aggregate, or `outcomes` for a built-in one."""
     return [{"name": aggregate.name if aggregate else "outcomes"}]
 

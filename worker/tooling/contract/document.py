@@ -56,7 +56,7 @@ def build_asyncapi_document(component: Component, release: str) -> JsonObject:
         release: The version of the contract, for `info.version`.
     """
     contract = build_message_contract(build_message_catalogue(component.definition))
-    channels = _build_asyncapi_channels(contract, component.settings)
+    channels = _build_asyncapi_channels(contract, component)
     messages = {}
     operations = {}
     for command in contract.commands:
@@ -111,11 +111,11 @@ def _record_internal_commands(contract: MessageContract) -> JsonObject:
     }
 
 
-def _build_asyncapi_channels(contract: MessageContract, settings: Settings) -> JsonObject:
+def _build_asyncapi_channels(contract: MessageContract, component: Component) -> JsonObject:
     """Build the AsyncAPI channels of the command queue, the event exchange and the reply queues."""
     return {
-        "commands": _asyncapi_command_channel(contract, settings),
-        "events": _asyncapi_event_channel(contract, settings),
+        "commands": _asyncapi_command_channel(contract, component.settings),
+        "events": _asyncapi_event_channel(contract, component),
         "replies": {
             "address": None,
             "title": "Replies",
@@ -165,7 +165,8 @@ def _asyncapi_command_channel(contract: MessageContract, settings: Settings) -> 
     return channel
 
 
-def _asyncapi_event_channel(contract: MessageContract, settings: Settings) -> JsonObject:
+def _asyncapi_event_channel(contract: MessageContract, component: Component) -> JsonObject:
+    settings = component.settings
     exchange: JsonObject = {"name": settings.event_exchange}
     if settings.declare_event_exchange:
         exchange |= {"durable": True, "autoDelete": False, "type": "fanout"}
@@ -175,12 +176,17 @@ def _asyncapi_event_channel(contract: MessageContract, settings: Settings) -> Js
         for event in contract.events
         if not issubclass(event.message, (Snapshot, SnapshotSent))
     ]
+    description = (
+        "Bind a queue of your own to the exchange. The routing key is the type. Events may be"
+        " repeated after a failure: apply an event only if its aggregate-version is one above the"
+        " last that you applied."
+    )
+    if component.definition.services:
+        description += " Of the events without that header, skip each whose event_id you know."
     return {
         "address": settings.event_exchange,
         "title": "Events",
-        "description": "Bind a queue of your own to the exchange. The routing key is the type."
-        " Events may be repeated after a failure: apply an event only if its aggregate-version is"
-        " one above the last that you applied.",
+        "description": description,
         "messages": _asyncapi_message_references(broadcast_events),
         "bindings": asyncapi_amqp_binding({"is": "routingKey", "exchange": exchange}),
     }
@@ -199,7 +205,7 @@ def _build_asyncapi_receive_operation(
     settings = component.settings
     aggregate = component.aggregate_by_command.get(command.message)
     own_events = (
-        (*aggregate.handler.events, CommandAccepted)
+        (*aggregate.handler_events, CommandAccepted)
         if aggregate
         else _EVENTS_OF_BUILTIN_COMMANDS[command.message]
     )

@@ -13,6 +13,8 @@ from schemas.fields import Timestamp
 from schemas.fields.text import STORABLE_TEXT_PATTERN, TEXT_ID_PATTERN
 from worker.amqp.wire import EXPECTED_VERSION_HEADER, NEW_AGGREGATE_VERSION_HEADER
 from worker.component import Aggregate, Component
+from worker.definition.entry import Entry
+from worker.definition.service import ONLY_KEY, Service
 from worker.processing.builtin import NotWaiting
 from worker.processing.headers import DELAY_HEADER, DELIVER_AT_HEADER
 from worker.tooling.contract.asyncapi import (
@@ -78,14 +80,14 @@ def build_asyncapi_event_message(message: MessageDescription, component: Compone
         result["x-codes"] = _error_codes_as_json_objects(published_kinds)
     if message.type == "CommandRejected":
         all_codes: dict[str, str] = {}
-        for source in (*component.aggregates, None):
+        for source in (*component.entries, None):
             all_codes |= _rejection_codes(source)
         result["x-codes"] = _error_codes_as_json_objects(all_codes)
     return result
 
 
 def _common_message_fields(
-    message: MessageDescription, aggregate: Aggregate | None, correlation_description: str
+    message: MessageDescription, aggregate: Entry | None, correlation_description: str
 ) -> JsonObject:
     """Return the fields that the AsyncAPI objects of commands and events both have."""
     return {
@@ -118,7 +120,7 @@ def _docstring_of(message_class: type) -> str:
 
 
 def _command_headers_schema(
-    message: MessageDescription, aggregate: Aggregate | None, component: Component
+    message: MessageDescription, aggregate: Entry | None, component: Component
 ) -> JsonObject:
     required = ["schema-version"]
     version_description = "The version of the body's schema."
@@ -135,7 +137,7 @@ def _command_headers_schema(
             "How long the command waits after its arrival, in milliseconds."
         ),
     }
-    if aggregate:
+    if isinstance(aggregate, Aggregate):
         headers[EXPECTED_VERSION_HEADER] = integer_schema(
             "Apply the command only if the aggregate has this version. 0 means that it has never"
             " existed.",
@@ -164,7 +166,7 @@ def _command_amqp_properties_schema(message: MessageDescription) -> JsonObject:
 
 
 def _event_headers_schema(
-    message: MessageDescription, aggregate: Aggregate | None, component: Component
+    message: MessageDescription, aggregate: Entry | None, component: Component
 ) -> JsonObject:
     headers: JsonObject = {
         "causation-id": string_schema("The id of the command.", format="uuid"),
@@ -175,19 +177,23 @@ def _event_headers_schema(
     if aggregate:
         headers["aggregate-type"] = {"type": "string", "const": aggregate.name}
         headers["aggregate-id"] = aggregate_id_header_schema(aggregate)
-        headers["aggregate-version"] = integer_schema(
-            "The number of the event within its aggregate, starting at 1.", minimum=1
-        )
+        if isinstance(aggregate, Aggregate):
+            headers["aggregate-version"] = integer_schema(
+                "The number of the event within its aggregate, starting at 1.", minimum=1
+            )
         required = [*headers]
         headers["republished"] = {
             "type": "boolean",
             "description": "Only in an event that an operator has published again, out of order.",
         }
-    headers[NEW_AGGREGATE_VERSION_HEADER] = integer_schema(
-        "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
-    )
+    if not isinstance(aggregate, Service):
+        headers[NEW_AGGREGATE_VERSION_HEADER] = integer_schema(
+            "Only in the outcome of a command: the version of its aggregate afterwards.", minimum=0
+        )
     if message.message is CommandAccepted:
-        required += ["causation-id", NEW_AGGREGATE_VERSION_HEADER]
+        required.append("causation-id")
+        if not component.definition.services:
+            required.append(NEW_AGGREGATE_VERSION_HEADER)
     if _is_snapshot_of_removable_aggregate(message, aggregate):
         headers["aggregate-removed"] = {
             "type": "boolean",
@@ -228,29 +234,29 @@ def _headers_schema(
     return {"title": title, **object_schema(headers | copied_headers, required)}
 
 
-def _aggregate_of_event(message: MessageDescription, component: Component) -> Aggregate | None:
+def _aggregate_of_event(message: MessageDescription, component: Component) -> Entry | None:
     """Return the aggregate that publishes an event or a snapshot, or None for a built-in event."""
-    for aggregate in component.aggregates:
+    for aggregate in component.entries:
         if message.message in (*aggregate.events, aggregate.snapshot_class):
             return aggregate
     # An event class may be defined outside any aggregate. Then only a handler lists it.
-    listing = (each for each in component.aggregates if message.message in each.handler.events)
+    listing = (each for each in component.entries if message.message in each.handler_events)
     return next(listing, None)
 
 
 def _is_snapshot_of_removable_aggregate(
-    message: MessageDescription, aggregate: Aggregate | None
+    message: MessageDescription, aggregate: Entry | None
 ) -> bool:
     """Tell whether a message is the snapshot of a kind of aggregate that can be removed."""
     return (
-        aggregate is not None
+        isinstance(aggregate, Aggregate)
         and aggregate.removable
         and message.message is aggregate.snapshot_class
     )
 
 
 def _event_example(
-    message: MessageDescription, body: JsonObject, aggregate: Aggregate | None, component: Component
+    message: MessageDescription, body: JsonObject, aggregate: Entry | None, component: Component
 ) -> JsonObject:
     """Build an AsyncAPI example from the body of an event, with headers that match it."""
     values = {name: body[key] for name, key in message.wire_names.items() if key in body}
@@ -258,17 +264,24 @@ def _event_example(
     headers = {"causation-id": causation_id, "schema-version": message.version}
     if aggregate:
         headers["aggregate-type"] = aggregate.name
-        fallback_id = values.get("event_id", EXAMPLE_UUID) if aggregate.id_type is UUID else 7
-        headers["aggregate-id"] = str(values.get(key_attribute(message, aggregate), fallback_id))
-        headers["aggregate-version"] = 1
+        headers["aggregate-id"] = _example_id(message, aggregate, values)
+        if isinstance(aggregate, Aggregate):
+            headers["aggregate-version"] = 1
     elif "command_type" in body:
         body = {**body, "command_type": component.codec.command_types()[-1]}
-    if message.message is CommandAccepted:
+    if message.message is CommandAccepted and not component.definition.services:
         headers[NEW_AGGREGATE_VERSION_HEADER] = 1
     return {"name": "full", "headers": headers, "payload": body}
 
 
-def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
+def _example_id(message: MessageDescription, aggregate: Entry, values: JsonObject) -> str:
+    if not aggregate.keys:
+        return ONLY_KEY
+    fallback_id = values.get("event_id", EXAMPLE_UUID) if aggregate.id_type is UUID else 7
+    return str(values.get(key_attribute(message, aggregate), fallback_id))
+
+
+def _rejection_codes(aggregate: Entry | None) -> dict[str, str]:
     """Return the codes with which an aggregate's commands may be rejected, with their meanings.
 
     A rejection can be raised only where its class is defined or imported. So this searches the
@@ -276,11 +289,15 @@ def _rejection_codes(aggregate: Aggregate | None) -> dict[str, str]:
     returns the codes of the built-in commands.
     """
     classes: tuple[type, ...] = (NotWaiting,)
-    if aggregate:
+    raised_elsewhere: list[type] = []
+    if isinstance(aggregate, Aggregate):
         classes = aggregate.handler.__mro__ + aggregate.aggregate.__mro__
+        raised_elsewhere = [AlreadyExists, NotFound, VersionConflict]
+    elif aggregate:
+        classes = aggregate.handler.__mro__
+        raised_elsewhere = [VersionConflict]
     candidates = [value for cls in classes for value in vars(sys.modules[cls.__module__]).values()]
-    if aggregate:
-        candidates += [AlreadyExists, NotFound, VersionConflict]  # raised outside those modules
+    candidates += raised_elsewhere
     codes = {
         error.code: (error.__doc__ or "").strip().partition("\n")[0]
         for error in candidates
@@ -293,8 +310,10 @@ def _error_codes_as_json_objects(meanings: dict[str, str]) -> list[JsonObject]:
     return [{"code": code, "meaning": meaning} for code, meaning in meanings.items()]
 
 
-def aggregate_id_header_schema(aggregate: Aggregate) -> JsonObject:
+def aggregate_id_header_schema(aggregate: Entry) -> JsonObject:
     """Return the JSON Schema of the header `aggregate-id`, which is text for any type of id."""
+    if not aggregate.keys:
+        return string_schema("The same for all events, since there is no key.", const=ONLY_KEY)
     if aggregate.id_type is int:
         return string_schema("The id of the aggregate: an integer, as text.", pattern="^-?[0-9]+$")
     if aggregate.id_type is str:
@@ -302,7 +321,7 @@ def aggregate_id_header_schema(aggregate: Aggregate) -> JsonObject:
     return string_schema("The id of the aggregate.", format="uuid")
 
 
-def payload_with_described_key(message: MessageDescription, aggregate: Aggregate) -> JsonObject:
+def payload_with_described_key(message: MessageDescription, aggregate: Entry) -> JsonObject:
     """Return the JSON Schema of a body, in which an integer or text id is described."""
     properties = message.payload["properties"]
     json_name = message.wire_names.get(key_attribute(message, aggregate))
@@ -316,6 +335,8 @@ def payload_with_described_key(message: MessageDescription, aggregate: Aggregate
     return {**message.payload, "properties": {**properties, json_name: key_schema}}
 
 
-def key_attribute(message: MessageDescription, aggregate: Aggregate) -> str:
-    """Return the attribute of a message's class that holds the id of its aggregate."""
+def key_attribute(message: MessageDescription, aggregate: Entry) -> str:
+    """Return the attribute of a message's class that holds the id of its aggregate, if any."""
+    if not aggregate.keys:
+        return ""
     return "id" if message.message is aggregate.snapshot_class else aggregate.keys[0]

@@ -15,8 +15,8 @@ from domain.messages import InternalCommand
 from persistence.config.masking import mask_secrets
 from persistence.config.project import cli_program_name
 from schemas import CommandSchema
-from worker.component import Aggregate
-from worker.composition import import_aggregate_definitions
+from worker.composition import import_definition
+from worker.definition.entry import Entry
 from worker.settings import Settings
 
 # Another terminal needs the same values of these variables to reach the same component.
@@ -41,7 +41,7 @@ def build_welcome_banner(
     settings: Settings, environment: Mapping[str, str], console_url: str, readiness_url: str
 ) -> Group:
     """Build a panel with the component's addresses, followed by shell commands to try."""
-    lines = list(example_shell_lines(environment, *import_aggregate_definitions()))
+    lines = list(example_shell_lines(environment, *import_definition().entries))
     export_count = sum(line.startswith("export ") for line in lines)
     lines.insert(export_count, "")  # The exports are to be pasted, and the rest only to be tried.
     indented_lines = "".join(f"    {line}\n" for line in lines)
@@ -69,7 +69,7 @@ def _build_service_urls_panel(settings: Settings, console_url: str, readiness_ur
     return Panel(table, title="[bold green]The component[/]", title_align="left")
 
 
-def example_shell_lines(environment: Mapping[str, str], *aggregates: Aggregate) -> Iterator[str]:
+def example_shell_lines(environment: Mapping[str, str], *aggregates: Entry) -> Iterator[str]:
     """Yield example shell commands that send to and inspect the project's first aggregate."""
     yield from _shell_export_lines(environment)
     python = sys.executable.removeprefix(f"{Path.cwd()}/")

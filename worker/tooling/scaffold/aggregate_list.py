@@ -41,7 +41,13 @@ class AggregateList:
     def read_from_project(cls) -> "AggregateList":
         """Parse the file that defines `AGGREGATES` in the current project or clone."""
         file = project.project_root_folder() / aggregates_module_path()
-        return cls(read_python_source_file(file), str(file))
+        source = read_python_source_file(file)
+        names = {
+            node.id for node in ast.walk(ast.parse(source, file)) if isinstance(node, ast.Name)
+        }
+        if "SERVICES" in names and "AGGREGATES" not in names:
+            source += "\nAGGREGATES = ()\n"
+        return cls(source, str(file))
 
     def with_entry(self, entry: str, imports: str) -> str:
         """Return the module's source code, unformatted, with an entry and its imports appended."""

@@ -11,6 +11,7 @@ from persistence.columns import metadata
 from persistence.mapping import Mapping
 from persistence.schema import history, writing
 from persistence.table_derivation import table
+from worker.definition.component import read_services
 from worker.runtime.exceptions import InvalidInput
 from worker.runtime.project import load_aggregates_module
 from worker.tooling.scaffold import sample
@@ -71,7 +72,11 @@ def find_aggregate_name_conflicts(name: NameSpellings, id_type: type = UUID) -> 
         if module in HOOK.modules:
             yield f"it would hide {module}, which earlier releases offered"
 
-    load_aggregates_module()
+    for service in read_services(load_aggregates_module()):
+        if service.name == name.package:
+            yield "an application service has it"
+        if name.table in service.metadata.tables:
+            yield f"the application has the table {name.table}"
     history.import_all_table_modules()
     if name.table in metadata.tables:
         yield f"the table {name.table} already exists"

@@ -30,7 +30,7 @@ from tests.support.failing_batches import (
 from tests.support.messages import create, update
 from worker.consumer import batcher
 from worker.consumer.pending import BatchSizer
-from worker.definition.aggregate import AggregateKindAndId
+from worker.definition.entry import AggregateKindAndId
 from worker.dispatch import Dispatcher
 from worker.processing import settlement, transaction
 from worker.processing.locks import lock_policy, locked_commands

@@ -1,0 +1,144 @@
+"""The segment of one command of an application service, whose SQL nobody has examined.
+
+The command runs in a savepoint, and is written whole before the next begins. So it needs no proof.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+from domain.context import CommandContext
+from persistence.batches.long_wait import LongWait
+from persistence.batches.proof.catalogue import Catalogue
+from persistence.batches.segment import Segment, refusal_or_raise
+from persistence.batches.service_session import ServiceSession, refuse_commit
+from persistence.engine import control_statements, errors
+from persistence.engine.database import Transaction
+
+
+class ServiceSegment(Segment):
+    """Runs one command on an ordinary session. It may read aggregates, but never writes them."""
+
+    def __init__(
+        self, transaction: Transaction, component: str, alive: Callable[[], None], previous: Segment
+    ) -> None:
+        super().__init__(transaction, component, alive, previous)
+        self._service_session = ServiceSession(transaction)
+
+    @property
+    def project_session(self) -> ServiceSession:
+        return self._service_session
+
+    @contextmanager
+    def service_command(
+        self, build_context: Callable[[], CommandContext], long_wait: LongWait | None
+    ) -> Iterator[None]:
+        """Enclose the command, and undo it if the block raises. The block calls `write_command`.
+
+        Raises:
+            CommandLocked: It has met a lock, also if the handler has caught that error.
+            CommandRefused: The database has refused one of its statements.
+            PersistenceError: The whole batch has failed.
+        """
+        self.build_context = build_context
+        session = self._service_session
+        with errors.translate_write_errors():
+            session.begin_command()
+        watcher = _Watcher(self._transaction, long_wait)
+        try:
+            with session.guarding_connection(), self._transaction.watched_by(watcher):
+                yield
+        except Exception as error:  # Any failure is undone.
+            self._undo(error, watcher)
+            raise
+        if watcher.lock_error:
+            self._undo(watcher.lock_error, watcher)
+        session.keep_command()
+
+    def write_command(self) -> None:
+        """Flush the command's session. The project's hooks may raise anything."""
+        self._require_usable_transaction()
+        if any(entry.is_saved for each in self._identity_maps for entry in each.touched):
+            raise TypeError(
+                "An application service cannot save an aggregate. Give it a command instead, as in"
+                " `self.done().then(command)`."
+            )
+        self._service_session.write_command()
+        self._require_usable_transaction()
+
+    def require_proofs(self, catalogue: Catalogue) -> None:
+        """Do nothing: no other command shares this segment."""
+
+    def write(self) -> None:
+        """Do nothing: the command has written all that it keeps."""
+
+    def take_small_write(self) -> None:
+        return None
+
+    def close(self) -> None:
+        self._service_session.end()
+        super().close()
+
+    def _require_usable_transaction(self) -> None:
+        if not (self._service_session.is_active and self._transaction.is_usable):
+            raise errors.StatementRefused(
+                "A statement has failed, and the handler has gone on. Call `session.rollback()`"
+                " first, or run the statement inside `with session.begin_nested():`."
+            )
+
+    def _undo(self, error: Exception, watcher: "_Watcher") -> None:
+        """Roll back to the command's savepoint, and raise if the database was the cause."""
+        if self._transaction.connection.invalidated:
+            raise watcher.cause_of_lost_connection(error) from None
+        if self._transaction.was_ended:
+            # The driver has refused. SQLAlchemy does not know that its transaction is still open.
+            self._transaction.connection.invalidate()
+            raise errors.StatementRefused("The handler has tried to end the transaction.") from None
+        with errors.translate_write_errors():
+            self._service_session.undo_command()
+        if watcher.lock_error or _is_conflict(error):
+            raise errors.CommandLocked(watcher.locked_row()) from None
+        if refusal := refusal_or_raise(error):
+            raise errors.CommandRefused(refusal).with_traceback(error.__traceback__) from None
+
+
+class _Watcher:
+    """Checks the statements of a command, and sees their errors before the handler can catch them.
+
+    Attributes:
+        lock_error: The driver's error of its latest lock timeout or deadlock.
+    """
+
+    def __init__(self, transaction: Transaction, long_wait: LongWait | None) -> None:
+        self._transaction = transaction
+        self._long_wait = long_wait
+        self._last_error: Exception | None = None
+        self.lock_error: Exception | None = None
+
+    def before_statement(self, sql: str) -> None:
+        for statement in control_statements.split_statements(sql):
+            if control_statements.begins_or_ends_transaction(statement):
+                refuse_commit()
+            control_statements.refuse_session_wide_setting(statement)
+        if self._long_wait:
+            self._long_wait.prepare_statement(self._transaction)
+
+    def note_error(self, error: Exception) -> None:
+        self._last_error = error
+        if errors.is_lock_timeout_or_deadlock(error):
+            self.lock_error = error
+
+    def locked_row(self) -> str | None:
+        return errors.awaited_row_version(self.lock_error) if self.lock_error else None
+
+    def cause_of_lost_connection(self, error: Exception) -> errors.PersistenceError:
+        if self._last_error:
+            return errors.to_persistence_error(self._last_error)
+        # SQLAlchemy's answer to a `SystemExit`
+        return errors.StatementRefused(f"A statement has raised {type(error).__name__}.")
+
+
+def _is_conflict(error: Exception) -> bool:
+    """Tell whether a handler has let the error of a NOWAIT or of a serialization failure pass."""
+    return isinstance(
+        errors.translate_error_if_from_our_database(error), errors.TransactionConflict
+    )

@@ -1,0 +1,130 @@
+"""The session of an application service, and the savepoint that stands for its transaction."""
+
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any, NoReturn
+
+from sqlalchemy import Connection, NestedTransaction
+from sqlalchemy.orm import Session, SessionTransaction
+
+from persistence.engine.database import Transaction
+from persistence.engine.row_buffer import RowBuffer
+
+
+def refuse_commit() -> NoReturn:
+    raise RuntimeError(
+        "An application service neither begins nor commits. Return `self.done()`: its SQL is then"
+        " committed together with the inbox. For generated values, call `self.session.flush()`."
+        " Give code that commits a session of its own: `Session(bind=self.session.connection(),"
+        ' join_transaction_mode="create_savepoint")`.'
+    )
+
+
+class ServiceSession(Session):
+    """An ordinary ORM session for one command, which cannot end the transaction of its batch."""
+
+    def __init__(self, transaction: Transaction) -> None:
+        self._shared = transaction
+        self._connection = transaction.connection
+        self._savepoint: NestedTransaction | None = None
+        self._has_ended = False
+        # It joins the newest savepoint, and its commit leaves that open.
+        super().__init__(
+            self._connection, expire_on_commit=False, join_transaction_mode="rollback_only"
+        )
+
+    # For the project
+
+    def get_bind(self, *_: Any, **__: Any) -> Connection:
+        if self._has_ended:
+            raise RuntimeError(
+                "The session of an application service was kept beyond its command. Each command"
+                " has its own: take `self.session` again."
+            )
+        return self._connection
+
+    def begin(self, nested: bool = False) -> SessionTransaction:
+        if not nested:
+            refuse_commit()
+        return super().begin(nested=True)
+
+    def commit(self) -> None:
+        refuse_commit()
+
+    def rollback(self) -> None:
+        """Undo what the command has done so far, and let it go on."""
+        self.undo_command()
+        self._savepoint = self._connection.begin_nested()
+
+    def close(self) -> None:
+        """Do nothing, so that `with session:` leaves the command's work as it is."""
+
+    def insert_later(self, table: Any, values: Mapping[str, Any]) -> None:
+        """Write a row of `UnitOfWork.insert` at once: no other command would share a statement."""
+        rows = RowBuffer(self._shared)
+        rows.add(table, values)
+        self.flush()  # The row may refer to a new object.
+        rows.write()
+
+    # For its segment
+
+    def begin_command(self) -> None:
+        if self.in_transaction():  # A factory has used the session.
+            self.write_command()
+        self._savepoint = self._connection.begin_nested()
+
+    @contextmanager
+    def guarding_connection(self) -> Iterator[None]:
+        """Have the connection, and that of the driver, commit and roll back as the session does."""
+        guards = {"commit": refuse_commit, "rollback": self.rollback}
+        with (
+            _replacing_methods(self._connection, {**guards, "close": self.close}),
+            _replacing_methods(self._shared.driver, guards),
+        ):
+            yield
+
+    def write_command(self) -> None:
+        """Flush, and call the hooks that a commit calls."""
+        super().commit()
+
+    def keep_command(self) -> None:
+        """Leave the savepoint to the commit of the batch, which saves a round trip."""
+        self._forget_savepoints()
+
+    def undo_command(self) -> None:
+        savepoint = self._savepoint
+        if savepoint is None:
+            raise RuntimeError("No command is running, so there is nothing to roll back.")
+        while nested := self.get_nested_transaction():
+            nested.rollback()
+        self._forget_savepoints(after=savepoint)  # those of sessions that were left open
+        has_failed_flush = not savepoint.is_active
+        super().rollback()
+        if savepoint.is_active:  # The session was not used.
+            savepoint.rollback()
+        elif has_failed_flush:  # That has rolled back, but the connection may have been used since.
+            self._forget_savepoints()
+            self._connection.exec_driver_sql(f"ROLLBACK TO SAVEPOINT {savepoint._savepoint}")
+
+    def end(self) -> None:
+        """Close the session at the end of its segment."""
+        self._has_ended = True
+        self._savepoint = None
+        super().close()
+
+    def _forget_savepoints(self, after: NestedTransaction | None = None) -> None:
+        """Have SQLAlchemy drop savepoints from its stack, without a statement."""
+        while (newest := self._connection.get_nested_transaction()) and newest is not after:
+            newest.is_active = False
+            newest.close()
+
+
+@contextmanager
+def _replacing_methods(target: object, methods: Mapping[str, Callable[[], None]]) -> Iterator[None]:
+    attributes = vars(target)
+    attributes.update(methods)
+    try:
+        yield
+    finally:
+        for name in methods:
+            del attributes[name]

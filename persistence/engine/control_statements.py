@@ -1,0 +1,43 @@
+"""Recognizes the SQL of a project whose effect would reach beyond its command."""
+
+import re
+
+_SESSION_WIDE_SET_PATTERN = re.compile(
+    r"\s*SET\s+(?!LOCAL\s|TRANSACTION\s|CONSTRAINTS\s)", re.IGNORECASE
+)
+_BEGIN_OR_END_PATTERN = re.compile(
+    r"\s*(BEGIN|COMMIT|END|ABORT|(START|PREPARE)\s+TRANSACTION|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b",
+    re.IGNORECASE,
+)
+_COMMIT_PATTERN = re.compile(r"\s*(COMMIT|END)\b", re.IGNORECASE)
+_COMMENT_OR_QUOTE_PATTERN = re.compile(
+    r"""
+    --[^\n]* | /\*.*?\*/
+    | \b[eE]'(?:[^'\\]|\\.|'')*' | '[^']*' | "[^"]*"
+    | (?<!\w)(\$\w*\$).*?\1
+    """,
+    re.DOTALL | re.VERBOSE,
+)
+
+
+def refuse_session_wide_setting(sql: str) -> None:
+    """Raise `RuntimeError` for a SET statement that would outlast the transaction."""
+    if _SESSION_WIDE_SET_PATTERN.match(sql):
+        raise RuntimeError(
+            f"The setting would also apply to later commands: use SET LOCAL in {sql!r}."
+        )
+
+
+def begins_or_ends_transaction(statement: str) -> bool:
+    return _BEGIN_OR_END_PATTERN.match(statement) is not None
+
+
+def commits(sql: str) -> bool:
+    return any(map(_COMMIT_PATTERN.match, split_statements(sql)))
+
+
+def split_statements(sql: str) -> list[str]:
+    """Return the statements of a text. They may lack their comments and quoted parts."""
+    if ";" not in sql and "--" not in sql and "/*" not in sql:
+        return [sql]
+    return _COMMENT_OR_QUOTE_PATTERN.sub(" ", sql).split(";")

@@ -1,0 +1,41 @@
+"""Watches a command of an application service in a test, for what would go wrong in production."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+
+from persistence.application import noticing_other_commits
+from persistence.engine.database import Database
+from persistence.engine.errors import PersistenceError
+from worker.definition.advice import Advice
+from worker.testing.summary import show_warnings
+
+_MISSING_OBJECT_ADVICE = (
+    "If the test's database lacks a table, pass `metadata` to the `Service`. If it lacks a stored"
+    " function, or the SQL needs PostgreSQL, define the fixture `world_database_url`. See"
+    " docs/how-to/application-service.md."
+)
+
+
+@contextmanager
+def watching_service(database: Database, command_type: str | None) -> Iterator[None]:
+    """Warn of a commit by another engine, and explain an error that the database has raised."""
+    warn = partial(show_warnings, [_advise_on_commit(command_type)])
+    try:
+        with noticing_other_commits(database, warn):
+            yield
+    except PersistenceError as error:
+        # The error itself quotes nothing, since it is made for the log.
+        error.add_note(f"The database has said: {error.server_message or 'nothing more'}")
+        error.add_note(_MISSING_OBJECT_ADVICE)
+        raise
+
+
+def _advise_on_commit(command_type: str | None) -> Advice:
+    return Advice(
+        "other-engine",
+        f"The handler of {command_type} commits by another engine. In production, a command can"
+        " run again after a rollback, and each such write stays.",
+        "Move the write to a task, or give that code `Session(bind=self.session.connection(),"
+        ' join_transaction_mode="create_savepoint")`.',
+    )
